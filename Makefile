@@ -61,7 +61,7 @@ check: ## Format, types of Python, tidiness, architecture, freshness of generate
 	@infra/ci/install-dependencies check
 	@infra/ci/test check
 
-check-sanitizers: ## Unit tests under ThreadSanitizer and AddressSanitizer, with coverage (an hour)
+check-sanitizers: ## Unit tests under ThreadSanitizer and AddressSanitizer, with coverage (hours)
 	@infra/ci/install-dependencies build
 	@infra/local/duckdb
 	@infra/ci/test sanitizers

@@ -6,9 +6,14 @@ import subprocess
 from collections import defaultdict
 from pathlib import Path
 
-from pipeline.stage import PYTHON, ROOT, SWIFT, Stage, StageRun
+from pipeline.stage import PYTHON, ROOT, Stage, StageRun
 
 SANITIZED = ROOT / ".build" / "sanitized"
+# All the run-time checks of a debug build. SwiftPM compiles a module in one piece only in its release configuration.
+SANITIZED_FLAGS = [
+    "-Onone", "-DDEBUG", "-no-emit-module-separately-wmo", "-enforce-exclusivity=checked", "-gline-tables-only",
+    "-Xfrontend", "-sil-verify-none", "-Xfrontend", "-disable-sil-ownership-verifier", "-Xfrontend", "-disable-llvm-verify",
+    "-use-ld=lld"]
 # Otherwise all tests begin at once, and each waits for a thread while its clock runs.
 RUNNER = [".build/release/myelinPackageTests.xctest", "--testing-library", "swift-testing", "--no-parallel"]
 # Tests with deadlines wait most of their time, so this many processes share their modules.
@@ -47,12 +52,22 @@ def timed(share: int) -> Stage:
     return Stage(f"timed-units-{share + 1}", work, budget=50, needs="build-tests")
 
 
+def build_options(sanitizer: str) -> list[str]:
+    flags = [word for flag in SANITIZED_FLAGS for word in ("-Xswiftc", flag)]
+    coverage = ["--enable-code-coverage"] if sanitizer == "address" else []
+    return ["-c", "release", "--sanitize", sanitizer, "--scratch-path", str(SANITIZED / sanitizer), *flags, *coverage]
+
+
 def sanitized(run: StageRun, sanitizer: str, *options: str) -> None:
     """The unit tests in a build of their own, one at a time. Each finding counts as a failure."""
+    # Not infra/local/swift, which would leave the line numbers out of the stack traces.
+    if not run.command("swift", "build", "--build-tests", *build_options(sanitizer))[0]:
+        run.failed.append("the tests do not build")
+        return
     good, output = run.command(
         # All findings in one run, with enough history for both stacks. What the Swift runtime keeps is not a leak.
         "env", "TSAN_OPTIONS=halt_on_error=0:history_size=4", "ASAN_OPTIONS=detect_leaks=0",
-        SWIFT, "test", "--no-parallel", "--sanitize", sanitizer, "--scratch-path", SANITIZED / sanitizer, *options)
+        "swift", "test", "--skip-build", "--no-parallel", *build_options(sanitizer), *options)
     failed = set(re.findall(r"✘ Test (?!run|case)(.*?) failed after", output))
     run.passed += sum(map(int, re.findall(r"Test run with (\d+) tests", output))) - len(failed)
     run.failed += sorted(failed | set(re.findall(r"SUMMARY: (\w+Sanitizer: .*)", output)))
@@ -68,7 +83,7 @@ def thread_sanitizer(run: StageRun) -> None:
 
 
 def address_sanitizer(run: StageRun) -> None:
-    sanitized(run, "address", "--enable-code-coverage")
+    sanitized(run, "address")
     if not run.failed:
         show_coverage()
 
@@ -76,7 +91,7 @@ def address_sanitizer(run: StageRun) -> None:
 def show_coverage() -> None:
     """Prints the lines of each module that the unit tests reach. End-to-end tests reach more, and do not count here."""
     path = subprocess.run(
-        [SWIFT, "test", "--sanitize", "address", "--scratch-path", SANITIZED / "address", "--show-codecov-path"],
+        ["swift", "test", *build_options("address"), "--show-codecov-path"],
         cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
     modules: dict[str, list[int]] = defaultdict(lambda: [0, 0])
     for file in json.loads(Path(path).read_text())["data"][0]["files"]:
