@@ -270,9 +270,11 @@ struct DiskConformanceTests {
             if let descriptor = disk.completionDescriptor {
                 disk.submitSynchronize(file, ticket: DiskTicket(5))
                 disk.flushSubmissions()
-                waitUntilReadable(descriptor, milliseconds: 10_000)
                 var late: [DiskCompletion] = []
-                disk.takeCompletions(into: &late)
+                // The signal of an earlier operation may arrive after its completion was taken.
+                while late.isEmpty, waitUntilReadable(descriptor, milliseconds: 300_000) {
+                    disk.takeCompletions(into: &late)
+                }
                 #expect(late.map(\.ticket) == [DiskTicket(5)])
             }
         }

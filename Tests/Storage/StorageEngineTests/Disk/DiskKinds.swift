@@ -62,9 +62,11 @@ extension Disk {
     }
 }
 
-func waitUntilReadable(_ descriptor: Int32, milliseconds: Int32 = 100) {
+/// Returns false if the time has run out.
+@discardableResult
+func waitUntilReadable(_ descriptor: Int32, milliseconds: Int32 = 100) -> Bool {
     var entry = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-    _ = poll(&entry, 1, milliseconds)
+    return poll(&entry, 1, milliseconds) != 0
 }
 
 extension DiskCompletion.Outcome {
