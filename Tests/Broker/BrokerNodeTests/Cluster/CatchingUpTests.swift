@@ -31,11 +31,7 @@ struct CatchingUpTests {
     }
 
     private func damage(_ broker: HandDrivenBroker) throws {
-        try broker.evict("\(Self.topic)-0/00000000000000000000.log", damagingAt: 65)
-        // The journal would mend the damage at the next start, and no other replica would be asked.
-        for name in try broker.disk.list("\(Self.topic)-0") where name.hasSuffix(".key") {
-            try broker.disk.remove("\(Self.topic)-0/\(name)")
-        }
+        try broker.damageFirstSegment(of: "\(Self.topic)-0", inBatchAt: 0)
     }
 
     private func elect(_ topic: TopicID, in cluster: HandDrivenCluster) {

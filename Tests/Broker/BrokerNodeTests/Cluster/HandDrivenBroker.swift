@@ -120,6 +120,13 @@ final class HandDrivenBroker: ShardDriver {
         try disk.evict(path)
     }
 
+    /// Damages a batch's first record, so that only another replica can repair it.
+    func damageFirstSegment(of folder: String, inBatchAt position: Int64) throws {
+        try evict("\(folder)/00000000000000000000.log", damagingAt: position + 65)
+        // The journal would mend the damage at the next start.
+        for name in try disk.list(folder) where name.hasSuffix(".key") { try disk.remove("\(folder)/\(name)") }
+    }
+
     // MARK: ShardDriver
 
     var now: Instant { cluster.now }
