@@ -47,10 +47,13 @@ struct CompactionTransactionTests {
         try fixture.roll()
         try fixture.compact()
         #expect(try markerIsThere())
+        #expect(fixture.log.compactionBounds.purgedEnd == .zero)
         fixture.base.now = fixture.base.now.advanced(byMilliseconds: 100)
         try fixture.roll()
         try fixture.compact()
         #expect(try !markerIsThere())
+        // A replica whose log ends before this has missed the marker, and must copy the log again.
+        #expect(fixture.log.compactionBounds.purgedEnd == Offset(4))
         #expect(try fixture.table() == ["a": "committed"])
     }
 
