@@ -66,7 +66,7 @@ check-sanitizers: ## Unit tests under ThreadSanitizer and AddressSanitizer, with
 	@infra/local/duckdb
 	@infra/ci/test sanitizers
 
-mutants: ## Planted defects, each of which the simulator or a model test must find (ARGS="links 94" for some)
+mutants: ## Planted defects, each of which the simulator or a test must find (ARGS="links 94" for some)
 	@infra/ci/install-dependencies test
 	@Tests/simulator/mutants $(ARGS)
 
