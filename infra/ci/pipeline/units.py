@@ -9,6 +9,7 @@ from pathlib import Path
 from pipeline.stage import PYTHON, ROOT, Stage, StageRun
 
 SANITIZED = ROOT / ".build" / "sanitized"
+SUPPRESSIONS = ROOT / "infra/ci/address-sanitizer.supp"
 # All the run-time checks of a debug build. SwiftPM compiles a module in one piece only in its release configuration.
 SANITIZED_FLAGS = [
     "-Onone", "-DDEBUG", "-no-emit-module-separately-wmo", "-enforce-exclusivity=checked", "-gline-tables-only",
@@ -66,7 +67,7 @@ def sanitized(run: StageRun, sanitizer: str, *options: str) -> None:
         return
     good, output = run.command(
         # All findings in one run, with enough history for both stacks. What the Swift runtime keeps is not a leak.
-        "env", "TSAN_OPTIONS=halt_on_error=0:history_size=4", "ASAN_OPTIONS=detect_leaks=0",
+        "env", "TSAN_OPTIONS=halt_on_error=0:history_size=4", f"ASAN_OPTIONS=detect_leaks=0:suppressions='{SUPPRESSIONS}'",
         "swift", "test", "--skip-build", "--no-parallel", *build_options(sanitizer), *options)
     failed = set(re.findall(r"✘ Test (?!run|case)(.*?) failed after", output))
     run.passed += sum(map(int, re.findall(r"Test run with (\d+) tests", output))) - len(failed)
