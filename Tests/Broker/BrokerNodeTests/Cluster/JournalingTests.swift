@@ -79,6 +79,13 @@ struct JournalingTests {
         #expect(endsAfterPowerCut() == [4, 4, 4, 4])
     }
 
+    @Test("acknowledges the records of a failed write only when their files are durable")
+    func failedWrite() throws {
+        broker.disk.plan(.failure(errno: 5), of: .synchronize)
+        #expect(try synchronizeCount { try write(to: [0, 1, 2, 3]) } == 1 + 4)
+        #expect(endsAfterPowerCut() == [2, 2, 2, 2])
+    }
+
     @Test("stops relying on a volume that has failed a write, also for idle partitions")
     func failingVolume() throws {
         let node = try Self(volume: "/journal")
