@@ -271,8 +271,9 @@ struct DiskConformanceTests {
                 disk.submitSynchronize(file, ticket: DiskTicket(5))
                 disk.flushSubmissions()
                 var late: [DiskCompletion] = []
+                let deadline = ContinuousClock.now + .seconds(300)
                 // The signal of an earlier operation may arrive after its completion was taken.
-                while late.isEmpty, waitUntilReadable(descriptor, milliseconds: 300_000) {
+                while late.isEmpty, .now < deadline, waitUntilReadable(descriptor, milliseconds: 300_000) {
                     disk.takeCompletions(into: &late)
                 }
                 #expect(late.map(\.ticket) == [DiskTicket(5)])
