@@ -89,6 +89,10 @@ final class HandDrivenBroker: ShardDriver {
                 followsOrderlyStop: followsOrderlyStop))
     }
 
+    func fencing(_ isFenced: Bool) -> MetadataRecord {
+        .brokerFencingChanged(id, epoch: BrokerEpoch(Int64(id.rawValue)), isFenced: isFenced)
+    }
+
     func apply(_ records: [MetadataRecord]) {
         var recorder = MetadataDeltaRecorder(from: shard.image)
         for record in records {

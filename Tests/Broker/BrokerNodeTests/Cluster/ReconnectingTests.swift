@@ -12,13 +12,13 @@ struct ReconnectingTests {
         let cluster = HandDrivenCluster(brokerCount: 2)
         cluster.create("payments", on: [1, 2])
         try cluster.produce(1, to: "payments")
-        cluster.publish([fencing(of: 2, true)])
+        cluster.publish([cluster.broker(NodeID(2)).fencing(true)])
         cluster.broker(NodeID(1)).shard.replicator.happened(.lost(NodeID(2)))
         cluster.run(milliseconds: 4_900)
         let client = cluster.send(cluster.record("waits", for: "payments"), version: 11, to: 1)
         cluster.run(milliseconds: 100)
         #expect(client.output.isEmpty)
-        cluster.publish([fencing(of: 2, false)])
+        cluster.publish([cluster.broker(NodeID(2)).fencing(false)])
         cluster.run(milliseconds: 20)
         #expect(!client.output.isEmpty)
     }
@@ -36,9 +36,5 @@ struct ReconnectingTests {
         #expect(cluster.brokers[0].openCount == before + 1)
         try cluster.produce(1, to: "payments")
         #expect(cluster.brokers[0].openCount == before + 1)
-    }
-
-    private func fencing(of id: Int32, _ isFenced: Bool) -> MetadataRecord {
-        .brokerFencingChanged(NodeID(id), epoch: BrokerEpoch(Int64(id)), isFenced: isFenced)
     }
 }

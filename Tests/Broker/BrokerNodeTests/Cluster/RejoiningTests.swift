@@ -29,11 +29,13 @@ struct RejoiningTests {
     @Test("is not proposed for the in-sync set while its link is down, though it had caught up")
     func lostLink() {
         // A new leader epoch would close the link, and forget the follower's progress.
-        cluster.publish([fencing(true), .partitionChanged(PartitionChangeRecord(id: id, inSyncReplicas: [leader.id]))])
+        cluster.publish([
+            follower.fencing(true), .partitionChanged(PartitionChangeRecord(id: id, inSyncReplicas: [leader.id])),
+        ])
         cluster.run(milliseconds: 100)
         follower.isPaused = true
         leader.shard.replicator.happened(.lost(follower.id))
-        cluster.publish([fencing(false)])
+        cluster.publish([follower.fencing(false)])
         cluster.run(milliseconds: 2_000)
         #expect(!isProposed)
 
@@ -80,10 +82,6 @@ struct RejoiningTests {
     /// Makes the broker the leader and the only replica in sync.
     private func alone(_ broker: HandDrivenBroker) -> MetadataRecord {
         .partitionChanged(PartitionChangeRecord(id: id, leader: broker.id, inSyncReplicas: [broker.id]))
-    }
-
-    private func fencing(_ isFenced: Bool) -> MetadataRecord {
-        .brokerFencingChanged(follower.id, epoch: BrokerEpoch(2), isFenced: isFenced)
     }
 }
 
