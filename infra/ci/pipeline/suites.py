@@ -165,6 +165,11 @@ def patterns(run: StageRun, _: Night) -> None:
     pytest(run, "Tests/EndToEnd/test_portal_patterns.py", "-k", "killed")
 
 
+def current_state(run: StageRun, night: Night) -> None:
+    size = ["--changes", "5000", "--kills", "5"] if night.is_quick else []
+    run.check(PYTHON, "Tests/Torture/current-state", *size, "--seed", str(night.seed))
+
+
 def lakehouse(run: StageRun, night: Night) -> None:
     pytest(run, "Tests/Lakehouse", LAKE_SEEDS=os.environ.get("LAKE_SEEDS", night.size(5, 1)))
 
@@ -239,8 +244,7 @@ GROUPS: Groups = {
         part("oracles", oracles, 90, builds=[]),
         part("contracts", contracts, 30, tools="contracts"),
         part("patterns", patterns, 60, JAVA, POSTGRESQL),
-        part("current-state", one_size(checking(PYTHON, "Tests/Torture/current-state")), 30, JAVA, POSTGRESQL, MICROMAMBA,
-             tools="lakehouse"),
+        part("current-state", current_state, 30, JAVA, POSTGRESQL, MICROMAMBA, tools="lakehouse"),
         part("connectors", one_size(checking(PYTHON, "Tests/Torture/connectors")), 20, JAVA, POSTGRESQL, MICROMAMBA,
              tools="connectors"),
         part("lakehouse", lakehouse, 90, MICROMAMBA, tools="lakehouse"),
