@@ -20,7 +20,7 @@ struct UnjournaledBytes: Sendable {
             (self.segment, range) = (segment, place.lowerBound..<place.lowerBound)
         }
         guard place.upperBound - range.lowerBound <= Journal.crowdedEntryByteCountMax else { return removeAll() }
-        for piece in written { pieces.append(piece) }
+        pieces.append(contentsOf: written)
         range = range.lowerBound..<place.upperBound
     }
 
