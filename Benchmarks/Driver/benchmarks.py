@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from Driver import clients, orders, pairs, power_cut, production
-from Driver.programs import Target
+from Driver.programs import Server, Target, anonymous_bytes
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 
@@ -111,9 +111,9 @@ LATENCY_UNITS = {"p50": "µs", "p99": "µs", "cpu": "CPU µs/request"}
 PACED_REQUESTS = 3000
 
 
-def latency(name, follow, synchronizes):
+def latency(name: str, follow: bool, synchronizes: bool, has_one_shard: bool = False) -> Case:
     def measure(make_server):
-        with make_server(synchronizes=synchronizes, capacity=32 * MIB) as server:
+        with make_server(synchronizes=synchronizes, capacity=32 * MIB, has_one_shard=has_one_shard) as server:
             report = server.load("pace", rate=1000, requests=PACED_REQUESTS, warmup=500, follow=int(follow), acks=-1)
             return {
                 "p50": report["latencyMicroseconds"]["p50"],
@@ -122,6 +122,8 @@ def latency(name, follow, synchronizes):
             }
 
     kind = "fsync" if synchronizes else "write.caching"
+    if has_one_shard:
+        return Case(f"{name}/1000 per s/one shard/{kind}", LATENCY_UNITS, measure, is_quick=True)
     return Case(f"{name}/1000 per s/{kind}", LATENCY_UNITS, measure, is_quick=name == "produce", rivals=BOTH_RIVALS)
 
 
@@ -136,21 +138,28 @@ def start(partitions):
     return Case(f"start/{partitions} partitions", {"time": "ms"}, measure, is_quick=True)
 
 
+MEMORY_UNITS = {"resident": "MiB", "anonymous": "MiB"}
+
+
+def footprint(server: Server) -> dict[str, float]:
+    return {"resident": server.resident_bytes() / MIB, "anonymous": anonymous_bytes(server.process.pid) / MIB}
+
+
 def memory(partitions):
     def measure(make_server):
         with make_server(partitions=partitions) as server:
-            return {"resident": server.resident_bytes() / MIB}
+            return footprint(server)
 
-    return Case(f"memory/{partitions} partitions", {"resident": "MiB"}, measure, is_quick=True)
+    return Case(f"memory/{partitions} partitions", MEMORY_UNITS, measure, is_quick=True)
 
 
 def memory_after_load():
     def measure(make_server):
         with make_server(partitions=16, synchronizes=False, capacity=64 * MIB) as server:
             server.load("produce", connections=16, depth=8, value=KIB, batch=64 * KIB, bytes=512 * MIB)
-            return {"resident": server.resident_bytes() / MIB}
+            return footprint(server)
 
-    return Case("memory/after 512 MiB over x16", {"resident": "MiB"}, measure)
+    return Case("memory/after 512 MiB over x16", MEMORY_UNITS, measure)
 
 
 # MARK: Allocations
@@ -282,6 +291,7 @@ def all_cases():
         fetch(1), fetch(16),
         *(latency(name, follow, synchronizes)
           for name, follow in (("produce", False), ("tail", True)) for synchronizes in (True, False)),
+        latency("produce", follow=False, synchronizes=False, has_one_shard=True),
         start(0), start(1000),
         *(Case(f"power-cut/{length}/{count} partitions", power_cut.UNITS, partial(power_cut.measure, count, laps), rivals=())
           for length, laps in (("burst", 1), ("sustained", 4)) for count in (6, 1000)),

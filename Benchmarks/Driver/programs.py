@@ -81,6 +81,12 @@ def resident_bytes(pid: int) -> int:
     return int(Path(f"/proc/{pid}/statm").read_text().split()[1]) * resource.getpagesize()
 
 
+def anonymous_bytes(pid: int) -> int:
+    """The resident memory without mapped files, such as the executable, which the kernel can take back."""
+    resident, mapped = map(int, Path(f"/proc/{pid}/statm").read_text().split()[1:3])
+    return (resident - mapped) * resource.getpagesize()
+
+
 def post(url: str, body: object, output: Callable[[], str], trust: ssl.SSLContext | None = None) -> None:
     """Tries until it succeeds, because registry and portal start after the Kafka port. `output` gives the logs."""
     request = urllib.request.Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"})
