@@ -301,7 +301,9 @@ extension Partition {
 
     /// The end of the records that are as safe here as the topic requires: durable, or just in their file with
     /// `write.caching`.
-    var safeOffset: Offset { settings.writeCaching ? max(log.flushedOffset, log.durableOffset) : log.durableOffset }
+    var safeOffset: Offset {
+        settings.writeCaching ? inspectLog { max($0.flushedOffset, $0.durableOffset) } : log.durableOffset
+    }
 
     private func noteDurable() {
         if let leadership {
