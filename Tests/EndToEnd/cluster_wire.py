@@ -182,6 +182,12 @@ CODECS = {0: lambda content: content, 1: gzip.decompress}
 CONTROL = 0x20
 
 
+def precedes_mark(content: bytes, place: int) -> bool:
+    """Whether zeros lead to a durability mark, which moves to the next sector if it would cross into it."""
+    mark = place + -place % 512
+    return content[mark + 8:mark + 16] == b"\0\0\0\0MYLD" and not any(content[place:mark])
+
+
 def batches(content):
     """The whole batches at the front of `content`; a cut one at the end is left out, and so are preallocated zeros."""
     import crc32c
@@ -191,7 +197,7 @@ def batches(content):
         base, length, epoch, magic, checksum, attributes, delta, _, _, producer, producer_epoch, _, count = (
             HEADER.unpack_from(content, place))
         end = place + 12 + length
-        if length == 0 or len(content) < end:
+        if length <= 0 or len(content) < end or precedes_mark(content, place):
             return
         raw, place = content[place:end], end
         sound = magic == 2 and crc32c.crc32c(raw[21:]) == checksum
