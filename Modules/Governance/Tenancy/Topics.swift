@@ -87,7 +87,7 @@ public struct TopicEdit: Codable, Hashable, Sendable {
     /// The new partition count, which must exceed the current one.
     public var partitionCount: Int32?
     /// Only the settings to change. An empty value restores the cluster's default.
-    public var settings: [String: String] = [:]
+    @TrimmedSettings public var settings: [String: String] = [:]
 
     public init() {}
 
@@ -110,7 +110,7 @@ public struct TopicPlan: Hashable, Sendable {
     /// The name, with or without the tenant prefix.
     public var name: String
     public var partitionCount: Int32 = 0
-    public var settings: [String: String] = [:]
+    @TrimmedSettings public var settings: [String: String] = [:]
     public var description = ""
     public var classification = OwnedTopic.Classification.internal
     public var maskedFields: [String] = []

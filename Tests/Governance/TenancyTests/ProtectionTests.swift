@@ -73,6 +73,7 @@ struct ProtectionTests {
             TopicEdit(settings: [Protection.subjectName: ""]),
             TopicEdit(settings: [Protection.subjectName: "header:x"]),
             TopicEdit(settings: [OwnedTopic.deadLetterSetting: "pay.refunds"]),
+            TopicEdit(settings: [OwnedTopic.deadLetterSetting: " pay.refunds"]),
         ])
     func weakening(edit: TopicEdit) throws {
         var world = try TenancyWorld.protected()
@@ -200,18 +201,20 @@ struct ProtectionTests {
         "settings are no way round the catalogue, and name no stranger's topic as an origin",
         arguments: [
             [classSetting: "open"], [masksSetting: ""], [CopyOrigin.settingName: "derived:web.clicks"],
-            [CopyOrigin.settingName: "archive:pay.refunds"],
+            [CopyOrigin.settingName: "archive:pay.refunds"], [MaskedKeys.settingName: "visible"],
+            [MaskedKeys.settingName: " visible"], [MaskedKeys.settingName: "Visible\u{a0}\r\n"],
         ])
     func forbiddenSettings(settings: [String: String]) throws {
         var world = try TenancyWorld.protected()
         #expect(throws: TenancyRefusal.self) { try world.edit(TopicEdit(settings: settings)) }
     }
 
-    @Test("a new topic's dead letters go to no topic that other teams read")
-    func newTopic() throws {
+    @Test(
+        "a new topic's dead letters go to no topic that other teams read", arguments: ["pay.refunds", "pay.refunds\t"])
+    func newTopic(letters: String) throws {
         var world = try TenancyWorld.provisioned()
         var plan = TopicPlan(name: "people")
-        (plan.classification, plan.settings) = (.personal, [OwnedTopic.deadLetterSetting: "pay.refunds"])
+        (plan.classification, plan.settings) = (.personal, [OwnedTopic.deadLetterSetting: letters])
         #expect(throws: TenancyRefusal.self) {
             try world.act(as: .admin) { try $0.topics.create(plan, of: "pay", in: "production", by: $1) }
         }

@@ -25,9 +25,11 @@ public struct Weakening: Codable, Hashable, Sendable {
         (environment, topic, topicID, edit, self.losses) = (old.environment, old.name, old.topicID, TopicEdit(), losses)
         edit.classification = changed("classification", old.classification, new.classification, \.rawValue)
         edit.maskedFields = changed("maskedFields", old.maskedFields, new.maskedFields) { $0.joined(separator: ", ") }
+        var settings: [String: String] = [:]
         for (name, value) in new.settings.sorted(by: <) {
-            edit.settings[name] = changed(name, old.settings[name] ?? old.inCluster?[name] ?? "", value) { $0 }
+            settings[name] = changed(name, old.settings[name] ?? old.inCluster?[name] ?? "", value) { $0 }
         }
+        edit.settings = settings
         edit.partitionCount = changed("partitions", old.partitionCount, new.partitionCount) { $0 == 0 ? "" : "\($0)" }
         edit.description = changed("description", old.description, new.description) { $0 }
     }
