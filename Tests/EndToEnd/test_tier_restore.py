@@ -119,8 +119,9 @@ def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, 
     node.myelin("topic", "alter", topic, "--set", "remote.storage.enable=true")
     node.myelin("tier", "flush", topic)
     # The consent of the first time is still set, and is not enough.
-    unasked = node.myelin("topic", "alter", topic, "--unset", "remote.storage.enable", check=False)
-    assert unasked.returncode == 2 and "deletes 20 records" in unasked.stderr
+    for change in ("--unset=remote.storage.enable", "--set=remote.storage.enable= false"):
+        unasked = node.myelin("topic", "alter", topic, change, check=False)
+        assert unasked.returncode == 2 and "deletes 20 records" in unasked.stderr
     node.myelin("topic", "delete", topic, "--yes")
     node.restart(kill=True)
     assert objects(store, topic, ".piece") and ask(node, "tier", "list", topic, "--deleted")["topics"]

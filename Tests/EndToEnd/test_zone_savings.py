@@ -118,7 +118,7 @@ def test_a_switch_warns_of_producers_and_later_keys_suit_it(site: Site) -> None:
     assert "socket.timeout.ms" in team.application("early").config
     assert "producerWarning" not in team.account.post(f"{path}/check", {"description": "Orders"}).json()
     assert "request timeout" in team.account.post(f"{path}/check", switch).json()["producerWarning"]
-    assert "request timeout" in team.account.call("PATCH", path, switch).json()["producerWarning"]
+    assert "request timeout" in team.account.call("PATCH", path, {"settings": {VIA: " store"}}).json()["producerWarning"]
     assert "socket.timeout.ms" not in team.application("late").config
 
 
@@ -126,7 +126,9 @@ def test_keys_suit_a_topic_that_was_switched_without_the_portal(site: Site) -> N
     team = Team(site, "shop")
     topic = team.topic("orders")
     site.cluster.until_known(topic)
-    site.cluster.myelin("topic", "alter", topic, "--set", f"{VIA}=store")
+    refused = site.cluster.myelin("topic", "alter", topic, "--set", f"{VIA}=Store", check=False)
+    assert "is not allowed" in refused.stderr and "request timeout" not in refused.stderr
+    assert "request timeout" in site.cluster.myelin("topic", "alter", topic, "--set", f"{VIA}= store").stderr
     awaits_path(team, topic, "store")
     # The other broker may learn of the switch later.
     until(lambda: "socket.timeout.ms" not in team.application(f"job{next(numbers)}").config)

@@ -114,7 +114,7 @@ struct FileValue {
 
 extension String {
     /// The string without surrounding whitespace, including the no-break spaces that pasted text often has.
-    fileprivate var trimmingSpaces: String {
+    var trimmingSpaces: String {
         String(drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed())
     }
 

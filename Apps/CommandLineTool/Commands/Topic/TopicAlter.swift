@@ -56,9 +56,6 @@ struct TopicAlter: ParsableCommand, NodeCommand {
         for setting in changes.set where setting.key.hasSuffix("retention.ms") {
             if let milliseconds = DurationText.parse(setting.value) { context.tell(setting.key, lasts: milliseconds) }
         }
-        if changes.set.contains(where: { ReplicationVia.isStore($0.key, $0.value) }) {
-            context.console.tell("warning: \(ReplicationVia.storeCaution)")
-        }
         try await changes.confirmEndOfTier(of: name, confirmation, on: node, in: context)
         let outcomes = try await node.client.alterTopics([alteration], validateOnly: validateOnly)
         let report = OutcomeReport(
@@ -66,6 +63,9 @@ struct TopicAlter: ParsableCommand, NodeCommand {
             line: { "\(validateOnly ? "would change" : "changed") topic \($0.name): \(summary)" },
             fields: { $0.fields + [.init("changed", .boolean($0.error == nil && !validateOnly))] })
         try await node.show(outcomes, report, as: common.output, in: context) { .topic($0.name) }
+        if let warning = ReplicationVia.warning(about: changes.newValues) {
+            context.console.tell("warning: \(warning)")
+        }
         context.warnOfRenamings(ifMasksAreAmong: changes.set + changes.append)
         if !validateOnly, changes.alterations.contains(where: { $0.name == Residency.settingName }) {
             await warnOfMirrors(on: node, in: context)
@@ -103,6 +103,9 @@ struct ConfigChangeOptions: ParsableArguments {
             + append.map { alteration($0.key, .append, $0.value) }
             + subtract.map { alteration($0.key, .subtract, $0.value) }
     }
+
+    /// The values of `--set` as the cluster applies them, which is without surrounding whitespace.
+    var newValues: [String: String] { Dictionary(set.map { ($0.key, $0.value.trimmingSpaces) }) { $1 } }
 
     /// One for each change, as it is told to people.
     var summaries: [String] {
