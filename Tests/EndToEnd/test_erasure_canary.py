@@ -53,7 +53,8 @@ class History:
             if person != canary:
                 self.others.setdefault(topic, set()).add(value)
         assert producer.flush(PATIENCE) == 0
-        assert holders(site.data, canary)
+        # A tiered topic's disk keeps the batch only until it is uploaded, so the store is searched last.
+        assert holders(site.data, canary) or holders(self.stores, canary)
         return canary
 
     def order(self, site: Site, topic: str, canary: bytes) -> dict:
