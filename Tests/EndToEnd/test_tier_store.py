@@ -30,7 +30,9 @@ def lines(node, start=0):
 def recovers(node, topic, start, cause):
     node.myelin("tier", "flush", topic)
     until(lambda: any(WORKS in line for line in lines(node, start)))
-    began, ended = lines(node, start)
+    logged = lines(node, start)
+    assert len(logged) == 2, "\n".join(logged)
+    began, ended = logged
     assert FAILS in began and cause in began and WORKS in ended
 
 
