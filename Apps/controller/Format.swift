@@ -44,9 +44,6 @@ struct NewID: ParsableCommand {
 
     func run() {
         var entropy = Entropy.fromSystem()
-        var id = ClusterID.random(using: &entropy)
-        // An id that starts with a hyphen would be taken for a flag on a command line.
-        while id.text.hasPrefix("-") { id = .random(using: &entropy) }
-        print(id)
+        print(ClusterID.random(using: &entropy))
     }
 }

@@ -15,7 +15,7 @@ public struct TopicID: Hashable, Comparable, Sendable {
 
     /// A fresh id: version 4 and variant bits as in RFC 9562, never one that Kafka reserves.
     public static func random(using entropy: inout Entropy) -> TopicID {
-        let high = entropy.next() & 0xffff_ffff_ffff_0fff | 0x4000
+        let high = withoutLeadingDash(entropy.next()) & 0xffff_ffff_ffff_0fff | 0x4000
         let low = entropy.next() & 0x3fff_ffff_ffff_ffff | 0x8000_0000_0000_0000
         return TopicID(high: high, low: low)
     }
@@ -35,6 +35,11 @@ extension TopicID: CustomStringConvertible, LosslessStringConvertible {
         // 128 bits are 21 groups of six and one of two; the last is filled with zeros on the right.
         for group in 0..<22 { text.append(Self.alphabet[sixBits(group)]) }
         return String(decoding: text, as: UTF8.self)
+    }
+
+    /// The upper half of a new id, changed if its text would begin with a dash, which command lines take for an option.
+    static func withoutLeadingDash(_ high: UInt64) -> UInt64 {
+        alphabet[Int(high >> 58)] == UInt8(ascii: "-") ? high ^ (1 << 63) : high
     }
 
     public init?(_ text: String) {

@@ -11,7 +11,7 @@ public struct IncarnationID: Hashable, Sendable, Codable, CustomStringConvertibl
     }
 
     public static func random(using entropy: inout Entropy) -> IncarnationID {
-        IncarnationID(high: entropy.next(), low: entropy.next())
+        IncarnationID(high: TopicID.withoutLeadingDash(entropy.next()), low: entropy.next())
     }
 
     /// 22 characters of URL-safe base64, as Kafka prints its ids.

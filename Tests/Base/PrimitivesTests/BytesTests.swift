@@ -129,6 +129,17 @@ struct IdentifierTests {
         #expect(TopicID(topic.description) == topic)
     }
 
+    @Test("no new id begins with a dash")
+    func noLeadingDash() {
+        var entropy = Entropy(seed: 1)
+        let topics = (0..<2_000).map { _ in TopicID.random(using: &entropy).description }
+        let incarnations = (0..<2_000).map { _ in IncarnationID.random(using: &entropy).description }
+        for ids in [topics, incarnations] {
+            let initials = Set(ids.compactMap(\.first))
+            #expect(initials.count == 63 && !initials.contains("-"))
+        }
+    }
+
     @Test("the zero topic id prints as Kafka prints it, and malformed text is no id")
     func zeroTopicID() {
         #expect(TopicID.zero.description == "AAAAAAAAAAAAAAAAAAAAAA")

@@ -41,10 +41,7 @@ struct ClusterIdentity: Codable {
     /// A new cluster.
     init(name: String) {
         var entropy = Entropy(seed: .random(in: 0...UInt64.max))
-        var id = "-"
-        // An id that starts with a hyphen would be taken for a flag on a command line.
-        while id.hasPrefix("-") { id = TopicID.random(using: &entropy).description }
-        (self.name, clusterId) = (name, id)
+        (self.name, clusterId) = (name, TopicID.random(using: &entropy).description)
         version = 2
     }
 
