@@ -60,7 +60,9 @@ private func perform(_ arguments: [String], in context: CommandEnvironment) asyn
 }
 
 private func parse(_ arguments: [String], in context: CommandEnvironment) async throws -> any ParsableCommand {
-    guard KnownNames.isAsked(by: arguments) else { return try MyelinCommand.command(for: arguments) }
+    guard KnownNames.isAsked(by: arguments) else {
+        return try MyelinCommand.command(for: DashedValues.attached(in: arguments))
+    }
     return try await KnownNames.$current.withValue(KnownNames.find(for: arguments, in: context)) {
         try MyelinCommand.command(for: arguments)
     }

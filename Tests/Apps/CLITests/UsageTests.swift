@@ -41,6 +41,20 @@ struct UsageTests {
     }
 
     @Test(
+        "a value may begin with a dash, whatever its letters",
+        arguments: ["-foo", "-other", "-hello", "-CnZcQ1BQkukoz3jeyUm5"], [[], ["-o", "json"], ["-o=yaml"]])
+    func dashedValue(value: String, output: [String]) async {
+        let run = await tool(["tier", "purge", "x", "--id", value, "--yes"] + output)
+        #expect(run.errors.hasPrefix("myelin: '\(value)' is not an id"), "\(run.errors)")
+    }
+
+    @Test("short options can be grouped after a flag")
+    func groupedOptions() async {
+        let run = await tool(["tier", "purge", "x", "--dry-run", "-yo", "json", "--id", "-foo"])
+        #expect(run.errors.hasPrefix("myelin: '-foo' is not an id"), "\(run.errors)")
+    }
+
+    @Test(
         "a slip in the name of a command gets the right one",
         arguments: [
             (["topic", "lst"], "list"), (["help", "topc"], "topic"), (["help", "topic", "lst"], "list"),

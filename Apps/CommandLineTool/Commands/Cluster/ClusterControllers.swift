@@ -152,6 +152,7 @@ struct ControllerMove: ParsableCommand, NodeCommand {
 
 struct VoterChangeOptions: ParsableArguments {
     @Option(
+        parsing: .unconditional,
         help: ArgumentHelp(
             "Id of its data folder, where two controllers were started under one id.", valueName: "directory"))
     var directory: String?

@@ -24,7 +24,9 @@ struct ClusterRestore: ParsableCommand, NodeCommand {
               myelin cluster restore --accept secrets:portal --yes
             """)
 
-    @Option(help: ArgumentHelp("The lost cluster's id or life, if the store has several.", valueName: "life"))
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp("The lost cluster's id or life, if the store has several.", valueName: "life"))
     var from: String?
 
     @OptionGroup var losses: LossOptions
