@@ -136,6 +136,7 @@ package struct ShardStore {
         let carried = LoopConfined(reply, home: shard.index)
         let (operation, uploadByteCount, begin) = (request.operation, request.uploadByteCount, shard.now)
         let charge = shard.usage?.transfers.charge(for: request)
+        let healthEpoch = node.health.withLock { $0.epoch }
         node.worker.send(request, for: shard.index) { [node] shard, outcome in
             // A team does not pay for the retries during an outage.
             if let charge, case .success = outcome { shard.usage?.transfers.bill(charge.request, to: charge.topic) }
@@ -145,15 +146,15 @@ package struct ShardStore {
                     operation, fault: fault?.kind.rawValue,
                     byteCount: uploadByteCount + ((try? outcome.get().bytes.count) ?? 0),
                     afterNanoseconds: shard.now.nanoseconds - begin.nanoseconds)
-                ShardStore(shard: shard, node: node).report(fault, of: operation)
+                ShardStore(shard: shard, node: node).report(fault, of: operation, sentIn: healthEpoch)
             }
             carried.value(on: shard)(outcome)
         }
     }
 
-    private func report(_ fault: ObjectStoreFault?, of operation: TierCounters.Operation) {
+    private func report(_ fault: ObjectStoreFault?, of operation: TierCounters.Operation, sentIn epoch: Int) {
         let now = shard.wallClock
-        switch node.health.withLock({ $0.note(fault, of: operation, at: now) }) {
+        switch node.health.withLock({ $0.note(fault, of: operation, sentIn: epoch, at: now) }) {
         case .began(let fault):
             shard.logger.error(
                 "the object store \(location) fails, so new records stay on the local disk: \(fault.sentence)",

@@ -30,6 +30,10 @@ package struct StoreHealth: Sendable {
     /// By operation, because a store that is full, for one, still serves reads.
     private var streaks: [TierCounters.Operation: Streak] = [:]
 
+    /// Grows whenever an outage begins or ends. Replies can overtake each other, so the outcome of a request that was
+    /// sent in an earlier epoch says nothing about the store's present state.
+    package private(set) var epoch = 0
+
     package init() {}
 
     package func outage(at now: Timestamp) -> StoreOutage? {
@@ -38,22 +42,28 @@ package struct StoreHealth: Sendable {
         return StoreOutage(fault: last.latest.fault, since: failing.map(\.since).reduce(last.since, min))
     }
 
-    /// - Parameter fault: Nil for a success.
+    /// - Parameters:
+    ///   - fault: Nil for a success.
+    ///   - requestEpoch: The value of `epoch` when the request was sent.
     /// - Returns: What an operator should be told.
     package mutating func note(
-        _ fault: ObjectStoreFault?, of operation: TierCounters.Operation, at now: Timestamp
+        _ fault: ObjectStoreFault?, of operation: TierCounters.Operation, sentIn requestEpoch: Int, at now: Timestamp
     ) -> Change? {
+        guard requestEpoch == epoch else { return nil }
         let before = outage(at: now)
         if let fault, fault.kind != .missing {
             failed(operation, with: fault, at: now)
         } else {
             succeeded(operation)
         }
-        switch (before, outage(at: now)) {
-        case (nil, let outage?): return .began(outage.fault)
-        case (let outage?, nil): return .ended(outage)
-        default: return nil
-        }
+        let change: Change? =
+            switch (before, outage(at: now)) {
+            case (nil, let outage?): .began(outage.fault)
+            case (let outage?, nil): .ended(outage)
+            default: nil
+            }
+        if change != nil { epoch += 1 }
+        return change
     }
 
     private func streak(of operation: TierCounters.Operation, at now: Timestamp) -> Streak? {
