@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Primitives
+internal import Text
 
 /// An operator's acceptance of one finding of the doctor, until a time.
 ///
@@ -32,7 +33,7 @@ package struct AcknowledgedFinding: Hashable, Sendable {
         self.subject = subject
         self.severity = severity
         self.until = until
-        self.reason = SettingDefinition.trimmed(reason)
+        self.reason = reason.trimmingSpaces
     }
 
     /// Accepts only the spelling of `text`, so that subtracting `text` from the list removes the element.

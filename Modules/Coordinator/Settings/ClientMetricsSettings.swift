@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Settings of a subscription to metrics of clients (KIP-714); the names are Kafka's.
 let clientMetricsSettings: [SettingDefinition] = [
     SettingDefinition(
@@ -41,7 +43,7 @@ public struct ClientMatch: Hashable, Sendable {
         var conditions: [Condition] = []
         for element in elements {
             guard let cut = element.firstIndex(of: "="),
-                let trait = ClientTrait(rawValue: SettingDefinition.trimmed(String(element[..<cut]))),
+                let trait = ClientTrait(rawValue: element[..<cut].trimmingSpaces),
                 !conditions.contains(where: { $0.trait == trait }),
                 let pattern = TraitPattern(String(element[element.index(after: cut)...]))
             else { return nil }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Where the records of a topic name the person that they are about.
 public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
     /// The topic does not say, so its records cannot be erased.
@@ -11,7 +13,7 @@ public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
 
     public static func read(_ text: String?) -> ErasureSubject? {
         let parts = (text ?? "").split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-            .map { SettingDefinition.trimmed(String($0)) }
+            .map(\.trimmingSpaces)
         switch (parts[0].lowercased(), parts.dropFirst().first) {
         case ("", nil): return .unnamed
         case ("key", nil): return .key

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The racks of clients by their addresses, as in `myelin.rack.subnets`.
 public struct RackSubnets: Sendable, SettingReadable {
     /// The narrowest first, because it wins.
@@ -11,7 +13,7 @@ public struct RackSubnets: Sendable, SettingReadable {
         var entries: [(subnet: Subnet, rack: String)] = []
         for element in elements {
             let parts = element.split(separator: "=", omittingEmptySubsequences: false)
-                .map { SettingDefinition.trimmed(String($0)) }
+                .map(\.trimmingSpaces)
             guard parts.count == 2, !parts[0].isEmpty, let subnet = Subnet(parts[1]),
                 !entries.contains(where: { $0.subnet == subnet })
             else { return nil }

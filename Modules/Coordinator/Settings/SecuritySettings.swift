@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ClusterSecurity
+internal import Text
 
 /// Settings of TLS, logins and access control.
 let securitySettings: [SettingDefinition] = tlsSettings + loginSettings + accessSettings
@@ -140,7 +141,7 @@ public struct SuperUsers: SettingReadable, Hashable {
     public let principals: Set<Principal>
 
     public static func read(_ text: String?) -> SuperUsers? {
-        let parts = (text ?? "").split(separator: ";").map { SettingDefinition.trimmed(String($0)) }
+        let parts = (text ?? "").split(separator: ";").map(\.trimmingSpaces)
             .filter { !$0.isEmpty }
         let principals = parts.compactMap { Principal(parsing: $0) }
         return principals.count == parts.count ? SuperUsers(principals: Set(principals)) : nil

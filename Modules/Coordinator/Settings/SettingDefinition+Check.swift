@@ -2,13 +2,14 @@
 
 internal import ClusterSecurity
 internal import Primitives
+internal import Text
 
 extension SettingDefinition {
     /// Validates a value for this setting.
     ///
     /// - Returns: The text to store: trimmed, and with a number converted to the setting's own unit.
     package func checked(_ value: String) throws(SettingError) -> String {
-        let text = Self.trimmed(value)
+        let text = value.trimmingSpaces
         switch kind {
         case .boolean:
             guard Bool.read(text) != nil else { throw malformed(value) }
@@ -98,12 +99,5 @@ extension SettingDefinition {
 
     private func notAllowed(_ value: String) -> SettingError {
         .notAllowed(name: name, value: isSensitive ? "(hidden)" : value, allowed: allowed)
-    }
-
-    static func trimmed(_ text: String) -> String {
-        var rest = Substring(text)
-        while let first = rest.first, first.isWhitespace { rest.removeFirst() }
-        while let last = rest.last, last.isWhitespace { rest.removeLast() }
-        return String(rest)
     }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// A type that the validated text of a setting can be parsed as.
 public protocol SettingReadable: Sendable {
     /// - Returns: nil when the text is not of this type.
@@ -34,7 +36,7 @@ extension Array: SettingReadable where Element == String {
 
     /// Elements between commas, without surrounding spaces; empty ones do not count.
     package static func split(_ text: String) -> [String] {
-        text.split(separator: ",").map { SettingDefinition.trimmed(String($0)) }.filter { !$0.isEmpty }
+        text.split(separator: ",").map(\.trimmingSpaces).filter { !$0.isEmpty }
     }
 }
 

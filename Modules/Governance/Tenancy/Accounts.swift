@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Text
 
 /// A person who signs in to the portal. A `TeamToken` calls with an account that is not stored.
 public struct Account: Row {
@@ -48,8 +49,7 @@ public struct Account: Row {
     /// another address into this one, such as one with the Kelvin sign into one with a `k`.
     public static func id(of email: String) -> String {
         if email.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x80 }) { return email.lowercased() }
-        let trimmed = email.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed()
-        return trimmed.map { $0.isASCII ? $0.lowercased() : String($0) }.joined()
+        return email.trimmingSpaces.map { $0.isASCII ? $0.lowercased() : String($0) }.joined()
     }
 
     /// The id of the account with this address. Throws if the address is not valid.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 // The rules for names and free text, which all subjects share.
 extension Draft {
     /// - Throws: `TenancyRefusal.invalid` unless a tenant could have this name.
@@ -34,7 +36,7 @@ extension Draft {
     func text(
         _ text: String, _ field: String, countMax: Int, example: String, isOptional: Bool = false
     ) throws -> String {
-        let trimmed = String(text.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed())
+        let trimmed = text.trimmingSpaces
         if trimmed.isEmpty, !isOptional {
             throw TenancyRefusal.invalid(field: field, "is missing", validValue: example)
         }

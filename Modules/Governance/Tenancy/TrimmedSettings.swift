@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Requested topic settings, without whitespace around their values.
 ///
 /// A cluster trims each value before it applies it. The portal's checks must judge the same value, or a space would get
@@ -9,9 +11,7 @@ public struct TrimmedSettings: Hashable, Sendable {
     private var values: [String: String]
 
     public init(wrappedValue: [String: String]) {
-        values = wrappedValue.mapValues {
-            String($0.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
-        }
+        values = wrappedValue.mapValues(\.trimmingSpaces)
     }
 
     public var wrappedValue: [String: String] {

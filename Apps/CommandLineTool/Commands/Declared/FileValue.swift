@@ -2,6 +2,7 @@
 
 import Foundation
 import Primitives
+import Text
 import Yams
 
 /// A value in a YAML file, with its location.
@@ -113,10 +114,5 @@ struct FileValue {
 }
 
 extension String {
-    /// The string without surrounding whitespace, including the no-break spaces that pasted text often has.
-    var trimmingSpaces: String {
-        String(drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed())
-    }
-
     fileprivate var plainLetters: String { lowercased().filter { $0.isLetter || $0.isNumber } }
 }

@@ -53,8 +53,8 @@ struct TopicAlter: ParsableCommand, NodeCommand {
             $0.partitionCount = partitions
         }
         try changes.checkUnsetNames(of: .topic, in: context)
-        for setting in changes.set where setting.key.hasSuffix("retention.ms") {
-            if let milliseconds = DurationText.parse(setting.value) { context.tell(setting.key, lasts: milliseconds) }
+        for (key, value) in changes.newValues.sorted(by: <) where key.hasSuffix("retention.ms") {
+            if let milliseconds = DurationText.parse(value) { context.tell(key, lasts: milliseconds) }
         }
         try await changes.confirmEndOfTier(of: name, confirmation, on: node, in: context)
         let outcomes = try await node.client.alterTopics([alteration], validateOnly: validateOnly)

@@ -30,9 +30,9 @@ struct SubjectTable {
         let body = String(text.unicodeScalars.drop { $0 == "\u{feff}" })
         var lines = body.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
             .enumerated().map { SubjectCell(text: String($1), line: $0 + 1) }
-        let column = options.column?[...].trimmed ?? ""
+        let column = options.column?.trimmingSpaces ?? ""
         guard !options.isVerbatim || !column.isEmpty else {
-            cells = lines.map { SubjectCell(text: $0.text[...].trimmed, line: $0.line) }.filter { !$0.text.isEmpty }
+            cells = lines.map { SubjectCell(text: $0.text.trimmingSpaces, line: $0.line) }.filter { !$0.text.isEmpty }
             return
         }
         // The fence of a list that was copied from a chat or a ticket.
@@ -82,8 +82,8 @@ struct SubjectTable {
             cell.isQuoted = rest.first == "\""
             if cell.isQuoted { cell.text = try takeQuoted(from: &rest, &lines, at: first.line) }
             let tail = rest.prefix { $0 != separator }
-            guard !cell.isQuoted || tail.trimmed.isEmpty else { throw strayQuote(at: first.line) }
-            cell.text = (cell.text + tail)[...].trimmed
+            guard !cell.isQuoted || tail.trimmingSpaces.isEmpty else { throw strayQuote(at: first.line) }
+            cell.text = (cell.text + tail).trimmingSpaces
             // A formula that was quoted once more.
             if cell.text.count >= 3, cell.text.hasPrefix("=\""), cell.text.hasSuffix("\"") {
                 (cell.text, cell.isExact) = (String(cell.text.dropFirst(2).dropLast()), true)
@@ -233,11 +233,4 @@ struct SubjectTable {
     }
 
     private static func looksLikeKey(_ text: String) -> Bool { text.contains { $0.isNumber || $0 == "@" } }
-}
-
-extension Substring {
-    fileprivate var trimmed: String {
-        guard let last = lastIndex(where: { !$0.isWhitespace }) else { return "" }
-        return String(self[...last].drop(while: \.isWhitespace))
-    }
 }

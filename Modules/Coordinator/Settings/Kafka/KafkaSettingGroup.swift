@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Settings of Kafka that Myelin does not read, all for the same reason.
 package struct KafkaSettingGroup: Sendable {
     /// The values that Myelin satisfies without reading the setting.
@@ -15,7 +17,7 @@ package struct KafkaSettingGroup: Sendable {
         static let unlimited = numbers(Int64.max...Int64.max)
 
         func contains(_ value: String) -> Bool {
-            let text = SettingDefinition.trimmed(value).lowercased()
+            let text = value.trimmingSpaces.lowercased()
             return switch self {
             case .all: true
             case .words(let words): words.contains { $0.lowercased() == text }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 // Values that Kafka accepts and that a row of `SettingsTable.broker` does not: each is replaced or refused with advice.
 
 extension KafkaSettings {
@@ -29,7 +31,7 @@ extension KafkaSettings {
             return (value, "\(name) has no effect. The metadata log is in log.dirs, which must be on a durable volume.")
         }
         guard let row = SettingsTable.broker[name] else { return (value, nil) }
-        let text = SettingDefinition.trimmed(value)
+        let text = value.trimmingSpaces
         if (try? row.checked(text)) != nil {
             guard let group = group(of: name), !group.accepted.contains(text) else { return (value, nil) }
             return (value, "\(name)=\(text) has no effect. \(group.explanation)")
