@@ -25,7 +25,7 @@ enum DashedValues {
     private static func onlyResemblesOutputOption(_ word: String, before next: String?) -> Bool {
         guard word.hasPrefix("-"), !word.hasPrefix("--"), word.contains("o") else { return false }
         // A real group of short options, such as `-yo json`, is followed by the format.
-        let isOutputOption = word == "-o" || word.hasPrefix("-o=") || next.flatMap(OutputFormat.init(argument:)) != nil
+        let isOutputOption = word == "-o" || word.hasPrefix("-o=") || next.flatMap(OutputFormat.init(rawValue:)) != nil
         return !isOutputOption
     }
 }
