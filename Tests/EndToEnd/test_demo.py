@@ -51,7 +51,9 @@ class Demo(NamedTuple):
 def demo() -> Iterator[Demo]:
     ports, first_day = free_ports(5), datetime.now(UTC).date()
     flags = [f"--{name}-port={port}" for name, port in zip(("portal", "kafka", "rpc", "admin", "registry"), ports)]
-    settings = ["audit.enable=true", f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000"]
+    settings = [
+        "audit.enable=true", f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000",
+        "sql.timeout.ms=120000"]
     flags += [f"--set=myelin.{setting}" for setting in settings]
     command = [sys.executable, ROOT / "Apps/demo/run", "--node", BINARIES, *flags]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=clean_environment()) as demo:
@@ -176,7 +178,9 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
                 text = " ".join(browser.text().split())
                 return [pattern for pattern in patterns if not re.search(pattern, text)]
 
-            until(lambda: not missing() or reloading and browser.open(browser.run("location.href")), f"step {step}", missing)
+            until(
+                lambda: not missing() or reloading and browser.open(browser.run("location.href")), f"step {step}",
+                lambda: f"{missing()} missing from: {browser.text()}")
             assert "history are made up" in browser.text(".site-banner")
             if "too early" in browser.text().lower():
                 too_early.add(step)
