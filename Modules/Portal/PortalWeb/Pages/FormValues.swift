@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Tenancy
+internal import Text
 internal import Transport
 
 /// What a browser sent in a query or a form, by name.
@@ -30,9 +31,7 @@ package struct FormValues: Sendable {
     package subscript(_ name: String) -> String {
         get {
             let value = exactly(name) ?? ""
-            guard !name.lowercased().hasSuffix("password") else { return value }
-            guard let last = value.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-            return String(value[...last].drop(while: \.isWhitespace))
+            return name.lowercased().hasSuffix("password") ? value : value.trimmingSpaces
         }
         set { values[name] = newValue }
     }

@@ -7,7 +7,7 @@ internal import Text
 extension RuleSet {
     /// Reads lines of the form `NAME: CONDITION`, or a rule set as the registry's API spells it.
     init(typed text: String) throws {
-        let lines = text.replacing("\u{FEFF}", with: "").split(whereSeparator: \.isNewline).map(Self.trimmed)
+        let lines = text.replacing("\u{FEFF}", with: "").split(whereSeparator: \.isNewline).map(\.trimmingSpaces)
             .filter { !$0.isEmpty }
         do throws(ParseError) {
             if lines.first?.first == "{" {
@@ -34,18 +34,13 @@ extension RuleSet {
     }
 
     private static func condition(_ line: String) throws(ParseError) -> Rule {
-        let sides = line.split(separator: ":", maxSplits: 1).map(trimmed)
+        let sides = line.split(separator: ":", maxSplits: 1).map(\.trimmingSpaces)
         guard sides.count == 2 else {
             throw ParseError("“\(line.prefix(100))” needs a name before it, as in “positive: message.cents > 0”.")
         }
         return try Rule([
             "name": .string(sides[0]), "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": .string(sides[1]),
         ])
-    }
-
-    private static func trimmed(_ text: Substring) -> String {
-        guard let last = text.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-        return String(text[...last].drop(while: \.isWhitespace))
     }
 
     /// What a difference of two versions shows below the schema's text.
