@@ -134,6 +134,7 @@ package struct BrokerServer: Server {
     package func stop() async {
         await observed.companion.withLock { $0 }?.stop()
         await node.leaveCluster()
+        await node.finishForwarding(withinMilliseconds: 5_000)
         await registry.stop()
         await endpoint.shutDown()
         await rpc.drain(withinMilliseconds: 2_000)

@@ -3,6 +3,7 @@
 
 from collections.abc import Iterator
 from contextlib import closing
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -16,12 +17,16 @@ from waiting import PATIENCE, briefly, turns_until, until
 PARTITIONS = range(3)
 
 
+def three_zones(folder: Path, more_settings: dict[str, Any]) -> Cluster:
+    settings = STEADY | more_settings | {
+        "myelin.store.url": f"file://{folder}/store", "offsets.topic.num.partitions": 1,
+        "transaction.state.log.num.partitions": 1}
+    return Cluster(controllers=1, racks=["a", "b", "c"], settings=settings)
+
+
 @pytest.fixture(scope="module")
 def zones(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    settings = STEADY | {
-        "myelin.store.url": f"file://{tmp_path_factory.mktemp('zones')}/store", "myelin.replication.store.linger.ms": 20,
-        "offsets.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1}
-    with closing(Cluster(controllers=1, racks=["a", "b", "c"], settings=settings)) as cluster:
+    with closing(three_zones(tmp_path_factory.mktemp("zones"), {"myelin.replication.store.linger.ms": 20})) as cluster:
         yield cluster.start()
 
 
@@ -59,19 +64,38 @@ def read(cluster: Cluster, topic: str, offset: int, count: int) -> list[list[byt
     return values
 
 
-def test_records_reach_leaders_in_other_zones_through_the_store(zones: Cluster, topic: str) -> None:
-    create(zones, topic)
-    producer = Producer(in_zone(zones) | {"enable.idempotence": True})
+def write_until_the_store_is_used(cluster: Cluster, producer: Producer, topic: str) -> list[bytes]:
+    """Returns the values of each partition. Until the cluster has the store's lease, the calls carry the bytes."""
     sent: list[bytes] = []
 
     def referenced() -> float:
-        return zones.metrics(zones.node("broker", 1))['myelin_forwarded_bytes_total{via="store"}']
+        return cluster.metrics(cluster.node("broker", 1))['myelin_forwarded_bytes_total{via="store"}']
     before = referenced()
-    # Until the cluster has the store's lease, the calls carry the bytes.
     for _ in turns_until(lambda: referenced() > before, "a batch has gone through the store"):
         sent.append(b"%d" % len(sent))
         assert not write(producer, topic, sent[-1])
+    return sent
+
+
+def test_records_reach_leaders_in_other_zones_through_the_store(zones: Cluster, topic: str) -> None:
+    create(zones, topic)
+    sent = write_until_the_store_is_used(zones, Producer(in_zone(zones) | {"enable.idempotence": True}), topic)
     assert read(zones, topic, 0, len(sent)) == [sent] * 3
+
+
+@pytest.mark.long
+def test_a_stopping_entrance_answers_the_batches_that_it_has_taken(tmp_path: Path, topic: str) -> None:
+    slow = {"myelin.replication.store.linger.ms": 2_000, "myelin.replication.store.timeout.ms": 4_000}
+    with closing(three_zones(tmp_path, slow)) as cluster:
+        create(cluster.start(), topic)
+        # A retry would hide a lost answer.
+        producer = Producer(in_zone(cluster) | {"retries": 0})
+        write_until_the_store_is_used(cluster, producer, topic)
+        entrance = cluster.node("broker", 1)
+        producer.produce(topic, b"last", partition=next(one for one in PARTITIONS if cluster.leader(topic, one) != 1))
+        until(lambda: cluster.sample(entrance, "myelin_forward_waiting_bytes") or not producer.flush(0), "the batch has arrived")
+        cluster.stop("broker", 1)
+        assert not producer.refusals()
 
 
 def test_transactions_commit_and_abort(zones: Cluster, topic: str) -> None:

@@ -148,6 +148,19 @@ public final class BrokerNode: Sendable {
         }
     }
 
+    /// Waits for the outcomes of the batches that this broker has forwarded. Their leaders report them to the RPC
+    /// port, which must therefore still be open. After `leaveCluster`, no further batches are forwarded.
+    package func finishForwarding(withinMilliseconds milliseconds: Int64) async {
+        let deadline = shards.loops[0].now.advanced(byMilliseconds: milliseconds)
+        for index in shards.loops.indices {
+            await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
+                shards.loops[index].execute { [shards] in
+                    shards[index].forwarder.whenIdle(orAt: deadline) { done.resume() }
+                }
+            }
+        }
+    }
+
     /// Answers the requests in progress, makes everything durable, and closes the logs. The caller stops the event
     /// loops.
     public func stop(drainingForMilliseconds milliseconds: Int64 = 5_000) async {

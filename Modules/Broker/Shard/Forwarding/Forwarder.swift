@@ -2,7 +2,7 @@
 
 package import ClusterSecurity
 internal import Metadata
-internal import Primitives
+package import Primitives
 internal import RecordBatch
 internal import Settings
 package import WireProtocol
@@ -29,6 +29,7 @@ package final class Forwarder {
 
     /// The memory for requests is the usual bound, but does not cover connections that have closed.
     private static let waitingByteCountMax = 256 << 20
+    private static let idleCheckMilliseconds: Int64 = 10
 
     private unowned let shard: BrokerShard
     private var lanes: [LaneID: ForwardLane] = [:]
@@ -103,6 +104,12 @@ package final class Forwarder {
             }
         }
         return Replicas.ReportAppendsResponse()
+    }
+
+    /// Calls `done` as soon as every batch is answered, and at `deadline` at the latest.
+    package func whenIdle(orAt deadline: Instant, _ done: @escaping () -> Void) {
+        guard shard.metrics.forwarding.waitingByteCount > 0, shard.now < deadline else { return done() }
+        shard.schedule(afterMilliseconds: Self.idleCheckMilliseconds) { [self] in whenIdle(orAt: deadline, done) }
     }
 
     func abandon() { lanes = [:] }
