@@ -19,7 +19,7 @@ from waiting import PATIENCE, briefly, until
 
 # The leader is in rack a and its follower in b, where every client is that does not choose its address.
 LEADER, FOLLOWER = 1, 2
-IN_A, IN_B, ELSEWHERE = "127.0.1.5", "127.0.0.1", "127.0.9.5"
+IN_A, IN_B, WITHOUT_BROKER, ELSEWHERE = "127.0.1.5", "127.0.0.1", "127.0.2.5", "127.0.9.5"
 BATCH = wire.batch([wire.record(b"x" * 1_000)])
 
 
@@ -54,7 +54,8 @@ class Team:
 
 @pytest.fixture(scope="module")
 def site() -> Iterator[tuple[Cluster, Account]]:
-    settings = SETTINGS | STEADY | {"myelin.rack.subnets": "a=127.0.1.0/24,b=127.0.0.0/24"}
+    # The letter case of a subnet's rack does not matter.
+    settings = SETTINGS | STEADY | {"myelin.rack.subnets": "a=127.0.1.0/24,B=127.0.0.0/24,mars=127.0.2.0/24"}
     with closing(Cluster(brokers=2, controllers=1, portals=1, racks=["a", "b"], settings=settings)) as cluster:
         account = Account(cluster.start().node("portal", 1)["portal"], "ann@example.com")
         until(lambda: "__usage" in cluster.metadata().topics, "the brokers count")
@@ -86,6 +87,14 @@ def test_a_rack_counts_in_any_letter_case_and_an_unknown_one_yields_to_the_subne
         with Connection(team.leader, source) as connection:
             answer = cluster_wire.fetch(connection, team.topic, 0, 0, rack=rack)
         assert (answer.error, answer.preferred_replica) == (0, replica), (source, rack)
+
+
+def test_a_subnet_whose_rack_has_no_broker_crosses_racks_and_is_logged(site: tuple[Cluster, Account]) -> None:
+    team = Team(*site, "far")
+    team.write(WITHOUT_BROKER)
+    team.has_used(crossRackBytesIn=1, unknownRackBytes=0)
+    warning = "myelin.rack.subnets puts a client in rack 'mars', which has no broker: the racks are a, b"
+    until(lambda: warning in team.cluster.log("broker", LEADER), "the broker warns")
 
 
 def test_a_consumer_that_reconnects_for_each_fetch_is_served(site: tuple[Cluster, Account]) -> None:

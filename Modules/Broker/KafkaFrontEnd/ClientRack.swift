@@ -11,7 +11,8 @@ package struct ClientRack {
     private static let key = "zone="
     private static let loggedCharacterCountMax = 200
 
-    var ofSubnet: String?
+    /// As `myelin.rack.subnets` spells it.
+    var nameOfSubnet: String?
     /// A connection normally keeps one client id, so its zone is cached until the metadata changes.
     private var clientID: String?
     private var generation: UInt64?
@@ -19,6 +20,7 @@ package struct ClientRack {
     private var zone: String?
     /// The latest `client.rack` and the broker's rack that it names, cached likewise.
     private var stated: (name: String, generation: UInt64, rack: String?)?
+    private var ofSubnet: (generation: UInt64, rack: String)?
 
     /// The longest of `racks` that follows `zone=` as a word of its own. Kafka Streams and others append to a client
     /// id, as in `zone=eu-1a-StreamThread-1`, so the id alone does not show where the name ends.
@@ -33,13 +35,6 @@ package struct ClientRack {
         let countMax = named.map(\.count).max()
         let longest = named.filter { $0.count == countMax }
         return longest.first { clientID.contains("=" + $0) } ?? longest.min()
-    }
-
-    /// The one of `racks` that a `client.rack` names. Letter case counts as it does for a zone.
-    package static func rack(named name: String, among racks: [String]) -> String? {
-        guard !racks.contains(name) else { return name }
-        let lowercased = name.lowercased()
-        return racks.filter { $0.lowercased() == lowercased }.min()
     }
 
     /// In lower case. Nil unless `zone=` begins a word.
@@ -63,9 +58,9 @@ package struct ClientRack {
         guard mentionsZone, let id else { return nil }
         if case let current = KafkaService.of(shard).routeGeneration, current != generation {
             let hasWarned = generation != nil && zone == nil
-            let racks: [String] = shard.image.brokers().compactMap(\.rack)
+            let racks = BrokerRacks(on: shard)
             generation = current
-            zone = Self.zone(in: id, among: racks)
+            zone = Self.zone(in: id, among: racks.names)
             if zone == nil, !hasWarned { Self.warn(about: id, racks: racks, on: shard) }
         }
         return zone
@@ -74,19 +69,26 @@ package struct ClientRack {
     fileprivate mutating func findRack(named name: String, on shard: BrokerShard) -> String? {
         let current = KafkaService.of(shard).routeGeneration
         if let stated, stated.generation == current, stated.name == name { return stated.rack }
-        let racks: [String] = shard.image.brokers().compactMap(\.rack)
-        let found = Self.rack(named: name, among: racks)
+        let found = BrokerRacks(on: shard).rack(named: name)
         stated = (name: name, generation: current, rack: found)
         return found
     }
 
+    fileprivate mutating func findRackOfSubnet(on shard: BrokerShard) -> String? {
+        guard let nameOfSubnet else { return nil }
+        let current = KafkaService.of(shard).routeGeneration
+        if let ofSubnet, ofSubnet.generation == current { return ofSubnet.rack }
+        let found = BrokerRacks.rack(ofSubnet: nameOfSubnet, on: shard)
+        ofSubnet = (generation: current, rack: found)
+        return found
+    }
+
     /// All clients share one rate limit, so their ids take no memory.
-    private static func warn(about clientID: String, racks: [String], on shard: BrokerShard) {
-        let names = Set(racks).sorted().joined(separator: ", ")
-        let known = racks.isEmpty ? "no broker has a rack" : "the racks are \(names)"
+    private static func warn(about clientID: String, racks: BrokerRacks, on shard: BrokerShard) {
+        let shortened = clientID.prefix(loggedCharacterCountMax)
         shard.logger.warning(
-            "client '\(clientID.prefix(loggedCharacterCountMax))' names an unknown zone, which is ignored: \(known)",
-            limitedBy: "unknown zone")
+            "client '\(shortened)' names an unknown zone, which is ignored: \(racks.summary)", limitedBy: "unknown zone"
+        )
     }
 }
 
@@ -95,7 +97,7 @@ extension RequestContext {
     package var zone: String? { connection.rack.findZone(of: clientID, on: connection.shard) }
 
     /// The client's rack, unless the request itself has one.
-    var rack: String? { zone ?? connection.rack.ofSubnet }
+    var rack: String? { zone ?? connection.rack.findRackOfSubnet(on: connection.shard) }
 
     /// A fetch's `client.rack` as the brokers spell it. Empty if no broker has it and `rack` can stand in for it.
     func resolve(rackID: String) -> String {

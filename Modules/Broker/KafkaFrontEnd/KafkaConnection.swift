@@ -131,7 +131,7 @@ package final class KafkaConnection: FrameHandler {
     package func opened(on stream: any ClientStream, by client: ClientIdentity? = nil) {
         self.stream = stream
         self.client = client ?? ClientIdentity(host: stream.peerHost, listener: listener?.name ?? "")
-        rack.ofSubnet = shard.node.rackSubnets.rack(of: self.client.host)
+        rack.nameOfSubnet = shard.node.rackSubnets.rack(of: self.client.host)
         if case .sasl = self.client.proof { kafka.loggedInConnections[ObjectIdentifier(self)] = self }
     }
 

@@ -73,7 +73,8 @@ package struct EventAppender {
         for (batch, outcome) in zip(request.batches, outcomes) where outcome.errorCode == 0 {
             byteCount += batch.bytes.count
         }
-        for rack in [shard.node.rackSubnets.rack(of: request.host), shard.image.broker(leader)?.rack] {
+        let sender = shard.node.rackSubnets.rack(of: request.host).map { BrokerRacks.rack(ofSubnet: $0, on: shard) }
+        for rack in [sender, shard.image.broker(leader)?.rack] {
             transfers.received(byteCount, for: request.topicID, from: request.user, RackCrossing(from: rack, to: own))
         }
     }

@@ -2,6 +2,7 @@
 
 import KafkaFrontEnd
 import Primitives
+import Shard
 import Testing
 
 @Suite("the rack of a client")
@@ -20,7 +21,7 @@ struct ClientRackTests {
     @Test("letter case decides between racks that differ in nothing else", arguments: ["eu", "EU"])
     func letterCase(rack: String) {
         #expect(ClientRack.zone(in: "zone=\(rack)", among: ["eu", "EU"]) == rack)
-        #expect(ClientRack.rack(named: rack, among: ["eu", "EU"]) == rack)
+        #expect(BrokerRacks(["eu", "EU"]).rack(named: rack) == rack)
     }
 
     /// The indices of the fetches that the leader serves itself.
