@@ -8,7 +8,8 @@ package enum ReplicationVia: String, Choice {
     /// What a team has to know before it chooses `store`.
     package static let storeCaution =
         "Writes then wait for the object store, at times for seconds. Give the producers idempotence, a longer "
-        + "request timeout and larger batches first. See docs/reference/zone-savings.md."
+        + "request timeout and larger batches first. Share consumers fail if their client.id has zone=. "
+        + "See docs/reference/zone-savings.md."
 
     /// Whether this value of this setting makes a topic replicate through the store.
     package static func isStore(_ name: String, _ value: String) -> Bool {
@@ -48,7 +49,7 @@ package struct ProducerTuning: APIBody {
         ],
         advice: [
             "Do not wait or flush after each record.",
-            "To keep a Kafka producer in its zone, add \(ProducerTuning.zoneSetting).",
+            "To keep a Kafka producer in its zone, add \(ProducerTuning.zoneSetting). Share consumers must name no zone.",
             "An idempotent librdkafka producer is slow if it writes to many partitions.",
         ])
 
