@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ClusterSecurity
 import Composition
+import Foundation
 package import NodeRuntime
 package import Settings
 package import Transport
@@ -24,6 +25,8 @@ package struct PortalIdentity: Sendable {
         memory = try SecurityMemory(in: dataDirectory, of: .portal, settings, log: log)
         credentials = try NodeSecurity(settings, role: .portal, log: log).credentials
         if credentials.tls != nil {
+            // The check saves what it learns. If the folder cannot be created, the process says so when it opens it.
+            try? FileManager.default.createDirectory(atPath: dataDirectory, withIntermediateDirectories: true)
             try await SecurityWatch.check(settings, against: cluster, credentials, for: memory)
         } else if try await Self.requiresTLS(cluster) {
             throw MissingSafeguards([.rpcTLS])

@@ -2,6 +2,7 @@
 """What a cluster remembers of its security: the settings that its nodes must have, and the certificates it has revoked."""
 
 import json
+import shutil
 import socket
 import ssl
 import subprocess
@@ -64,6 +65,14 @@ def refusal(node, *settings):
         capture_output=True, text=True, timeout=PATIENCE, env=clean_environment())
     assert done.returncode != 0, done.stderr
     return done.stderr
+
+
+def test_a_portal_saves_its_safeguards_in_a_folder_that_does_not_exist_yet(secure: Cluster) -> None:
+    secure.stop("portal", 1)
+    shutil.rmtree(secure.node("portal", 1)["data"])
+    secure.begin("portal", 1)
+    until(lambda: remembered(secure.node("portal", 1)), "the portal has saved its safeguards")
+    assert "cannot be saved" not in secure.log("portal", 1)
 
 
 def test_a_revocation_reaches_every_port_and_no_node_restarts_in_plaintext(secure):
