@@ -107,7 +107,10 @@ class Reader:
         return commands
 
     def wait_until_healthy(self) -> None:
-        until("a healthy cluster", lambda: self.ask("cluster health", None)["status"] == "healthy")
+        try:
+            until("a healthy cluster", lambda: self.ask("cluster health", None)["status"] == "healthy")
+        except TimeoutError as error:
+            raise TimeoutError(f"{error}:\n{self.tool('cluster health', None)}") from None
 
     def wait_until_it_passes(self, arguments: str) -> None:
         """A check of the tool must exit with 0 within five minutes, and nothing is done to help it."""
