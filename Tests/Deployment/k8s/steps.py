@@ -56,6 +56,8 @@ def sign_in(reader: Reader) -> None:
 
 def doctor(reader: Reader) -> None:
     reader.wait_until_healthy()
+    # An internal topic that is older than the last broker gets its other replicas at the next step of balancing.
+    until("all replicas", lambda: not reader.ask("doctor uneven-replication", None)["findings"])
     assert reader.obey_doctor(), "the doctor prescribes nothing, so this step tests nothing"
     diagnose, *others = manual.commands(PAGE, "The tool and the portal")
     findings = json.loads(reader.run(f"{diagnose} --output json", None))["findings"]
