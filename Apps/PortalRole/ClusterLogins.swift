@@ -49,8 +49,8 @@ package struct ClusterLogins: Sendable {
 
     /// Whether a broker lets the user log in with the password. The broker audits the login, and delays a refusal.
     private func verify(_ password: String, of user: String) async throws(LoginFault) -> Bool {
-        let users = try await askAsPortal { admin throws(RPCError) in try await admin.users() }
-        let known = users.first { $0.name == user }?.credentials.last.flatMap { SaslMechanism(rawValue: $0.mechanism) }
+        let found = try await askAsPortal { admin throws(RPCError) in try await admin.user(named: user) }
+        let known = found?.credentials.last.flatMap { SaslMechanism(rawValue: $0.mechanism) }
         // An unknown user is tried too, so that the answer takes as long as for a wrong password.
         let credentials = RPCCredentials(tls: visitorTLS, login: (user, password, known ?? .scramSHA512))
         return try await ask(as: .client(), credentials) { admin throws(RPCError) in

@@ -13,7 +13,12 @@ public struct SecurityImage: Equatable, Sendable {
 
     /// The rules indexed by principal, for fast authorization. `subjects` indexes the same rules by resource.
     var rights: PersistentDictionary<Principal, PatternTable<AccessRights>> = [:]
-    private var subjects = PatternTable<PersistentDictionary<Principal, AccessRights>>(empty: [:])
+    private(set) var subjects = PatternTable<PersistentDictionary<Principal, AccessRights>>(empty: [:])
+    /// The keys of `rights` and of `subjects`.
+    private(set) var sortedPrincipals = PersistentSortedSet<Principal>()
+    private(set) var sortedPatterns = PersistentSortedSet<ResourcePattern>()
+    /// The keys of `credentials` and `roles` together.
+    private var sortedUsers = PersistentSortedSet<Principal>()
     /// The topic of each bound rule.
     private var bindings: PersistentDictionary<AccessControlEntry, TopicID> = [:]
     /// One or two for each user and mechanism, oldest first.
@@ -55,9 +60,11 @@ public struct SecurityImage: Equatable, Sendable {
         case .roleGranted(let role, let member):
             guard !isMember(member, of: role) else { return }
             roles[member] = (roles[member, default: []] + [.role(role)]).sorted()
+            index(member)
         case .roleRevoked(let role, let member):
             let left = roles[member, default: []].filter { $0 != .role(role) }
             roles[member] = left.isEmpty ? nil : left
+            index(member)
         case .floorSet(let floor, let role): floors[role] = floor.isEmpty ? nil : floor
         case .certificateRevoked(let certificate):
             if !hasRevoked(certificate.id) { revocations[certificate.id] = certificate }
@@ -77,15 +84,25 @@ public struct SecurityImage: Equatable, Sendable {
         credentials[user, default: [:]][mechanism] = new
         if credentials[user]?.isEmpty == true { credentials[user] = nil }
         if credentials.isEmpty { decoySecret = [] }
+        index(user)
+    }
+
+    private mutating func index(_ user: Principal) {
+        sortedUsers.set(user, isMember: credentials[user] != nil || roles[user] != nil)
     }
 
     private mutating func change(
         _ entry: AccessControlEntry, by count: Int, _ change: (inout AccessRights) -> Void
     ) {
+        let (hadPrincipal, hadPattern) = (rights[entry.principal] != nil, !subjects[entry.pattern].isEmpty)
         change(&rights[entry.principal, default: PatternTable(empty: AccessRights())][entry.pattern])
         let changed = rights[entry.principal]?[entry.pattern]
         subjects[entry.pattern][entry.principal] = changed?.isEmpty == false ? changed : nil
         if rights[entry.principal]?.isEmpty == true { rights[entry.principal] = nil }
+        if !hadPrincipal || rights[entry.principal] == nil {
+            sortedPrincipals.set(entry.principal, isMember: count > 0)
+        }
+        if !hadPattern || subjects[entry.pattern].isEmpty { sortedPatterns.set(entry.pattern, isMember: count > 0) }
         entryCount += count
         if entry.operation == .readMasked { maskedEntryCount += count }
     }
@@ -150,6 +167,16 @@ public struct SecurityImage: Equatable, Sendable {
 
     /// Users who can log in with SCRAM, sorted.
     public func users() -> [String] { credentials.keys.sorted().map(\.name) }
+
+    /// The users who can log in or have a role, sorted. They are found only as the caller takes them.
+    ///
+    /// - Parameter prefixes: Unless it is empty, only the names that begin with one of these are included.
+    public func knownUsers(after name: String? = nil, withPrefixes prefixes: [String] = []) -> AnySequence<Principal> {
+        let last = name.map(Principal.user)
+        let users = sortedUsers.elements(
+            from: last, withPrefixes: prefixes.map { Principal.user($0).description }, name: \.description)
+        return AnySequence(users.lazy.drop { $0 == last })
+    }
 
     /// The user's credentials for a mechanism, oldest first.
     public func credentials(of user: String, _ mechanism: SaslMechanism) -> [ScramCredential] {

@@ -18,13 +18,17 @@ public struct GroupCensus: Sendable {
 
     private let filter: ListFilter
     private let topics: Set<String>
+    private let prefixes: [String]
     /// One part for each coordinator, so that a copy of the census is cheap to extend.
     private var parts: [[Entry]] = []
 
-    /// - Parameter topics: Unless it is empty, the census skips the groups that cannot be readers of these topics.
-    public init(_ request: ListRequest = ListRequest(), readersOf topics: Set<String> = []) {
+    /// - Parameters:
+    ///   - topics: Unless it is empty, the census skips the groups that cannot be readers of these topics.
+    ///   - prefixes: Unless it is empty, the census skips the groups whose ids begin with none of these.
+    public init(_ request: ListRequest = ListRequest(), readersOf topics: Set<String> = [], prefixes: [String] = []) {
         filter = ListFilter(request)
         self.topics = topics
+        self.prefixes = prefixes
     }
 
     public var count: Int { parts.reduce(0) { $0 + $1.count } }
@@ -35,7 +39,10 @@ public struct GroupCensus: Sendable {
 
     public mutating func add(_ coordinator: GroupCoordinator) {
         var part: [Entry] = []
-        coordinator.groups.forEach { _, group in
+        coordinator.groups.forEach { id, group in
+            guard prefixes.isEmpty || prefixes.contains(where: { id.rawValue.utf8.starts(with: $0.utf8) }) else {
+                return
+            }
             guard filter.admits(group), topics.isEmpty || group.mayRead(topics) else { return }
             part.append(
                 Entry(

@@ -82,6 +82,10 @@ public struct TransactionFilter: Equatable, Sendable {
     public var producerIDs: Set<ProducerID> = []
     /// Matches only transactions that began more than this long ago.
     public var olderThanMilliseconds: Int64?
+    /// Matches only the ids that begin with one of these.
+    public var prefixes: [String] = []
+    /// Matches only the ids that follow this one.
+    public var after: String?
 
     public init() {}
 }

@@ -204,7 +204,10 @@ extension TransactionCoordinator {
     }
 
     private func list(_ filter: TransactionFilter) -> [ListedTransaction] {
-        transactions.filter { _, transaction in
+        transactions.filter { id, transaction in
+            if let after = filter.after, id.rawValue <= after { return false }
+            let hasPrefix = filter.prefixes.contains { id.rawValue.utf8.starts(with: $0.utf8) }
+            guard filter.prefixes.isEmpty || hasPrefix else { return false }
             let metadata = transaction.metadata
             guard metadata.producerEpoch != .none else { return false }
             guard filter.states.isEmpty || filter.states.contains(metadata.state) else { return false }

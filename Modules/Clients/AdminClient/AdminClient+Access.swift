@@ -12,7 +12,28 @@ extension AdminClient {
     public func accessRules(
         _ filter: Admin.AccessRule = Admin.AccessRule()
     ) async throws(RPCError) -> Admin.AccessListResponse {
-        try await call(Admin.accessList, .with { $0.filter = filter })
+        try await accessRules(matching: .with { $0.filter = filter })
+    }
+
+    /// The access rules of some principals. It costs the broker only as much as these have rules.
+    ///
+    /// - Parameter principals: Empty means all.
+    public func accessRules(
+        of principals: [Principal], _ filter: Admin.AccessRule = Admin.AccessRule()
+    ) async throws(RPCError) -> Admin.AccessListResponse {
+        var request = Admin.AccessListRequest.with {
+            ($0.filter, $0.principals) = (filter, principals.map(\.description))
+        }
+        // An older broker can filter by one principal.
+        if principals.count == 1, filter.principal.isEmpty { request.filter.principal = request.principals[0] }
+        return try await accessRules(matching: request)
+    }
+
+    /// The access rules that pass all filters of a request, such as prefixes of principals and resources.
+    public func accessRules(matching request: Admin.AccessListRequest) async throws(RPCError)
+        -> Admin.AccessListResponse
+    {
+        try await allPages(of: Admin.accessList, request)
     }
 
     /// Atomically adds access rules and removes those that `filters` select.
@@ -28,14 +49,17 @@ extension AdminClient {
     }
 
     /// The users who can log in or have a role, sorted by name.
-    public func users() async throws(RPCError) -> [Admin.UserInfo] {
-        try await call(Admin.userList, Admin.UserListRequest()).users
+    ///
+    /// - Parameters:
+    ///   - prefixes: The names begin with one of these; empty includes all.
+    ///   - hasRoles: Whether to include only the users that have a role.
+    public func users(prefixes: [String] = [], hasRoles: Bool = false) async throws(RPCError) -> [Admin.UserInfo] {
+        try await allPages(of: Admin.userList, .with { ($0.prefixes, $0.hasRoles) = (prefixes, hasRoles) }).users
     }
 
     /// The user of this name; nil if it can neither log in nor has a role.
     public func user(named name: String) async throws(RPCError) -> Admin.UserInfo? {
-        // An older node answers with all users.
-        try await call(Admin.userList, .with { $0.name = name }).users.first { Principal.user($0.name) == .user(name) }
+        try await allPages(of: Admin.userList, .with { $0.name = name }).users.first
     }
 
     /// Replaces all passwords that a user has for a mechanism. Connections that logged in with them are closed. Only

@@ -9,15 +9,30 @@ public import WireProtocol
 extension AdminClient {
     /// An authorizer that decides as the cluster's does; nil if the cluster allows everything.
     ///
-    /// - Parameter filter: Selects the rules that the authorizer knows. An empty field matches everything.
+    /// - Parameters:
+    ///   - filter: Selects the rules that the authorizer knows. An empty field matches everything.
+    ///   - users: The users whose roles it knows; nil means all.
     public func authorizer(
-        knowing filter: Admin.AccessRule = Admin.AccessRule()
+        knowing filter: Admin.AccessRule = Admin.AccessRule(), rolesOf users: [String]? = nil
     ) async throws(RPCError) -> Authorizer? {
-        let answer = try await accessRules(filter)
-        guard answer.isEnforced else { return nil }
+        try await authorizer(knowingAnyOf: [filter], rolesOf: users)
+    }
+
+    /// The same with the rules that any of several filters selects.
+    public func authorizer(
+        knowingAnyOf filters: [Admin.AccessRule], rolesOf users: [String]? = nil
+    ) async throws(RPCError) -> Authorizer? {
         var image = SecurityImage()
-        for entry in answer.rules.compactMap({ AccessControlEntry($0) }) { image.replay(.entryAdded(entry)) }
-        for user in try await users() {
+        for filter in filters {
+            let answer = try await accessRules(filter)
+            guard answer.isEnforced else { return nil }
+            for entry in answer.rules.compactMap({ AccessControlEntry($0) }) { image.replay(.entryAdded(entry)) }
+        }
+        var members = users == nil ? try await self.users(hasRoles: true) : []
+        for name in users ?? [] {
+            if let user = try await user(named: name) { members.append(user) }
+        }
+        for user in members {
             for role in user.roles { image.replay(.roleGranted(role, to: .user(user.name))) }
         }
         return Authorizer(try await accessPolicy(), image)

@@ -61,7 +61,7 @@ extension AdminClient {
     ///
     /// - Parameter topics: The topics to include; empty includes all.
     public func partitionMoves(of topics: [String] = []) async throws(RPCError) -> Admin.PartitionMoveListResponse {
-        try await call(Admin.partitionMoveList, .with { $0.topics = topics })
+        try await allPages(of: Admin.partitionMoveList, .with { $0.topics = topics })
     }
 
     /// Runs leader elections. Each partition succeeds or fails independently.

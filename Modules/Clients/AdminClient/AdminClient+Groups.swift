@@ -17,13 +17,16 @@ extension AdminClient {
 
     /// Like `groups`, with the brokers whose groups are missing.
     ///
-    /// - Parameter memberlessCountMax: Of the groups without members, each broker lists only so many, the most active.
+    /// - Parameters:
+    ///   - prefixes: The ids begin with one of these; empty includes all.
+    ///   - memberlessCountMax: Of the groups without members, each broker lists only so many, the most active.
     public func groupList(
-        states: [String] = [], types: [String] = [], memberlessCountMax: Int32? = nil
+        states: [String] = [], types: [String] = [], prefixes: [String] = [], memberlessCountMax: Int32? = nil
     ) async throws(RPCError) -> Admin.GroupListResponse {
         var request = Admin.GroupListRequest()
         request.states = states
         request.types = types
+        request.prefixes = prefixes
         request.memberlessCountMax = memberlessCountMax
         return try await allPages(of: Admin.groupList, request)
     }
@@ -48,22 +51,6 @@ extension AdminClient {
         request.topics = topics
         request.memberlessCountMax = memberlessCountMax
         return try await allPages(of: Admin.groupLag, request).groups
-    }
-
-    private func allPages<Request: GroupPageRequest, Response: GroupPage>(
-        of method: UnaryMethod<Request, Response>, _ request: Request
-    ) async throws(RPCError) -> Response {
-        var request = request
-        request.isPaged = true
-        var whole = try await call(method, request)
-        while whole.hasMore, let last = whole.groups.last?.groupID, last != request.after {
-            request.after = last
-            var page = try await call(method, request)
-            // After a new connection the answer may come from an older broker, which sends all groups.
-            page.groups.removeAll { $0.groupID <= last }
-            whole.append(page)
-        }
-        return whole
     }
 
     /// Resets the committed offsets of a group that has no members. Each partition succeeds or fails independently.

@@ -4,9 +4,11 @@ public import AdminProtocol
 public import WireProtocol
 
 extension AdminClient {
-    /// All quotas that are set, sorted by tenant, then user, then client id, then address.
-    public func quotas() async throws(RPCError) -> [Admin.QuotaInfo] {
-        try await call(Admin.quotaList, Admin.QuotaListRequest()).quotas
+    /// The quotas that are set, sorted by tenant, then user, then client id, then address.
+    ///
+    /// - Parameter parts: Only the entities that have all of these parts are included.
+    public func quotas(with parts: [Admin.QuotaEntityPart] = []) async throws(RPCError) -> [Admin.QuotaInfo] {
+        try await allPages(of: Admin.quotaList, .with { $0.parts = parts }).quotas
     }
 
     /// Atomically changes the quotas of one entity.

@@ -12,7 +12,7 @@ extension AdminClient {
     ///
     /// - Parameter topics: Empty means all tiered topics.
     public func tierStatus(of topics: [String] = []) async throws(RPCError) -> Admin.TierStatusResponse {
-        try await call(Admin.tierStatus, .with { $0.topics = topics })
+        try await allPages(of: Admin.tierStatus, .with { $0.topics = topics })
     }
 
     /// Has the leaders upload all that is stable, and returns their state when that is done or after a few seconds.
@@ -51,8 +51,8 @@ extension AdminClient {
     public func restorableTopics(
         named name: String = "", includingLost: Bool = false
     ) async throws(RPCError) -> [Admin.RestorableTopic] {
-        try await call(
-            Admin.restorableList, .with { ($0.name, $0.includesLost) = (name, includingLost) },
+        try await allPages(
+            of: Admin.restorableList, .with { ($0.name, $0.includesLost) = (name, includingLost) },
             withinMilliseconds: includingLost ? Self.listingMilliseconds : nil
         ).topics
     }

@@ -12,22 +12,29 @@ extension AdminClient {
         _ names: [String] = [], includingInternal: Bool = false
     ) async throws(RPCError) -> [Admin.TopicSummary] {
         let request = Admin.TopicListRequest.with { ($0.names, $0.includesInternal) = (names, includingInternal) }
-        return try await call(Admin.topicList, request).topics
+        return try await allPages(of: Admin.topicList, request).topics
     }
 
     /// Like `topics`, but without sizes. It costs the brokers little, and waits for no broker that is down.
+    ///
+    /// - Parameter prefixes: The names begin with one of these; empty includes all.
     public func topicsWithoutSizes(
-        _ names: [String] = [], includingInternal: Bool = false
+        _ names: [String] = [], prefixes: [String] = [], includingInternal: Bool = false
     ) async throws(RPCError) -> [Admin.TopicSummary] {
         let request = Admin.TopicListRequest.with {
-            ($0.names, $0.includesInternal, $0.skipsReplicas) = (names, includingInternal, true)
+            ($0.names, $0.prefixes, $0.includesInternal, $0.skipsReplicas) = (names, prefixes, includingInternal, true)
         }
-        return try await call(Admin.topicList, request).topics
+        return try await allPages(of: Admin.topicList, request).topics
     }
 
     /// A summary of each topic, and the brokers whose figures are missing from the summaries.
-    public func topicList(includingInternal: Bool = false) async throws(RPCError) -> Admin.TopicListResponse {
-        try await call(Admin.topicList, .with { $0.includesInternal = includingInternal })
+    ///
+    /// - Parameter prefixes: The names begin with one of these; empty includes all.
+    public func topicList(
+        prefixes: [String] = [], includingInternal: Bool = false
+    ) async throws(RPCError) -> Admin.TopicListResponse {
+        try await allPages(
+            of: Admin.topicList, .with { ($0.prefixes, $0.includesInternal) = (prefixes, includingInternal) })
     }
 
     /// The details of topics, in the order requested. An unknown name yields an item with an error.
@@ -116,6 +123,6 @@ extension AdminClient {
             $0.filter = filter
             $0.includesInternal = includingInternal
         }
-        return try await call(Admin.partitionList, request).partitions
+        return try await allPages(of: Admin.partitionList, request).partitions
     }
 }

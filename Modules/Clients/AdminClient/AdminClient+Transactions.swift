@@ -16,11 +16,15 @@ extension AdminClient {
     }
 
     /// Like `transactions`, with the brokers whose ids are missing.
+    ///
+    /// - Parameter prefixes: The ids begin with one of these; empty includes all.
     public func transactionList(
-        states: [String] = [], olderThanMilliseconds: Int64? = nil
+        states: [String] = [], olderThanMilliseconds: Int64? = nil, prefixes: [String] = []
     ) async throws(RPCError) -> Admin.TransactionListResponse {
-        try await call(
-            Admin.transactionList, .with { ($0.states, $0.olderThanMilliseconds) = (states, olderThanMilliseconds) })
+        let request = Admin.TransactionListRequest.with {
+            ($0.states, $0.olderThanMilliseconds, $0.prefixes) = (states, olderThanMilliseconds, prefixes)
+        }
+        return try await allPages(of: Admin.transactionList, request)
     }
 
     /// The details of transactional ids, in the order requested.

@@ -6,6 +6,9 @@ package struct NamePattern: Sendable {
 
     package init(_ text: String) { pattern = Array(text) }
 
+    /// What every matching name begins with.
+    package var prefix: String { String(pattern.prefix { $0 != "*" && $0 != "?" }) }
+
     package func matches(_ name: String) -> Bool {
         let name = Array(name)
         var (position, index) = (0, 0)

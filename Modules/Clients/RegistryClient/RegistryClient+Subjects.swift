@@ -69,17 +69,4 @@ extension RegistryClient {
             return nil
         }
     }
-
-    /// All elements of a list, asked for in pages that fit an answer over RPC even with the longest names.
-    func list(_ path: [String], query: [(String, String)], pageSize: Int = 1_000) async throws -> [JSONValue] {
-        var elements: [JSONValue] = []
-        while true {
-            let paging = [("offset", "\(elements.count)"), ("limit", "\(pageSize)")]
-            let page = try JSONFields.elements(of: await call("GET", path, query: query + paging))
-            // A registry that does not know paging answers with the whole list each time.
-            if let first = page.first, first == elements.first { return elements }
-            elements += page
-            if page.count != pageSize { return elements }
-        }
-    }
 }

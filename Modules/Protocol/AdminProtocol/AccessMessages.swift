@@ -28,6 +28,16 @@ extension Admin {
     /// Asks for the access rules that match a filter.
     public struct AccessListRequest: Message {
         public var filter = AccessRule()  // field 1
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 2
+        /// The last rule of the previous page.
+        public var after: AccessRule?  // field 3
+        /// Limits the result to the rules of these principals; empty means all.
+        public var principals: [String] = []  // field 4
+        /// Limits it to the principals that begin with this, such as `Role:` or `User:shop.`.
+        public var principalPrefix = ""  // field 5
+        /// Limits it to the resource names that begin with one of these; empty means all.
+        public var resourcePrefixes: [String] = []  // field 6
         public init() {}
     }
 
@@ -38,6 +48,8 @@ extension Admin {
         public var isEnforced = false  // field 2
         /// Whether the cluster's metadata level lets it bind rules to topics. If not, it stores them unbound.
         public var bindsRules = false  // field 3
+        /// Whether another page follows.
+        public var hasMore = false  // field 4
         public init() {}
     }
 
@@ -81,12 +93,22 @@ extension Admin {
     public struct UserListRequest: Message {
         /// Asks for this user only.
         public var name: String?  // field 1
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 2
+        /// The last user of the previous page.
+        public var after: String?  // field 3
+        /// Limits the result to the names that begin with one of these; empty means all.
+        public var prefixes: [String] = []  // field 4
+        /// Limits it to the users that have a role.
+        public var hasRoles = false  // field 5
         public init() {}
     }
 
     public struct UserListResponse: Message {
         /// By name.
         public var users: [UserInfo] = []  // field 1
+        /// Whether another page follows.
+        public var hasMore = false  // field 2
         public init() {}
     }
 

@@ -22,12 +22,22 @@ extension Admin.GroupLag {
     public var unansweredPartitionCount: Int { partitions.count { $0.error != nil } }
 
     /// Sets the sums from the partitions.
+    ///
+    /// It makes one pass, since this module is not optimized and a listing has a partition for every committed offset.
     public mutating func sumUp() {
-        let known = partitions.filter { $0.recordLag != nil }
-        let isAnythingLeftOut = uncommitted.partitionCount + unansweredPartitionCount > 0
-        guard !known.isEmpty || !isAnythingLeftOut else { return (recordLag, timeLagMilliseconds) = (-1, -1) }
-        recordLag = known.compactMap(\.recordLag).clampedSum()
-        let behind = known.filter { $0.recordLag != 0 }
-        timeLagMilliseconds = behind.isEmpty ? 0 : behind.compactMap(\.timeLagMilliseconds).max() ?? -1
+        var (isAnyKnown, isAnyBehind, isAnyLeftOut) = (false, false, false)
+        var oldest: Int64?
+        recordLag = 0
+        for partition in partitions {
+            if partition.uncommittedRecordCount ?? 1 > 0 { isAnyLeftOut = true }
+            guard let lag = partition.recordLag else { continue }
+            isAnyKnown = true
+            recordLag = recordLag.clampedPlus(lag)
+            guard lag != 0 else { continue }
+            isAnyBehind = true
+            if let age = partition.timeLagMilliseconds, age > oldest ?? .min { oldest = age }
+        }
+        timeLagMilliseconds = isAnyBehind ? oldest ?? -1 : 0
+        if isAnyLeftOut, !isAnyKnown { (recordLag, timeLagMilliseconds) = (-1, -1) }
     }
 }

@@ -18,6 +18,8 @@ extension Admin {
         public var after: String?  // field 5
         /// If it is set, each broker includes only this many groups without members: the most active ones.
         public var memberlessCountMax: Int32?  // field 6
+        /// Limits the result to the ids that begin with one of these; empty means all.
+        public var prefixes: [String] = []  // field 7
         public init() {}
     }
 

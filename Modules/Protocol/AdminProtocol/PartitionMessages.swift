@@ -49,6 +49,10 @@ extension Admin {
     public struct PartitionMoveListRequest: Message {
         /// Limits the result to these topics; empty means all.
         public var topics: [String] = []  // field 1
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 2
+        /// The last partition of the previous page.
+        public var after: PartitionCursor?  // field 3
         public init() {}
     }
 
@@ -58,6 +62,8 @@ extension Admin {
         public var moves: [PartitionMoveProgress] = []  // field 1
         /// Brokers that did not say how far they are, ascending by id.
         public var unreachable: [BrokerFailure] = []  // field 2
+        /// Whether another page follows.
+        public var hasMore = false  // field 3
         public init() {}
     }
 

@@ -35,12 +35,20 @@ extension Admin {
 
     /// Which quotas are set.
     public struct QuotaListRequest: Message {
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 1
+        /// The last entity of the previous page.
+        public var after: QuotaInfo?  // field 2
+        /// Limits the result to the entities that have all of these parts.
+        public var parts: [QuotaEntityPart] = []  // field 3
         public init() {}
     }
 
     public struct QuotaListResponse: Message {
         /// By tenant, then user, then client id, then address.
         public var quotas: [QuotaInfo] = []  // field 1
+        /// Whether another page follows.
+        public var hasMore = false  // field 2
         public init() {}
     }
 

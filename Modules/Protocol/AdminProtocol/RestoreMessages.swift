@@ -10,6 +10,10 @@ extension Admin {
         public var name = ""  // field 1
         /// Also searches the object store for topics that this cluster does not know.
         public var includesLost = false  // field 2
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 3
+        /// The last topic of the previous page.
+        public var after: RestorableTopic?  // field 4
         public init() {}
     }
 
@@ -17,6 +21,8 @@ extension Admin {
     public struct RestorableListResponse: Message {
         /// Ascending by name, then the newest first.
         public var topics: [RestorableTopic] = []  // field 1
+        /// Whether another page follows.
+        public var hasMore = false  // field 2
         public init() {}
     }
 

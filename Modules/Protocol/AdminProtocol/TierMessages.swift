@@ -10,6 +10,10 @@ extension Admin {
         public var topics: [String] = []  // field 1
         /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false  // field 2
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 3
+        /// The last partition of the previous page.
+        public var after: PartitionCursor?  // field 4
         public init() {}
     }
 
@@ -19,6 +23,8 @@ extension Admin {
         public var brokers: [StoreState] = []  // field 1
         /// Ascending by topic name, then index.
         public var partitions: [TierPartition] = []  // field 2
+        /// Whether another page follows.
+        public var hasMore = false  // field 3
         public init() {}
     }
 

@@ -12,6 +12,12 @@ extension Admin {
         public var includesInternal = false  // field 2
         /// Answers from the metadata alone, without a look at any replica. Sizes are then −1, and `tier` is nil.
         public var skipsReplicas = false  // field 3
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 4
+        /// The last topic of the previous page.
+        public var after: String?  // field 5
+        /// Limits the result to the names that begin with one of these; empty means all.
+        public var prefixes: [String] = []  // field 6
         public init() {}
     }
 
@@ -21,6 +27,8 @@ extension Admin {
         public var topics: [TopicSummary] = []  // field 1
         /// Brokers that did not answer and whose data is therefore missing, ascending by id.
         public var unreachable: [BrokerFailure] = []  // field 2
+        /// Whether another page follows.
+        public var hasMore = false  // field 3
         public init() {}
     }
 
@@ -158,6 +166,17 @@ extension Admin {
         public var filter = PartitionFilter.unspecified  // field 2
         /// Whether to include the partitions of internal topics.
         public var includesInternal = false  // field 3
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 4
+        /// The last partition of the previous page.
+        public var after: PartitionCursor?  // field 5
+        public init() {}
+    }
+
+    /// Where a page of partitions has ended.
+    public struct PartitionCursor: Message {
+        public var topic = ""  // field 1
+        public var partition = PartitionIndex(0)  // field 2
         public init() {}
     }
 
@@ -181,6 +200,8 @@ extension Admin {
     public struct PartitionListResponse: Message {
         /// Ascending by topic name, then index.
         public var partitions: [PartitionInfo] = []  // field 1
+        /// Whether another page follows.
+        public var hasMore = false  // field 2
         public init() {}
     }
 

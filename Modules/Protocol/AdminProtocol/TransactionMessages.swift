@@ -12,6 +12,12 @@ extension Admin {
         public var olderThanMilliseconds: Int64?  // field 2
         /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false  // field 3
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 4
+        /// The last id of the previous page.
+        public var after: String?  // field 5
+        /// Limits the result to the ids that begin with one of these; empty means all.
+        public var prefixes: [String] = []  // field 6
         public init() {}
     }
 
@@ -21,6 +27,8 @@ extension Admin {
         public var transactions: [TransactionDescription] = []  // field 1
         /// Brokers that did not answer, so that their ids are missing; ascending by id.
         public var unreachable: [BrokerFailure] = []  // field 2
+        /// Whether another page follows.
+        public var hasMore = false  // field 3
         public init() {}
     }
 

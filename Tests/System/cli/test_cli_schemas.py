@@ -276,6 +276,10 @@ def test_subjects_are_read_in_pages(node_without_schemas):
     lines = [json.dumps(key) + "\t" + json.dumps(key | {"id": 1, "schema": '"int"'}) for key in keys]
     node.myelin("topic", "produce", "_schemas", "--key-separator", "\\t", input="\n".join(lines))
     assert [one["subject"] for one in schema(node, "list", "s100?")["schemas"]] == names[-2:]
+    node.myelin("schema", "delete", names[0], "--yes")
+    assert [one["subject"] for one in schema(node, "list")["schemas"]] == names[1:]
+    listed = schema(node, "list", "--versions", "--deleted")["schemas"]
+    assert [(one["subject"], one["isDeleted"]) for one in listed] == [(name, name == names[0]) for name in names]
 
 
 @contextmanager

@@ -31,11 +31,14 @@ struct AccessCheck: ParsableCommand, NodeCommand {
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        var authorizer = try await node.client.authorizer()
+        let questions = rules.entries(.allow)
+        var authorizer = try await node.client.authorizer(
+            knowingAnyOf: Set(questions.map(\.pattern)).map { .covering($0) },
+            rolesOf: Set(questions.map(\.principal)).filter { $0.kind == .user }.map(\.name))
         // During a rehearsal the user wants to know what the rules would decide.
         authorizer?.policy.isRehearsal = false
         let (policy, image) = (authorizer?.policy, authorizer?.image ?? SecurityImage())
-        let checks = rules.entries(.allow).map { entry in
+        let checks = questions.map { entry in
             let client = ClientIdentity(entry.principal, host: entry.host, listener: "")
             return AccessCheckReport.Check(
                 question: entry,

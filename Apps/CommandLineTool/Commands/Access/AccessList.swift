@@ -6,6 +6,7 @@ import ArgumentParser
 import ClusterSecurity
 import Primitives
 import Text
+import WireProtocol
 
 struct AccessList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -24,25 +25,35 @@ struct AccessList: ParsableCommand, NodeCommand {
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let answer = try await node.client.accessRules()
-        let (principals, patterns) = (subjects.principals, resources.patterns)
-        let rules = answer.rules.filter { rule in
-            guard let entry = AccessControlEntry(rule) else { return principals.isEmpty && patterns.isEmpty }
-            return (principals.isEmpty || principals.contains(entry.principal))
-                && (patterns.isEmpty || patterns.contains { $0 == entry.pattern || $0.isDecided(by: entry.pattern) })
-        }
-        try context.show(
-            AccessListReport(rules: rules, isEnforced: answer.isEnforced), as: common.output)
+        let answer = try await rules(from: node.client)
+        try context.show(AccessListReport(rules: answer.rules, isEnforced: answer.isEnforced), as: common.output)
         if !answer.isEnforced {
             context.console.tell(
                 "the cluster does not enforce ACLs: everybody may do everything",
                 advice: ["Set authorizer.class.name to StandardAuthorizer on every node."])
         }
     }
+
+    private func rules(from client: AdminClient) async throws -> Admin.AccessListResponse {
+        guard !resources.patterns.isEmpty else { return try await client.accessRules(of: subjects.principals) }
+        var answer = Admin.AccessListResponse()
+        var rules: [AccessControlEntry: Admin.AccessRule] = [:]
+        for pattern in resources.patterns {
+            answer = try await client.accessRules(of: subjects.principals, .covering(pattern))
+            for rule in answer.rules {
+                if let entry = AccessControlEntry(rule) { rules[entry] = rule }
+            }
+        }
+        answer.rules = rules.sorted { $0.key < $1.key }.map(\.value)
+        return answer
+    }
 }
 
-extension ResourcePattern {
-    fileprivate func isDecided(by other: ResourcePattern) -> Bool { kind == other.kind && other.covers(name) }
+extension Admin.AccessRule {
+    /// A filter for all rules that apply to the pattern's name, including prefixed and wildcard ones.
+    static func covering(_ pattern: ResourcePattern) -> Self {
+        .with { ($0.resourceType, $0.resourceName, $0.patternType) = (pattern.kind.word, pattern.name, "match") }
+    }
 }
 
 struct AccessListReport: Report {

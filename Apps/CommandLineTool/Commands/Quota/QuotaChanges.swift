@@ -111,7 +111,7 @@ struct QuotaRemove: ParsableCommand, NodeCommand {
         ]
         var names = named.filter(\.1).map(\.0)
         if names.isEmpty {
-            let known = try await node.client.quotas().first { quota in
+            let known = try await node.client.quotas(with: parts).first { quota in
                 quota.entity.map(\.type) == parts.map(\.type) && quota.entity.map(\.name) == parts.map(\.name)
             }
             guard let known else {

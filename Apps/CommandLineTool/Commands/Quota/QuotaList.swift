@@ -18,10 +18,7 @@ struct QuotaList: ParsableCommand, NodeCommand {
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let wanted = entity.parts
-        let quotas = try await node.client.quotas().filter { quota in
-            wanted.allSatisfy { part in quota.entity.contains { $0.type == part.type && $0.name == part.name } }
-        }
+        let quotas = try await node.client.quotas(with: entity.parts)
         try context.show(QuotaListReport(quotas: quotas), as: common.output)
     }
 }

@@ -30,12 +30,14 @@ struct SchemaList: ParsableCommand, RegistryCommand {
     @OptionGroup var common: CommonOptions
 
     func run(_ registry: RegistrySession, in context: CommandEnvironment) async throws {
-        let (client, pattern, listsAll, deleted) = (registry.client, NamePattern(pattern), versions, deleted)
-        let subjects = try await client.subjects(includingDeleted: deleted).filter { pattern.matches($0.rawValue) }
-        let found = try await subjects.mapConcurrently { subject in
-            try await client.versions(of: subject, includingDeleted: deleted, last: listsAll ? .max : 1)
-        }
-        try context.show(VersionsReport(versions: Array(found.joined())), as: common.output)
+        let (client, pattern) = (registry.client, NamePattern(pattern))
+        // A name that begins with a colon is of another context, which a prefix can name only as a whole.
+        let prefix = pattern.prefix.isEmpty || pattern.prefix.hasPrefix(":") ? nil : pattern.prefix
+        let subjects = try await client.subjects(prefix: prefix, includingDeleted: deleted)
+        let found = try await client.versions(
+            of: subjects.filter { pattern.matches($0.rawValue) }, withPrefix: prefix, includingDeleted: deleted,
+            isLatestOnly: !versions)
+        try context.show(VersionsReport(versions: found), as: common.output)
     }
 }
 

@@ -34,7 +34,8 @@ struct TopicList: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
-        let answer = try await node.client.topicList(includingInternal: `internal`)
+        let prefixes = wanted.count > Admin.prefixCountMax ? [] : wanted.map(\.prefix)
+        let answer = try await node.client.topicList(prefixes: prefixes, includingInternal: `internal`)
         let topics = answer.topics.filter { topic in
             wanted.isEmpty || wanted.contains { $0.matches(topic.name) }
         }.sorted(by: sort.precedes)

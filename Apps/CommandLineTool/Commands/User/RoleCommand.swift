@@ -34,11 +34,11 @@ struct RoleList: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var roles: [String: RoleListReport.Role] = [:]
-        for user in try await node.client.users() {
+        for user in try await node.client.users(hasRoles: true) {
             for role in user.roles { roles[role, default: .init(name: role)].users.append(user.name) }
         }
-        for rule in try await node.client.accessRules().rules {
-            guard let principal = Principal(parsing: rule.principal), principal.kind == .role else { continue }
+        for rule in try await node.client.accessRules(matching: .with { $0.principalPrefix = "Role:" }).rules {
+            guard let principal = Principal(parsing: rule.principal) else { continue }
             roles[principal.name, default: .init(name: principal.name)].ruleCount += 1
         }
         try context.show(

@@ -110,9 +110,7 @@ struct UserRemove: ParsableCommand, NodeCommand {
         try context.show(
             Sentence(text, ["users": .strings(names), "removed": .boolean(!confirmation.validateOnly)]),
             as: common.output)
-        let left = try await node.client.accessRules().rules.filter { rule in
-            names.contains { rule.principal == "User:\($0)" }
-        }
+        let left = try await node.client.accessRules(of: names.map(Principal.user)).rules
         guard !left.isEmpty, !confirmation.validateOnly else { return }
         let options = names.map { "--user \($0.quoted)" }.joined(separator: " ")
         context.console.tell(
@@ -138,13 +136,17 @@ extension NodeSession {
 
     /// The users of these names, in their order.
     func users(named names: [String]) async throws -> [Admin.UserInfo] {
-        let users = try await client.users()
-        return try names.map { name in
-            if let user = users.first(where: { Principal.user($0.name) == .user(name) }) { return user }
-            let nearest = Spelling.nearest(to: name, among: users.map(\.name))
+        var users: [Admin.UserInfo] = []
+        for name in names {
+            if let user = try await client.user(named: name) {
+                users.append(user)
+                continue
+            }
+            let nearest = Spelling.nearest(to: name, among: try await client.users().map(\.name))
             throw Failure(
                 "there is no user '\(name)'",
                 advice: [nearest.map { "Did you mean '\($0)'?" }, "To list them: myelin user list"].compactMap(\.self))
         }
+        return users
     }
 }

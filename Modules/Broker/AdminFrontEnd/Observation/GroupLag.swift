@@ -147,12 +147,25 @@ struct LagSurvey: Sendable {
         var places = Set(urgent.map(\.place))
         let waiting = Dictionary(grouping: findings.filter { $0.needsRead }) { $0.turn.round }
         for (_, findings) in waiting.sorted(by: { $0.key < $1.key }) {
-            for finding in findings where places.insert(finding.place).inserted {
+            for finding in inTurns(findings) where places.insert(finding.place).inserted {
                 guard queue.count < countMax else { return queue }
                 queue.append(finding)
             }
         }
         return queue
+    }
+
+    /// Alternates between the groups, so that every group gets a time before any group gets its second.
+    private static func inTurns(_ findings: [Finding]) -> [Finding] {
+        var counts: [String: Int] = [:]
+        var turns: [[Finding]] = []
+        for finding in findings {
+            let turn = counts[finding.position.group, default: 0]
+            counts[finding.position.group] = turn + 1
+            if turn == turns.count { turns.append([]) }
+            turns[turn].append(finding)
+        }
+        return turns.flatMap(\.self)
     }
 
     // MARK: Asking the leaders

@@ -44,14 +44,15 @@ struct LagReport: Sendable {
             let position = each.position
             let partition = String(position.partition.index.rawValue)
             set.add(each.lag.recordCount, to: MetricCatalogue.lagRecords, position.group, position.topic, partition)
-            guard let milliseconds = each.lag.time.milliseconds(at: wall) else { continue }
+            guard let milliseconds = each.lag.time.milliseconds(at: wall) ?? each.lastAgeMilliseconds else { continue }
             // An age is at most the time since 1970, which fits easily into `Int64` nanoseconds.
             set.add(
                 milliseconds * 1_000_000, to: MetricCatalogue.lagSeconds, position.group, position.topic, partition)
         }
         let incomplete = Set(lags[shown.count...].map { $0.position.group } + unanswered.map(\.group))
         set.add(Int64(leftOut.all + incomplete.count), to: MetricCatalogue.lagLeftOut, "groups")
-        set.add(Int64(shown.count { $0.lag.time == .unknown }), to: MetricCatalogue.lagLeftOut, "times")
+        let timelessCount = shown.count { $0.lag.time == .unknown && $0.lastAgeMilliseconds == nil }
+        set.add(Int64(timelessCount), to: MetricCatalogue.lagLeftOut, "times")
     }
 
     private func addTopics(to set: inout MetricSet) {

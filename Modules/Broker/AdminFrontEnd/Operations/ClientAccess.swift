@@ -60,6 +60,8 @@ struct ClientAccess: Sendable {
     /// Whether the client is exempt from access rules.
     var isUnlimited: Bool { authorizer?.isSuper(client) ?? true }
 
+    func mayDescribe(topic: String) -> Bool { authorizer == nil || allows(AccessNeed(.describe, .topic, topic)) }
+
     /// Removes the items that the client may not describe.
     func keepDescribable<Item>(_ items: inout [Item], _ kind: ResourceKind, _ name: (Item) -> String) {
         guard authorizer != nil else { return }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
@@ -34,6 +35,13 @@ enum RequestLimits {
     static func check(topics: [String], in image: MetadataImage) throws(RPCError) {
         if topics.count > nameCountMax { try check(topics.filter { image.topic(named: $0) == nil }, "unknown topic") }
         try checkRepeats(topics, "topic")
+    }
+
+    static func check(prefixes: [String]) throws(RPCError) {
+        guard prefixes.count > Admin.prefixCountMax else { return }
+        throw RPCError(
+            .invalidRequest, "the request has more than \(Admin.prefixCountMax) prefixes",
+            remedy: "Send several requests.")
     }
 
     static func checkRepeats(_ names: [some Hashable], _ noun: String) throws(RPCError) {

@@ -16,14 +16,28 @@ extension AccessWord {
     }
 }
 
+extension Principal {
+    fileprivate init(reading text: String) throws(RPCError) {
+        guard let principal = Principal(parsing: text) else {
+            throw RPCError(.invalidRequest, "'\(text)' is not a principal", remedy: "Write User:name or Role:name.")
+        }
+        self = principal
+    }
+}
+
+extension AccessSelection {
+    init(_ request: Admin.AccessListRequest) throws(RPCError) {
+        try RequestLimits.check(prefixes: request.resourcePrefixes)
+        self.init(try AccessFilter(request.filter))
+        for text in request.principals { principals.insert(try Principal(reading: text)) }
+        (principalPrefix, resourcePrefixes) = (request.principalPrefix, request.resourcePrefixes)
+    }
+}
+
 extension AccessFilter {
     init(_ rule: Admin.AccessRule) throws(RPCError) {
         func text(_ text: String) -> String? { text.isEmpty ? nil : text }
-        let principal = Principal(parsing: rule.principal)
-        guard principal != nil || rule.principal.isEmpty else {
-            throw RPCError(
-                .invalidRequest, "'\(rule.principal)' is not a principal", remedy: "Write User:name or Role:name.")
-        }
+        let principal = rule.principal.isEmpty ? nil : try Principal(reading: rule.principal)
         self.init(
             kind: try .read(rule.resourceType, "resource type"), name: text(rule.resourceName),
             match: try .read(rule.patternType, "pattern type") ?? .any, principal: principal, host: text(rule.host),

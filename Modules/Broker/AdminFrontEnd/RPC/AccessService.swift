@@ -15,18 +15,22 @@ struct AccessService: RPCSubject {
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.accessList) { request, _ in try await accessList(request) }
         methods.on(Admin.accessAlter) { request, _ in try await accessAlter(request) }
-        methods.on(Admin.userList) { request, _ in await userList(request) }
+        methods.on(Admin.userList) { request, _ in try await userList(request) }
         methods.on(Admin.userAlter) { request, _ in try await userAlter(request) }
         methods.on(Admin.userRotate) { request, _ in try await userRotate(request) }
         methods.on(Admin.roleAlter, .cluster(.alter)) { request, _ in try await roleAlter(request) }
     }
 
     func accessList(_ request: Admin.AccessListRequest) async throws -> Admin.AccessListResponse {
-        let filter = try AccessFilter(request.filter)
+        let selection = try AccessSelection(request)
         let (image, isEnforced) = await node.ask { $1(($0.image, $0.authorizer != nil)) }
-        return .with {
-            $0.rules = image.security.entries(filter).map { Admin.AccessRule($0, image.security.topicID(of: $0)) }
-            ($0.isEnforced, $0.bindsRules) = (isEnforced, image.bindsAccessEntries)
+        let security = image.security
+        return try await Pager.answer(request) { next in
+            let entries = security.entries(selection, after: try next.after.map { try AccessControlEntry($0) })
+            return .with {
+                $0.fill(from: entries.lazy.map { Admin.AccessRule($0, security.topicID(of: $0)) })
+                ($0.isEnforced, $0.bindsRules) = (isEnforced, image.bindsAccessEntries)
+            }
         }
     }
 
@@ -46,14 +50,16 @@ struct AccessService: RPCSubject {
         return .with { $0.removed = removed.sorted().map { Admin.AccessRule($0) } }
     }
 
-    func userList(_ request: Admin.UserListRequest) async -> Admin.UserListResponse {
+    func userList(_ request: Admin.UserListRequest) async throws -> Admin.UserListResponse {
+        try RequestLimits.check(prefixes: request.prefixes)
         let security = await node.image().security
-        let users =
-            request.name.map { [.user($0)] }
-            ?? Set(security.users().map(Principal.user) + security.roleMembers().map(\.member)).sorted()
-        return .with {
-            $0.users = users.map { Admin.UserInfo($0, in: security) }
-                .filter { !$0.credentials.isEmpty || !$0.roles.isEmpty }
+        return try await Pager.answer(request) { next in
+            let users =
+                next.name.map { AnySequence(next.after == nil ? [Principal.user($0)] : []) }
+                ?? security.knownUsers(after: next.after, withPrefixes: next.prefixes)
+            let rows = users.lazy.filter { !next.hasRoles || !security.roles(of: $0).isEmpty }
+                .map { Admin.UserInfo($0, in: security) }.filter { !$0.credentials.isEmpty || !$0.roles.isEmpty }
+            return .with { $0.fill(from: rows) }
         }
     }
 

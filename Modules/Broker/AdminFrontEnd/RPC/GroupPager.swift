@@ -4,15 +4,12 @@ internal import AdminProtocol
 internal import Groups
 internal import KafkaFrontEnd
 internal import KafkaProtocol
-internal import Metadata
 internal import Primitives
 internal import Shard
 internal import WireProtocol
 
-/// Answers a question about all groups of the cluster in pages, each of which fits into a message.
-struct GroupPager<Request: GroupPageRequest, Response: GroupPage>: Sendable {
-    /// The size of one page from all brokers together. It is a quarter of a message, since sizes are estimated.
-    private static var byteCountMax: Int { 1 << 20 }
+/// Gives `Pager` the pages of a question about all groups of the cluster.
+struct GroupPager<Request: GroupPageRequest, Response: GroupPage>: Sendable where Request.Row == Response.Row {
     /// The most groups of one broker in a page.
     private static var groupCountMax: Int { 10_000 }
     /// The groups that `rows` gets at a time.
@@ -25,50 +22,33 @@ struct GroupPager<Request: GroupPageRequest, Response: GroupPage>: Sendable {
     /// Answers for some groups of this broker, in their order.
     let rows: @Sendable (ArraySlice<GroupCensus.Entry>) async throws -> [Response.Row]
 
-    /// One page, or all of them together if the request is not paged.
-    ///
-    /// - Parameter hide: Removes the groups that the client may not see. The client continues after the last group that
-    ///   it got, so a page is never empty unless it is the last.
+    /// - Parameter hide: Removes the groups that the client may not see.
     func answer(_ request: Request, hide: (inout [Response.Row]) -> Void) async throws -> Response {
         var census = try await GroupService(node: node).take(census)
         let count = census.count
         if let countMax = request.memberlessCountMax { census.keepMostActive(memberlessCountMax: Int(countMax)) }
-        var next = request
-        next.isPaged = true
-        var whole = Response()
-        repeat {
-            try Task.checkCancellation()
-            var page = try await page(next, of: census)
-            page.leftOutCount += Int64(count - census.count)
-            next.after = page.groups.last?.groupID
-            hide(&page.groups)
-            whole.append(page)
-        } while whole.hasMore && (!request.isPaged || whole.groups.isEmpty)
-        return whole
-    }
-
-    private func page(_ request: Request, of census: GroupCensus) async throws -> Response {
-        var forwarded = request
-        forwarded.localOnly = true
-        let parts = try await node.ofEveryBroker(method, forwarded, localOnly: request.localOnly, { [$0] }) {
-            [try await pageHere(after: request.after, of: census)]
+        return try await Pager.answer(request, hide: hide) { next in
+            var forwarded = next
+            forwarded.localOnly = true
+            var (page, parts) = try await node.pageOfCoordinators(method, forwarded, localOnly: next.localOnly) {
+                try await pageHere(after: next.after, of: census, byteCountMax: $0)
+            }
+            page.leftOutCount = parts.reduce(Int64(count - census.count)) { $0.clampedPlus($1.leftOutCount) }
+            return page
         }
-        var page = Response(merging: parts.items, after: request.after)
-        page.unreachable = parts.unreachable
-        return page
     }
 
-    private func pageHere(after id: String?, of census: GroupCensus) async throws -> Response {
-        var room = Self.byteCountMax / (await node.image().peers(of: node.identity.id).count + 1)
+    private func pageHere(after id: String?, of census: GroupCensus, byteCountMax: Int) async throws -> Response {
+        var room = byteCountMax
         let entries = census.page(after: id, countMax: Self.groupCountMax)
         var page = Response()
         for start in stride(from: 0, to: entries.count, by: Self.batchCount) where room > 0 {
             for row in try await rows(entries[start...].prefix(Self.batchCount)) where room > 0 {
-                page.groups.append(row)
+                page.rows.append(row)
                 room -= row.estimatedByteCount
             }
         }
-        page.hasMore = page.groups.count < entries.count || entries.count == Self.groupCountMax
+        page.hasMore = page.rows.count < entries.count || entries.count == Self.groupCountMax
         return page
     }
 }

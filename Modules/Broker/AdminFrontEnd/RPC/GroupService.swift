@@ -84,7 +84,8 @@ struct GroupService: RPCSubject {
     ) async throws -> Admin.GroupListResponse {
         try check(request.states, among: GroupState.allCases.map(\.rawValue), "state")
         try check(request.types, among: ["classic", "consumer", "share"], "type")
-        let census = GroupCensus(ListRequest(states: request.states, types: request.types))
+        try RequestLimits.check(prefixes: request.prefixes)
+        let census = GroupCensus(ListRequest(states: request.states, types: request.types), prefixes: request.prefixes)
         let pager = GroupPager(node: node, method: Admin.groupList, census: census) { $0.map(summary) }
         return try await pager.answer(request, hide: hide)
     }

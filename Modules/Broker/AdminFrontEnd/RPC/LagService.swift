@@ -24,9 +24,10 @@ struct LagService: RPCSubject {
             access.keepDescribable(&response.groups, .group, \.groupID)
             if !access.allows(.cluster(.describe)) { response.leftOutCount = 0 }
             for place in response.groups.indices where response.groups[place].error == nil {
-                access.keepDescribable(&response.groups[place].partitions, .topic, \.topic)
+                let count = response.groups[place].partitions.count
+                access.keepDescribable(&response.groups[place].partitions, .topic) { $0.topic }
                 access.keepDescribable(&response.groups[place].obstacles, .topic, \.topic)
-                response.groups[place].sumUp()
+                if response.groups[place].partitions.count < count { response.groups[place].sumUp() }
             }
             return response
         }

@@ -14,7 +14,7 @@ struct MoveService: RPCSubject {
 
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.partitionMove) { request, _ in try await partitionMove(request) }
-        methods.on(Admin.partitionMoveList) { request, _ in await partitionMoveList(request) }
+        methods.on(Admin.partitionMoveList) { request, _ in try await partitionMoveList(request) }
     }
 
     func partitionMove(_ request: Admin.PartitionMoveRequest) async throws -> Admin.PartitionMoveResponse {
@@ -51,18 +51,22 @@ struct MoveService: RPCSubject {
         }
     }
 
-    func partitionMoveList(_ request: Admin.PartitionMoveListRequest) async -> Admin.PartitionMoveListResponse {
+    func partitionMoveList(_ request: Admin.PartitionMoveListRequest) async throws -> Admin.PartitionMoveListResponse {
         let (image, names) = (await node.image(), Set(request.topics))
-        let moving = image.reassigningPartitions().compactMap { id in
-            image.topic(id.topic).map { (topic: $0, id: id) }
-        }.filter { names.isEmpty || names.contains($0.topic.name) }
-        guard !moving.isEmpty else { return Admin.PartitionMoveListResponse() }
-        let view = await node.view(of: Set(moving.map(\.topic.name)))
-        return .with {
-            $0.moves = moving.sorted { ($0.topic.name, $0.id.index) < ($1.topic.name, $1.id.index) }.map {
-                progress(of: $0.topic, $0.id, view)
+        let moving = Set(image.reassigningPartitions().map(\.topic)).compactMap { image.topic($0) }
+            .filter { names.isEmpty || names.contains($0.name) }.sorted { $0.name < $1.name }
+        return try await Pager.answer(request) { next in
+            let page = PartitionPage(of: moving, after: next.after) { topic in
+                topic.partitions.indices.filter { topic.partitions[$0].isReassigning }
             }
-            $0.unreachable = view.unreachable
+            guard !page.partitions.isEmpty else { return Admin.PartitionMoveListResponse() }
+            let view = await node.view(of: page.topicNames)
+            return .with {
+                $0.fill(
+                    from: zip(page.partitions, page.ids).map { progress(of: $0.topic, $1, view) }, hasMore: page.hasMore
+                )
+                $0.unreachable = view.unreachable
+            }
         }
     }
 

@@ -13,6 +13,9 @@ internal import WireProtocol
 /// A snapshot of the metadata and of the replicas on this broker, and optionally on the others. Responses that combine
 /// the two are built from it.
 struct NodeView: Sendable {
+    /// About what one replica takes in another broker's answer.
+    static let replicaByteCount = 70
+
     let node: BrokerIdentity
     let image: MetadataImage
     let imageOffset: Offset
@@ -42,10 +45,11 @@ struct OtherBroker: Sendable {
     let state: Admin.BrokerStateResponse
     let partitions: [PartitionID: ReplicaFigures]
 
-    init(_ state: Admin.BrokerStateResponse) {
+    /// - Parameter earlier: What the broker has said of other topics.
+    init(_ state: Admin.BrokerStateResponse, after earlier: OtherBroker? = nil) {
         self.state = state
-        partitions = Dictionary(
-            state.partitions.map { ReplicaFigures($0) }.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
+        let figures = state.partitions.map { ReplicaFigures($0) }.map { ($0.id, $0) }
+        partitions = (earlier?.partitions ?? [:]).merging(figures) { $1 }
     }
 }
 
@@ -71,14 +75,23 @@ extension NodeHandle {
         var view = await ownView(of: topics)
         let peers = view.image.peers(of: identity.id)
         guard !peers.isEmpty else { return view }
-        let request = Admin.BrokerStateRequest.with {
-            $0.topics = topics?.sorted() ?? []
-            $0.includesPartitions = includingPartitions
-        }
-        view.others = await self.peers.askEach(
-            peers, in: view.image, Admin.brokerState, withinMilliseconds: milliseconds
-        ) { _ in request }
-        .mapValues { $0.map { OtherBroker($0) } }
+        // The topics are asked for in pages, so that every answer fits into a message.
+        var names = (includingPartitions ? topics?.sorted() ?? Array(view.image.topicNames(from: nil)) : [])[...]
+        var asked = peers
+        repeat {
+            let page = Pager.take(names) {
+                $0.utf8.count + NodeView.replicaByteCount * (view.image.topic(named: $0)?.partitions.count ?? 1)
+            }.items
+            names = names.dropFirst(page.count)
+            let request = Admin.BrokerStateRequest.with { ($0.topics, $0.includesPartitions) = (page, !page.isEmpty) }
+            let answers = await self.peers.askEach(
+                asked, in: view.image, Admin.brokerState, withinMilliseconds: milliseconds
+            ) { _ in request }
+            for (id, answer) in answers {
+                view.others[id] = answer.map { OtherBroker($0, after: try? view.others[id]?.get()) }
+                if case .failure = answer { asked.removeAll { $0 == id } }
+            }
+        } while !names.isEmpty && !asked.isEmpty
         return view
     }
 }

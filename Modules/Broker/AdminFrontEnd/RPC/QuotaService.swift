@@ -15,24 +15,28 @@ struct QuotaService: RPCSubject {
     let node: NodeHandle
 
     func register(in methods: inout GuardedMethods) {
-        methods.on(Admin.quotaList) { request, _ in await quotaList(request) }
+        methods.on(Admin.quotaList) { request, _ in try await quotaList(request) }
         methods.on(Admin.quotaAlter) { request, _ in try await quotaAlter(request) }
         methods.on(Admin.quotaReport, .cluster(.clusterAction)) { request, _ in quotaReport(request) }
     }
 
-    func quotaList(_ request: Admin.QuotaListRequest) async -> Admin.QuotaListResponse {
+    func quotaList(_ request: Admin.QuotaListRequest) async throws -> Admin.QuotaListResponse {
+        try RequestLimits.checkRepeats(request.parts.map(\.type), "part")
         let image = await node.image()
         let standings = node.identity.tenants.standings(in: image)
-        return .with {
-            $0.quotas = image.quotas().map { entity, limits in
-                .with {
-                    $0.entity = entity.parts
-                    $0.limits = limits.map { key, limit in
-                        let used = entity.tenant.flatMap { standings[TenantQuotaID(key, of: $0)]?.used }
-                        return .with { ($0.key, $0.limit, $0.used) = (key.rawValue, limit, used?.rounded()) }
-                    }
+        func row(_ entity: QuotaEntity, _ limits: [(key: QuotaKey, limit: Double)]) -> Admin.QuotaInfo {
+            .with {
+                $0.entity = entity.parts
+                $0.limits = limits.map { key, limit in
+                    let used = entity.tenant.flatMap { standings[TenantQuotaID(key, of: $0)]?.used }
+                    return .with { ($0.key, $0.limit, $0.used) = (key.rawValue, limit, used?.rounded()) }
                 }
             }
+        }
+        return try await Pager.answer(request) { next in
+            let last = try next.after.map { try QuotaEntity($0.entity) }
+            let rest = image.quotas { entity in (last.map { $0 < entity } ?? true) && next.selects(entity.parts) }
+            return .with { $0.fill(from: rest.lazy.map(row)) }
         }
     }
 

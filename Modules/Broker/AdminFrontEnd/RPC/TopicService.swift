@@ -13,12 +13,14 @@ internal import WireProtocol
 
 /// Lists, describes, creates, alters and deletes topics.
 struct TopicService: RPCSubject {
+    /// What a summary with a classification takes besides the topic's name.
+    private static let summaryByteCount = 200
+
     let node: NodeHandle
 
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.topicList) { request, access in
-            var response = await topicList(request)
-            access.keepDescribable(&response.topics, .topic, \.name)
+            var response = try await topicList(request, access)
             for (place, topic) in response.topics.enumerated()
             where !topic.protection.isEmpty && !access.allows(AccessNeed(.describeConfigs, .topic, topic.name)) {
                 response.topics[place].protection = []
@@ -33,40 +35,47 @@ struct TopicService: RPCSubject {
             }
             return response
         }
-        methods.on(Admin.partitionList) { request, access in
-            var response = try await partitionList(request)
-            access.keepDescribable(&response.partitions, .topic, \.topic)
-            return response
-        }
+        methods.on(Admin.partitionList) { request, access in try await partitionList(request, access) }
         methods.on(Admin.topicCreate) { request, access in try await topicCreate(request, access) }
         methods.on(Admin.topicAlter) { request, access in try await topicAlter(request, access) }
         methods.on(Admin.topicDelete) { request, access in try await topicDelete(request, access) }
     }
 
-    func topicList(_ request: Admin.TopicListRequest) async -> Admin.TopicListResponse {
-        let view =
-            request.skipsReplicas
-            ? await node.ownView(of: []) : await node.view(of: request.names.isEmpty ? nil : Set(request.names))
-        let names =
-            request.names.isEmpty
-            ? view.image.topicsByName().filter { request.includesInternal || !$0.isInternal }.map(\.name)
-            : Set(request.names).sorted()
-        var topics: [Admin.TopicSummary] = []
-        for name in names {
-            topics.append(summary(name, view, skippingReplicas: request.skipsReplicas))
-            // Thousands of topics take long enough to hold up the other requests that wait for this thread.
-            if topics.count.isMultiple(of: 100) { await Task.yield() }
-        }
-        return .with {
-            $0.topics = topics
-            $0.unreachable = view.unreachable
+    func topicList(_ request: Admin.TopicListRequest, _ access: ClientAccess) async throws -> Admin.TopicListResponse {
+        try RequestLimits.check(prefixes: request.prefixes)
+        let (image, named) = (await node.image(), Set(request.names).sorted())
+        return try await Pager.answer(request) { next in
+            let names =
+                named.isEmpty ? image.topicNames(from: next.after, withPrefixes: next.prefixes) : AnySequence(named)
+            let listed = names.lazy.filter { name in
+                (next.after.map { $0 < name } ?? true) && access.mayDescribe(topic: name)
+                    && (next.includesInternal || !named.isEmpty || !InternalTopic.isInternal(name))
+            }
+            let page = Pager.take(listed) { name in
+                let partitionCount = next.skipsReplicas ? 0 : image.topic(named: name)?.partitions.count ?? 0
+                return Self.summaryByteCount + name.utf8.count + partitionCount * NodeView.replicaByteCount
+            }
+            let view = next.skipsReplicas ? await node.ownView(of: []) : await node.view(of: Set(page.items))
+            var topics: [Admin.TopicSummary] = []
+            for name in page.items {
+                topics.append(summary(name, image.topic(named: name), view, skippingReplicas: next.skipsReplicas))
+                // Thousands of topics take long enough to hold up the other requests that wait for this thread.
+                if topics.count.isMultiple(of: 100) { await Task.yield() }
+            }
+            return .with {
+                $0.fill(from: topics, hasMore: page.hasMore)
+                $0.unreachable = view.unreachable
+            }
         }
     }
 
-    private func summary(_ name: String, _ view: NodeView, skippingReplicas: Bool) -> Admin.TopicSummary {
+    /// - Parameter known: The topic as it was when the page was chosen. It stands in for one that was deleted since.
+    private func summary(
+        _ name: String, _ known: TopicImage?, _ view: NodeView, skippingReplicas: Bool
+    ) -> Admin.TopicSummary {
         .with {
             $0.name = name
-            guard let topic = view.image.topic(named: name) else {
+            guard let topic = view.image.topic(named: name) ?? known else {
                 $0.error = .unknownTopic(name, in: view.image)
                 return
             }
@@ -130,24 +139,28 @@ struct TopicService: RPCSubject {
         }
     }
 
-    func partitionList(_ request: Admin.PartitionListRequest) async throws -> Admin.PartitionListResponse {
-        let view = await node.view(of: request.topics.isEmpty ? nil : Set(request.topics))
-        let topics: [TopicImage] =
-            request.topics.isEmpty
-            ? view.image.topicsByName().filter { request.includesInternal || !$0.isInternal }
-            : try Set(request.topics).sorted().map { name in
-                guard let topic = view.image.topic(named: name) else {
-                    throw RPCError.unknownTopic(name, in: view.image)
+    func partitionList(
+        _ request: Admin.PartitionListRequest, _ access: ClientAccess
+    ) async throws -> Admin.PartitionListResponse {
+        let own = await node.ownView(of: [])
+        let named = try Set(request.topics).sorted().map { name in
+            guard let topic = own.image.topic(named: name) else { throw RPCError.unknownTopic(name, in: own.image) }
+            return topic
+        }
+        return try await Pager.answer(request) { next in
+            let topics = named.isEmpty ? own.image.topics(from: next.after) : AnySequence(named)
+            let page = PartitionPage(of: topics, after: next.after) { topic in
+                guard next.includesInternal || !named.isEmpty || !topic.isInternal,
+                    access.mayDescribe(topic: topic.name)
+                else { return [] }
+                let inSyncMin = next.filter == .underMinInSync ? own.configs[.inSyncReplicasMin, of: topic.name] : 0
+                return topic.partitions.indices.filter {
+                    topic.partitions[$0].matches(next.filter, inSyncReplicasMin: inSyncMin)
                 }
-                return topic
             }
-        return .with {
-            $0.partitions = topics.flatMap { topic in
-                let inSyncMin = request.filter == .underMinInSync ? view.configs[.inSyncReplicasMin, of: topic.name] : 0
-                return topic.partitions.indices
-                    .filter { topic.partitions[$0].matches(request.filter, inSyncReplicasMin: inSyncMin) }
-                    .map { view.info(topic, $0) }
-            }
+            guard !page.partitions.isEmpty else { return Admin.PartitionListResponse() }
+            let view = await node.view(of: page.topicNames)
+            return .with { $0.fill(from: page.partitions.lazy.map(view.info), hasMore: page.hasMore) }
         }
     }
 

@@ -15,8 +15,9 @@ struct TransactionService: RPCSubject {
 
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.transactionList, .nothing) { request, access in
-            var response = try await transactionList(request)
-            access.keepDescribable(&response.transactions, .transactionalID, \.transactionalID)
+            var response = try await transactionList(request) {
+                access.keepDescribable(&$0, .transactionalID, \.transactionalID)
+            }
             access.hideTopics(of: &response.transactions)
             return response
         }
@@ -30,9 +31,12 @@ struct TransactionService: RPCSubject {
         }
     }
 
-    func transactionList(_ request: Admin.TransactionListRequest) async throws -> Admin.TransactionListResponse {
+    func transactionList(
+        _ request: Admin.TransactionListRequest, hide: (inout [Admin.TransactionDescription]) -> Void
+    ) async throws -> Admin.TransactionListResponse {
         var filter = TransactionFilter()
-        filter.olderThanMilliseconds = request.olderThanMilliseconds
+        (filter.olderThanMilliseconds, filter.prefixes) = (request.olderThanMilliseconds, request.prefixes)
+        try RequestLimits.check(prefixes: request.prefixes)
         try RequestLimits.check(request.states, "state")
         for name in request.states {
             guard let state = TransactionState(named: name) else {
@@ -42,23 +46,27 @@ struct TransactionService: RPCSubject {
             }
             filter.states.append(state)
         }
-        var forwarded = request
-        forwarded.localOnly = true
-        let found = try await node.ofEveryBroker(
-            Admin.transactionList, forwarded, localOnly: request.localOnly, \.transactions
-        ) { [filter] in try await transactionsHere(filter) }
-        return .with {
-            $0.transactions = found.items.sorted { $0.transactionalID < $1.transactionalID }
-            $0.unreachable = found.unreachable
+        return try await Pager.answer(request, hide: hide) { next in
+            var forwarded = next
+            forwarded.localOnly = true
+            filter.after = next.after
+            return try await node.pageOfCoordinators(Admin.transactionList, forwarded, localOnly: next.localOnly) {
+                room in
+                let found = try await transactionsHere(filter).lazy.map {
+                    describe($0.transactionalID.rawValue, $0.metadata)
+                }
+                return .with { $0.fill(from: found, byteCountMax: room) }
+            }.page
         }
     }
 
-    private func transactionsHere(_ filter: TransactionFilter) async throws -> [Admin.TransactionDescription] {
+    /// In the order of the cursor, which is not that of the ids' bytes.
+    private func transactionsHere(_ filter: TransactionFilter) async throws -> [ListedTransaction] {
         let result: Result<[ListedTransaction], TransactionRefusal> = await node.ask {
             $0.transactions.list(filter, then: $1)
         }
         do throws(TransactionRefusal) {
-            return try result.get().map { describe($0.transactionalID.rawValue, $0.metadata) }
+            return try result.get().sorted { $0.transactionalID.rawValue < $1.transactionalID.rawValue }
         } catch {
             throw RPCError(
                 kafka: error.kafkaCode, "the transactions of broker \(node.identity.id) are still being loaded",

@@ -64,6 +64,7 @@ extension MetadataImage {
         try catalog.create(record)
         if let key = TopicName.collisionKey(of: record.name) { namesByCollisionKey[key] = record.name }
         capitalizedNames.insert(record.name)
+        sortedTopicNames.set(record.name, isMember: true)
         copyIndex.note(topic: record.name, exists: true)
     }
 
@@ -100,6 +101,7 @@ extension MetadataImage {
         configs[.topic(topic.name)] = nil
         if let key = TopicName.collisionKey(of: topic.name) { namesByCollisionKey[key] = nil }
         capitalizedNames.remove(topic.name)
+        sortedTopicNames.set(topic.name, isMember: false)
         security.removeEntries(boundTo: id, named: topic.name)
         lossesByTopic[id] = nil
         linkCatalog.remove(topic: id)

@@ -25,6 +25,7 @@ public struct MetadataImage: Equatable, Sendable {
     /// Names with `.` or `_`, by `TopicName.collisionKey`.
     var namesByCollisionKey: PersistentDictionary<String, String> = [:]
     var capitalizedNames = CapitalizedNames()
+    var sortedTopicNames = PersistentSortedSet<String>()
     /// Derived from the topics.
     var replicaIndex = ReplicaIndex()
     /// In the order they were recorded.
@@ -83,6 +84,13 @@ public struct MetadataImage: Equatable, Sendable {
     ///
     /// - Complexity: O(n log n).
     public func topicsByName() -> [TopicImage] { catalog.topicsByName() }
+
+    /// The names of the topics from `first` on, sorted. They are found only as the caller takes them.
+    ///
+    /// - Parameter prefixes: Unless it is empty, only the names that begin with one of these are included.
+    public func topicNames(from first: String?, withPrefixes prefixes: [String] = []) -> AnySequence<String> {
+        sortedTopicNames.elements(from: first, withPrefixes: prefixes) { $0 }
+    }
 
     /// - Complexity: O(1).
     @inlinable
@@ -160,8 +168,10 @@ public struct MetadataImage: Equatable, Sendable {
     public func quota(_ key: QuotaKey, of entity: QuotaEntity) -> Double? { quotasByEntity[entity]?[key] }
 
     /// All quotas of clients and tenants, by entity, then by key.
-    public func quotas() -> [(entity: QuotaEntity, limits: [(key: QuotaKey, limit: Double)])] {
-        quotasByEntity.sorted { $0.key < $1.key }.map { entity, limits in
+    public func quotas(
+        where isWanted: (QuotaEntity) -> Bool = { _ in true }
+    ) -> [(entity: QuotaEntity, limits: [(key: QuotaKey, limit: Double)])] {
+        quotasByEntity.filter { isWanted($0.key) }.sorted { $0.key < $1.key }.map { entity, limits in
             (entity, limits.sorted { $0.key < $1.key }.map { (key: $0.key, limit: $0.value) })
         }
     }

@@ -74,27 +74,30 @@ struct RegistryCall: Sendable {
     func flag(_ name: String) -> Bool { self[name]?.lowercased() == "true" }
 
     /// The part of a sorted list that `offset` and `limit` ask for. A limit below 1 means all.
-    func page<Item>(_ items: some Sequence<Item>, _ write: (Item) throws -> JSONValue) throws -> Reply {
+    ///
+    /// - Parameter beginsAtCursor: Whether the items have been taken from a cursor on, which replaces the offset.
+    func page<Item>(
+        _ items: some Sequence<Item>, beginsAtCursor: Bool = false, _ write: (Item) throws -> JSONValue
+    ) throws -> Reply {
         func number(_ name: String) throws(RegistryRefusal) -> Int {
             guard let number = Int(self[name] ?? "0") else {
                 throw RegistryRefusal(code: 400, "The parameter '\(name)' is not a whole number.")
             }
             return max(0, number)
         }
-        let limit = try number("limit")
-        return .json(.array(try items.dropFirst(try number("offset")).prefix(limit == 0 ? .max : limit).map(write)))
+        let (offset, limit) = (beginsAtCursor ? 0 : try number("offset"), try number("limit"))
+        return .json(.array(try items.dropFirst(offset).prefix(limit == 0 ? .max : limit).map(write)))
     }
 
-    /// Whether `subjectPrefix` asks for a subject. The prefix `:*:` stands for every context.
+    /// The last subject of the previous page. Confluent's API has no such cursor.
+    var lastSubject: SubjectName? { self["afterSubject"].map { SubjectName($0) } }
+
+    /// What `subjectPrefix` asks for.
     ///
     /// - Parameter spansContexts: Whether a request that names neither a prefix nor a context is about every context.
-    func prefixFilter(spansContexts: Bool) -> (SubjectName) -> Bool {
-        let everywhere = ":*:"
-        let prefix = self["subjectPrefix"] ?? (spansContexts && pathContext == nil ? everywhere : "")
-        let isEverywhere = prefix.hasPrefix(everywhere)
-        let start = SubjectName(isEverywhere ? String(prefix.dropFirst(everywhere.count)) : prefix, in: context)
-        let (context, name) = (start.context, start.name)
-        return { (isEverywhere || $0.context == context) && $0.name.utf8.starts(with: name.utf8) }
+    func subjectPrefix(spansContexts: Bool) -> SubjectPrefix {
+        SubjectPrefix(
+            self["subjectPrefix"] ?? (spansContexts && pathContext == nil ? SubjectPrefix.everywhere : ""), in: context)
     }
 
     /// Whether `deleted` and `deletedOnly` ask for something that is or is not soft-deleted.

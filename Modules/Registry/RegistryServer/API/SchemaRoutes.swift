@@ -45,19 +45,22 @@ extension Route {
     private static func listSchemas(_ call: RegistryCall) async throws -> Reply {
         let image = try await call.image()
         let ruleType = call["ruleType"].flatMap { $0.isEmpty ? nil : $0 }
-        let isAsked = call.prefixFilter(spansContexts: false)
+        let (prefix, last) = (call.subjectPrefix(spansContexts: false), call.lastSubject)
+        let (includesDeleted, isLatestOnly) = (call.flag("deleted"), call.flag("latestOnly"))
+        // A subject that has got a new latest version since the previous page is not listed again.
+        let lastNumber = isLatestOnly ? .max : call["afterVersion"].flatMap { Int32($0) } ?? .max
         // With `aliases`, a subject is listed too when one of its aliases has the prefix.
         let aliases = Dictionary(
-            grouping: call.flag("aliases") ? image.aliases.filter(isAsked).sorted() : [], by: image.resolvingAlias)
-        let subjects = image.subjects.filter {
-            (isAsked($0) || aliases[$0] != nil) && call.access.allows(.describe, $0)
-        }
-        let versions = subjects.sorted().lazy.flatMap { subject in
-            image.versions(of: subject, includingDeleted: call.flag("deleted"))
-                .suffix(call.flag("latestOnly") ? 1 : .max)
+            grouping: call.flag("aliases") ? image.aliases.filter(prefix.selects).sorted() : [],
+            by: image.resolvingAlias)
+        let subjects = image.subjects(from: last, withPrefixes: prefix.qualifiedPrefixes + aliases.keys.map(\.rawValue))
+            .lazy.filter { (prefix.selects($0) || aliases[$0] != nil) && call.access.allows(.describe, $0) }
+        let versions = subjects.flatMap { subject in
+            image.versions(of: subject, includingDeleted: includesDeleted).suffix(isLatestOnly ? 1 : .max)
+                .filter { subject != last || $0.number > lastNumber }
                 .filter { ruleType == nil || $0.definition.ruleSet.rules.contains { $0.type == ruleType } }
         }
-        return try call.page(versions) { version in
+        return try call.page(versions, beginsAtCursor: last != nil) { version in
             let names = aliases[version.subject, default: []].filter { call.access.allows(.describe, $0) }
             return version.json.adding(
                 JSONValue(omittingEmpty: ["aliases": .array(names.map { .string($0.rawValue) })]))

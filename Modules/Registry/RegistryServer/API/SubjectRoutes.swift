@@ -10,11 +10,13 @@ extension Route {
     static let subjects = [
         Route("GET /subjects", "ListSubjects") { call in
             let image = try await call.image()
-            let subjects = image.subjects.filter(call.prefixFilter(spansContexts: true)).filter { subject in
-                call.lists(deleted: image.version(VersionKey(subject, SchemaVersion.latest)) == nil)
+            let (prefix, last) = (call.subjectPrefix(spansContexts: true), call.lastSubject)
+            let subjects = image.subjects(from: last, withPrefixes: prefix.qualifiedPrefixes).lazy.filter { subject in
+                subject != last && prefix.selects(subject)
+                    && call.lists(deleted: image.version(VersionKey(subject, SchemaVersion.latest)) == nil)
                     && call.access.allows(.describe, subject)
             }
-            return try call.page(subjects.sorted()) { .string($0.rawValue) }
+            return try call.page(subjects, beginsAtCursor: last != nil) { .string($0.rawValue) }
         },
         Route("POST /subjects/{subject}", "LookUpSchema", lookUp),
         Route("DELETE /subjects/{subject}", "DeleteSubject") { call in

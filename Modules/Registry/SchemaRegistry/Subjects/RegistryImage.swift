@@ -15,6 +15,7 @@ public struct RegistryImage: Sendable {
 
     /// By number, soft-deleted ones included; never empty. The other three trees of versions are indexes of this one.
     private var versionsBySubject: PersistentDictionary<SubjectName, [SchemaVersion]> = [:]
+    private var sortedSubjects = PersistentSortedSet<SubjectName>()
     private var versionsByID: PersistentDictionary<QualifiedID, [SchemaVersion]> = [:]
     private var versionsByGUID: PersistentDictionary<SchemaGUID, [SchemaVersion]> = [:]
     private var referrersByKey: PersistentDictionary<VersionKey, [SchemaVersion]> = [:]
@@ -61,6 +62,7 @@ public struct RegistryImage: Sendable {
         let context = version.subject.context
         let place = versionsBySubject[version.subject]?.firstIndex(notBelow: version.number) ?? 0
         versionsBySubject[version.subject, default: []].insert(version, at: place)
+        sortedSubjects.set(version.subject, isMember: true)
         versionsByID[QualifiedID(context: context, id: version.id), default: []].append(version)
         versionsByGUID[version.guid, default: []].append(version)
         for key in Set(version.referencedKeys) { referrersByKey[key, default: []].append(version) }
@@ -71,6 +73,7 @@ public struct RegistryImage: Sendable {
     private mutating func remove(_ key: VersionKey) {
         guard let version = version(key, includingDeleted: true) else { return }
         versionsBySubject.remove(version, under: key.subject)
+        if versionsBySubject[key.subject] == nil { sortedSubjects.set(key.subject, isMember: false) }
         versionsByID.remove(version, under: QualifiedID(context: key.subject.context, id: version.id))
         versionsByGUID.remove(version, under: version.guid)
         for referenced in version.referencedKeys { referrersByKey.remove(version, under: referenced) }
@@ -80,6 +83,13 @@ public struct RegistryImage: Sendable {
 
     /// In no order; those whose versions are all soft-deleted too.
     public var subjects: some Collection<SubjectName> { versionsBySubject.keys }
+
+    /// The subjects from `first` on, sorted. They are found only as the caller takes them.
+    ///
+    /// - Parameter prefixes: Unless it is empty, only the qualified names that begin with one of these are included.
+    public func subjects(from first: SubjectName?, withPrefixes prefixes: [String]) -> AnySequence<SubjectName> {
+        sortedSubjects.elements(from: first, withPrefixes: prefixes, name: \.rawValue)
+    }
 
     /// Sorted; the default context is first.
     public var contexts: [ContextName] { [.default] + namedContexts.sorted() }

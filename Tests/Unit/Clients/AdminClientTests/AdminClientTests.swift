@@ -97,8 +97,8 @@ struct AdminClientTests {
 }
 
 /// A node that answers from the request alone.
-private enum Node {
-    static func with(_ body: (AdminClient) async throws -> Void) async throws {
+enum Node {
+    static func with(_ service: RPCService = service, _ body: (AdminClient) async throws -> Void) async throws {
         let group = ShardLoopGroup(count: 1)
         let server = try await RPCServer.bind(
             host: "127.0.0.1", port: 0, group: group,
@@ -118,7 +118,7 @@ private enum Node {
         try result.get()
     }
 
-    private static var service: RPCService {
+    static var service: RPCService {
         var service = RPCService()
         service.on(Admin.topicCreate) { request, _ in
             .with { $0.topics = request.topics.map { create($0) } }

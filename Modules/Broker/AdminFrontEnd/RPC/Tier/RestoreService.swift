@@ -77,8 +77,13 @@ struct RestoreService: RPCSubject {
         var topics = await deletedTopics()
         if request.includesLost { topics += try await lostTopics(below: PartitionFolder.root) }
         topics.removeAll { !request.name.isEmpty && $0.topic.name != request.name }
-        topics.sort { ($0.topic.name, $1.time) < ($1.topic.name, $0.time) }
-        return .with { $0.topics = topics.map(\.message) }
+        func precedes(_ left: Admin.RestorableTopic, _ right: Admin.RestorableTopic) -> Bool {
+            (left.name, right.time, left.folderID) < (right.name, left.time, right.folderID)
+        }
+        let rows = topics.map(\.message).sorted(by: precedes)
+        return try await Pager.answer(request) { next in
+            .with { $0.fill(from: rows.drop { row in next.after.map { !precedes($0, row) } ?? false }) }
+        }
     }
 
     func topicRestore(_ request: Admin.TopicRestoreRequest) async throws -> Admin.TopicRestoreResponse {

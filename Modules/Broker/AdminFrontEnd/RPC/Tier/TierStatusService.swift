@@ -18,27 +18,42 @@ struct TierStatusService: RPCSubject {
 
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.tierStatus, .each(.describe, .topic, \.topics)) { request, access in
-            var response = try await tierStatus(request)
-            access.keepDescribable(&response.partitions, .topic, \.topic)
+            var response = try await tierStatus(request) { access.keepDescribable(&$0, .topic, \.topic) }
             if !access.allows(.cluster(.describe)) { response.brokers = [] }
             return response
         }
         methods.on(Admin.tierFlush, .each(.alter, .topic) { [$0.topic] }) { request, _ in try await tierFlush(request) }
     }
 
-    func tierStatus(_ request: Admin.TierStatusRequest) async throws -> Admin.TierStatusResponse {
-        let names = request.topics.isEmpty ? nil : Set(request.topics)
-        guard !request.localOnly else { return await ownTierStatus(of: names) }
+    func tierStatus(
+        _ request: Admin.TierStatusRequest, hide: (inout [Admin.TierPartition]) -> Void
+    ) async throws -> Admin.TierStatusResponse {
+        guard !request.localOnly else {
+            // The asking broker names the topics of one page.
+            var response = await ownTierStatus(of: request.topics.isEmpty ? nil : Set(request.topics))
+            hide(&response.partitions)
+            return response
+        }
         let image = await node.image()
-        let topics =
-            try names?.sorted().map { try Self.tieredTopic(named: $0, in: image) }
-            ?? image.topicsByName().filter { image.tier(of: $0.id) != nil }
-        async let own = ownTierStatus(of: names)
+        let named = try Set(request.topics).sorted().map { try Self.tieredTopic(named: $0, in: image) }
+        return try await Pager.answer(request, hide: hide) { next in
+            let topics = named.isEmpty ? image.topics(from: next.after) : AnySequence(named)
+            let page = PartitionPage(of: topics.lazy.filter { image.tier(of: $0.id) != nil }, after: next.after)
+            var response = await tierStatus(of: page.ids, in: image, topics: page.topicNames)
+            response.fill(from: response.partitions, hasMore: page.hasMore)
+            return response
+        }
+    }
+
+    private func tierStatus(
+        of ids: [PartitionID], in image: MetadataImage, topics: Set<String>
+    ) async -> Admin.TierStatusResponse {
+        async let own = ownTierStatus(of: topics)
         var answers = await node.peers.askEach(image.peers(of: node.identity.id), in: image, Admin.tierStatus) { _ in
-            .with { ($0.topics, $0.localOnly) = (request.topics, true) }
+            .with { ($0.topics, $0.localOnly) = (topics.sorted(), true) }
         }
         answers[node.identity.id] = .success(await own)
-        return Admin.TierStatusResponse(of: topics.flatMap(\.partitionIDs), in: image, answers)
+        return Admin.TierStatusResponse(of: ids, in: image, answers)
     }
 
     func tierFlush(_ request: Admin.TierFlushRequest) async throws -> Admin.TierStatusResponse {

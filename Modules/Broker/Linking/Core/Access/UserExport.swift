@@ -12,18 +12,17 @@ extension Admin.UserExportResponse {
 
     init(to request: Admin.UserExportRequest, _ security: SecurityImage, _ policy: AccessPolicy?) {
         let administrators = Administrators(in: security, by: policy)
-        let all = Set(security.users().map(Principal.user) + security.roleMembers().map(\.member)).sorted()
         func exported(_ user: Principal) -> Admin.ExportedUser {
             Admin.ExportedUser(user, in: security, isAdministrator: administrators.include(user))
         }
         self.init()
         if request.after.isEmpty {
             let hash = Digest(.sha256)
-            for user in all { hash.add(Payload(exported(user)).message.array) }
+            for user in security.knownUsers() { hash.add(Payload(exported(user)).message.array) }
             digest = SharedBytes(hash.finish())
             guard digest != request.knownDigest else { return }
         }
-        let rest = all.drop { $0 <= .user(request.after) }
+        let rest = Array(security.knownUsers(after: request.after).prefix(Self.exportedUserCountMax + 1))
         users = rest.prefix(Self.exportedUserCountMax).map(exported)
         hasMore = rest.count > users.count
     }

@@ -47,8 +47,8 @@ struct ClusterGrants: ClusterPart {
     ///
     /// The rules of the portal's grants are left out, because the rows tell of those.
     func fullReads(of topics: [String], by user: String) async throws -> [String: String] {
-        guard let base = try await admin.authorizer(knowing: .with { $0.resourceType = ResourceKind.cluster.word })
-        else { return [:] }
+        let ofCluster = Admin.AccessRule.with { $0.resourceType = ResourceKind.cluster.word }
+        guard let base = try await admin.authorizer(knowing: ofCluster, rolesOf: [user]) else { return [:] }
         let principal = Principal.user(user)
         func client(at host: String) -> ClientIdentity { ClientIdentity(principal, host: host, listener: "") }
         if base.isSuper(client(at: AccessControlEntry.everyHost)) {

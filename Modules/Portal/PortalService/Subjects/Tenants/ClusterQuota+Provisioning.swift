@@ -36,6 +36,6 @@ extension ClusterTenants {
     }
 
     fileprivate func limits(of tenant: String) async throws -> [Admin.QuotaLimit] {
-        try await admin.quotas().first { $0.entity.map { [$0.type, $0.name] } == [["tenant", tenant]] }?.limits ?? []
+        try await admin.quotas(with: [.with { ($0.type, $0.name) = ("tenant", tenant) }]).first?.limits ?? []
     }
 }

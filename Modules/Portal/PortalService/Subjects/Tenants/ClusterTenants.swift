@@ -19,24 +19,31 @@ package struct ClusterTenants: ClusterPart {
     ///   hold nothing of value.
     func firstBearer(ofTenant tenant: String, freedAt: Timestamp?) async throws -> String? {
         let claims = NameClaim.all(of: tenant)
-        let topics = try await admin.topicsWithoutSizes(includingInternal: true)
-        if let topic = topics.first(where: { claims.cover(.topic, $0.name) }) { return "topic '\(topic.name)'" }
-        if let user = try await admin.users().first(where: { $0.name.hasPrefix("\(tenant).") }) {
-            return "user '\(user.name)'"
-        }
+        if let topic = try await topics(within: claims).first { return "topic '\(topic)'" }
+        if let user = try await admin.users(prefixes: ["\(tenant)."]).first { return "user '\(user.name)'" }
         if let group = try await groups(within: claims).first { return "group '\(group)'" }
-        let transaction = try await admin.transactions().first { transaction in
-            claims.cover(.transactionalID, transaction.transactionalID)
-                && freedAt.map { transaction.updatedAt > $0 } ?? true
+        let transactions = try await admin.transactionList(prefixes: claims.prefixes(of: .transactionalID)).transactions
+        if let transaction = transactions.first(where: { each in freedAt.map { each.updatedAt > $0 } ?? true }) {
+            return "transactional id '\(transaction.transactionalID)'"
         }
-        if let transaction { return "transactional id '\(transaction.transactionalID)'" }
         if let subject = try await subjects(within: claims).first { return "subject '\(subject)'" }
-        let rule = try await cluster.access(in: AccessScope(environment: cluster.name)).rules.first { rule in
-            let (pattern, principal) = (rule.entry.pattern, rule.entry.principal)
-            return principal.kind == .user && principal.name.hasPrefix("\(tenant).")
-                || NameClaim.Resource(rawValue: pattern.kind.word).map { claims.cover($0, pattern.name) } ?? false
+        return try await firstRule(ofTenant: tenant, within: claims).map { "ACL '\($0)'" }
+    }
+
+    /// An ACL of one of the tenant's users, or else one for a name that the tenant could claim.
+    private func firstRule(ofTenant tenant: String, within claims: [NameClaim]) async throws -> AccessRule? {
+        let ofUsers = Admin.AccessListRequest.with { $0.principalPrefix = Principal.user("\(tenant).").description }
+        let ofNames = NameClaim.Resource.allCases.map { resource in
+            Admin.AccessListRequest.with {
+                ($0.filter.resourceType, $0.resourcePrefixes) = (resource.rawValue, claims.prefixes(of: resource))
+            }
         }
-        return rule.map { "ACL '\($0)'" }
+        for request in [ofUsers] + ofNames {
+            for rule in try await admin.accessRules(matching: request).rules {
+                if let entry = AccessControlEntry(rule) { return AccessRule(entry, topicID: rule.topicID) }
+            }
+        }
+        return nil
     }
 
     /// Deletes the groups and subjects that a deleted tenant has left. The subjects of topics that exist stay.
@@ -48,7 +55,7 @@ package struct ClusterTenants: ClusterPart {
             throw TenancyRefusal.conflict(
                 .inUse, "group '\(outcome.groupID)' of cluster '\(cluster.name)' stays: \(error.message)")
         }
-        let topics = Set(try await admin.topicsWithoutSizes(includingInternal: true).map(\.name))
+        let topics = Set(try await topics(within: claims))
         func remains() async throws -> [SubjectName] {
             try await self.subjects(within: claims).filter { !topics.contains($0.topic(where: topics.contains)) }
         }
@@ -64,15 +71,29 @@ package struct ClusterTenants: ClusterPart {
         }
     }
 
+    private func topics(within claims: [NameClaim]) async throws -> [String] {
+        try await admin.topicsWithoutSizes(prefixes: claims.prefixes(of: .topic), includingInternal: true).map(\.name)
+    }
+
     private func groups(within claims: [NameClaim]) async throws -> [String] {
-        try await admin.groups().map(\.groupID).filter { claims.cover(.group, $0) }
+        try await admin.groupList(prefixes: claims.prefixes(of: .group)).groups.map(\.groupID)
     }
 
     /// In every context, since a subject follows the rules of the topic whose name it has.
     private func subjects(within claims: [NameClaim]) async throws -> [SubjectName] {
         guard try await cluster.schemas.hasRegistry() else { return [] }
-        return try await cluster.schemas.registry.subjects(prefix: ":*:", includingDeleted: true).filter {
-            claims.cover(.topic, $0.name)
+        var subjects: Set<SubjectName> = []
+        for prefix in claims.prefixes(of: .topic) {
+            subjects.formUnion(
+                try await cluster.schemas.registry.subjects(prefix: ":*:\(prefix)", includingDeleted: true))
         }
+        return subjects.sorted()
+    }
+}
+
+extension [NameClaim] {
+    /// What the claimed names of one kind begin with. A tenant has claims of every kind, so the list is never empty.
+    fileprivate func prefixes(of resource: NameClaim.Resource) -> [String] {
+        filter { $0.resource == resource }.map(\.name)
     }
 }

@@ -76,15 +76,7 @@ extension ClusterTopics {
 
     /// The latest versions of the subjects of keys and values, by the name of their topic.
     fileprivate func latestSchemas() async throws -> [String: [SchemaVersion]] {
-        let pageSize = 500
-        var versions: [SchemaVersion] = []
-        while true {
-            let query = [("latestOnly", "true"), ("offset", "\(versions.count)"), ("limit", "\(pageSize)")]
-            let page = try JSONFields.elements(
-                of: await cluster.schemas.registry.call("GET", ["schemas"], query: query))
-            versions += try page.map { try SchemaVersion($0) }
-            if page.count < pageSize { break }
-        }
+        let versions = try await cluster.schemas.registry.versions(isLatestOnly: true)
         return Dictionary(grouping: versions.filter(\.subject.isOfRecordPart)) { $0.subject.topic() }
     }
 

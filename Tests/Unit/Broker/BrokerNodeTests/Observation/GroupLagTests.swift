@@ -95,6 +95,27 @@ struct GroupLagTests {
         }
     }
 
+    @Test("every moving group has a lag in seconds at once, and a partition keeps its value between its turns")
+    func movingGroups() async throws {
+        try await NodeUnderTest.run { tested in
+            let client = try tested.client()
+            let partitions: Range<Int32> = 0..<20
+            try await client.createTopic("t", partitionCount: partitions.upperBound)
+            let times = Array(repeating: Timestamp(Self.milliseconds()), count: 100)
+            for partition in partitions { try await client.produce("t", partition, times: times) }
+            try await client.findCoordinator(of: "g")
+            for (first, seriesCount) in [(0, 500), (40, 800)] as [(Int64, Int)] {
+                for group: Int64 in 0..<40 {
+                    #expect(
+                        try await client.commit(group: "g-\(group)", "t", partitions.map { ($0, first + group) }) == 0)
+                }
+                let samples = await tested.samples()
+                #expect(samples.seriesCount(of: "myelin_group_lag_seconds") == seriesCount)
+                #expect(samples.seriesCount(of: "myelin_group_topic_lag_seconds") == 40)
+            }
+        }
+    }
+
     @Test("five thousand groups stay within the bounds of a scrape, and what is left out is told")
     func bounds() async throws {
         try await NodeUnderTest.run { tested in

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Primitives
+internal import WireProtocol
+
+extension AdminClient {
+    /// Asks for one page after the other, and joins them. The deadline applies to each page.
+    func allPages<Request: PagedRequest, Response: PagedResponse>(
+        of method: UnaryMethod<Request, Response>, _ request: Request, withinMilliseconds milliseconds: Int64? = nil
+    ) async throws(RPCError) -> Response where Request.Row == Response.Row {
+        var request = request
+        request.isPaged = true
+        var whole = try await call(method, request, withinMilliseconds: milliseconds)
+        while whole.hasMore, let first = whole.rows.first, let last = whole.rows.last {
+            let page = try await call(method, request.continued(after: last), withinMilliseconds: milliseconds)
+            guard !page.hasMore || !page.rows.isEmpty && !request.page(page.rows.suffix(1), repeatsAnyOf: [last]) else {
+                throw RPCError(.internalFault, "the pages of \(method.descriptor.name) do not advance")
+            }
+            // After a new connection the answer may come from an older broker, which sends the whole list.
+            if !page.hasMore, request.page(page.rows, repeatsAnyOf: [first, last]) {
+                whole = page
+            } else {
+                whole.append(page)
+            }
+        }
+        request.keepSelected(&whole.rows)
+        return whole
+    }
+}
+
+extension PagedRequest {
+    fileprivate func page(_ rows: [Row], repeatsAnyOf known: [Row]) -> Bool {
+        known.contains { old in
+            let cursor = old.cursor
+            // Swift takes some different names for equal, so their bytes have the last word.
+            return rows.contains {
+                $0.cursor == cursor && Payload(continued(after: $0)) == Payload(continued(after: old))
+            }
+        }
+    }
+}
