@@ -220,7 +220,7 @@ func target(_ kind: Admin.OffsetTargetKind, _ value: Int64 = 0) -> Target { Targ
 
 extension AdminNode {
     /// Commits an offset for partition 0.
-    fileprivate func commit(_ offset: Offset, _ topic: String, group: String) async throws {
+    func commit(_ offset: Offset, _ topic: String, group: String) async throws {
         let selection = Admin.TopicPartitions.with { ($0.topic, $0.partitions) = (topic, [PartitionIndex(0)]) }
         let reset = try await client.resetOffsets(
             of: group, selection: [selection], to: .with { ($0.kind, $0.offset) = (.offset, offset) })
