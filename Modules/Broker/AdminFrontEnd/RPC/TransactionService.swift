@@ -32,7 +32,7 @@ struct TransactionService: RPCSubject {
     }
 
     func transactionList(
-        _ request: Admin.TransactionListRequest, hide: (inout [Admin.TransactionDescription]) -> Void
+        _ request: Admin.TransactionListRequest, hide: (inout [Admin.TransactionDescription]) -> Void = { _ in }
     ) async throws -> Admin.TransactionListResponse {
         var filter = TransactionFilter()
         (filter.olderThanMilliseconds, filter.prefixes) = (request.olderThanMilliseconds, request.prefixes)
