@@ -5,6 +5,13 @@ internal import WireProtocol
 
 // The lists that are answered in pages, each with its cursor, its filters and the size of its rows.
 
+extension Admin {
+    /// The most prefixes in one request, since a broker may compare each of them with every name.
+    public static let prefixCountMax = 100
+    /// The most groups without members whose lag the metrics and the portal watch on one broker.
+    public static let watchedGroupCountMax: Int32 = 5_000
+}
+
 // MARK: Topics and partitions
 
 extension Admin.TopicListRequest: PagedRequest {
@@ -171,11 +178,6 @@ extension Admin.TransactionDescription: PagedRow {
     public var estimatedByteCount: Int {
         partitions.reduce(70 + transactionalID.utf8.count) { $0 + 10 + $1.topic.utf8.count + 3 * $1.partitions.count }
     }
-}
-
-extension Admin {
-    /// The most groups without members whose lag the metrics and the portal watch on one broker.
-    public static let watchedGroupCountMax: Int32 = 5_000
 }
 
 /// A question about all groups.

@@ -2,11 +2,6 @@
 
 public import WireProtocol
 
-extension Admin {
-    /// The most prefixes in one request, since a broker may compare each of them with every name.
-    public static let prefixCountMax = 100
-}
-
 /// One item of a list that is answered in pages.
 public protocol PagedRow: Message {
     associatedtype Cursor: Equatable, Sendable

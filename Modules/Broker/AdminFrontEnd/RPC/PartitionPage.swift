@@ -32,11 +32,9 @@ struct PartitionPage {
     var ids: [PartitionID] {
         partitions.map { PartitionID(topic: $0.topic.id, index: PartitionIndex(Int32($0.index))) }
     }
-}
 
-extension MetadataImage {
     /// The topics from that of the cursor on, ascending by name.
-    func topics(from cursor: Admin.PartitionCursor?) -> AnySequence<TopicImage> {
-        AnySequence(topicNames(from: cursor?.topic).lazy.compactMap { topic(named: $0) })
+    static func topics(in image: MetadataImage, from cursor: Admin.PartitionCursor?) -> AnySequence<TopicImage> {
+        AnySequence(image.topicNames(from: cursor?.topic).lazy.compactMap { image.topic(named: $0) })
     }
 }

@@ -148,7 +148,7 @@ struct TopicService: RPCSubject {
             return topic
         }
         return try await Pager.answer(request) { next in
-            let topics = named.isEmpty ? own.image.topics(from: next.after) : AnySequence(named)
+            let topics = named.isEmpty ? PartitionPage.topics(in: own.image, from: next.after) : AnySequence(named)
             let page = PartitionPage(of: topics, after: next.after) { topic in
                 guard next.includesInternal || !named.isEmpty || !topic.isInternal,
                     access.mayDescribe(topic: topic.name)

@@ -37,7 +37,7 @@ struct TierStatusService: RPCSubject {
         let image = await node.image()
         let named = try Set(request.topics).sorted().map { try Self.tieredTopic(named: $0, in: image) }
         return try await Pager.answer(request, hide: hide) { next in
-            let topics = named.isEmpty ? image.topics(from: next.after) : AnySequence(named)
+            let topics = named.isEmpty ? PartitionPage.topics(in: image, from: next.after) : AnySequence(named)
             let page = PartitionPage(of: topics.lazy.filter { image.tier(of: $0.id) != nil }, after: next.after)
             var response = await tierStatus(of: page.ids, in: image, topics: page.topicNames)
             response.fill(from: response.partitions, hasMore: page.hasMore)
