@@ -8,6 +8,8 @@ package struct ReplicaIndex: Equatable, Sendable {
     private var holdings: TreeDictionary<NodeID, BrokerHoldings> = [:]
     /// Partitions with a running reassignment.
     private var reassigning: TreeSet<PartitionID> = []
+    /// Partitions that lack their leader or have a replica out of sync.
+    private var impaired: TreeSet<PartitionID> = []
 
     package init() {}
 
@@ -26,6 +28,9 @@ package struct ReplicaIndex: Equatable, Sendable {
     /// In order of their ids.
     package func reassigningPartitions() -> [PartitionID] { reassigning.sorted() }
 
+    /// In order of their ids.
+    package func impairedPartitions() -> [PartitionID] { impaired.sorted() }
+
     /// `old` is nil for a new partition, and `new` is nil for a removed one.
     mutating func update(_ id: PartitionID, from old: PartitionImage?, to new: PartitionImage?) {
         let (before, after) = (old?.replicas ?? [], new?.replicas ?? [])
@@ -42,7 +47,16 @@ package struct ReplicaIndex: Equatable, Sendable {
             if let leader = old?.leader, leader != .none { holdings[leader]?.leaderCount -= 1 }
         }
         for broker in before where holdings[broker]?.isEmpty ?? false { holdings[broker] = nil }
+        if new?.isImpaired ?? false {
+            impaired.insert(id)
+        } else if old?.isImpaired ?? false {
+            impaired.remove(id)
+        }
         guard old?.isReassigning ?? false || new?.isReassigning ?? false else { return }
         if new?.isReassigning ?? false { reassigning.insert(id) } else { reassigning.remove(id) }
     }
+}
+
+extension PartitionImage {
+    fileprivate var isImpaired: Bool { leader == .none || inSyncReplicas.count < replicas.count }
 }

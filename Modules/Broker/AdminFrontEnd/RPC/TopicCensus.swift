@@ -15,21 +15,23 @@ struct TopicCensus: Sendable {
     /// The topics with a partition that lacks its leader or has a replica out of sync, sorted by name.
     private(set) var impaired: [TopicImage] = []
 
+    /// - Complexity: Proportional to the brokers and the impaired partitions.
     init(_ view: NodeView) {
+        let image = view.image
         imageOffset = view.imageOffset
-        for topic in view.image.topicsByName() {
-            if topic.isInternal { internalTopicCount += 1 } else { topicCount += 1 }
-            var isImpaired = false
-            for partition in topic.partitions {
-                leaders[partition.leader, default: 0] += 1
-                for broker in partition.replicas { replicas[broker, default: 0] += 1 }
-                for broker in partition.inSyncReplicas { inSync[broker, default: 0] += 1 }
-                if partition.isOffline || partition.inSyncReplicas.count < partition.replicas.count {
-                    isImpaired = true
-                }
-            }
-            if isImpaired { impaired.append(topic) }
+        internalTopicCount = Int32(InternalTopic.allCases.count { image.topic(named: $0.name)?.isInternal == true })
+        topicCount = Int32(image.topicCount) - internalTopicCount
+        for broker in image.brokers().map(\.id) {
+            leaders[broker] = Int32(image.leaderCount(on: broker))
+            replicas[broker] = Int32(image.replicaCount(on: broker))
         }
+        inSync = replicas
+        let ids = image.impairedPartitions()
+        for case let partition? in ids.map({ image.partition($0) }) {
+            if partition.isOffline { leaders[NodeID.none, default: 0] += 1 }
+            for broker in partition.replicas where !partition.inSyncReplicas.contains(broker) { inSync[broker]? -= 1 }
+        }
+        impaired = Set(ids.map(\.topic)).compactMap { image.topic($0) }.sorted { $0.name < $1.name }
     }
 }
 

@@ -128,6 +128,9 @@ public struct MetadataImage: Equatable, Sendable {
     /// Partitions with a reassignment under way, in order of their ids.
     public func reassigningPartitions() -> [PartitionID] { replicaIndex.reassigningPartitions() }
 
+    /// Partitions that lack their leader or have a replica out of sync, in order of their ids.
+    public func impairedPartitions() -> [PartitionID] { replicaIndex.impairedPartitions() }
+
     /// Whether any topic that still exists had an unclean election.
     public var hasLosses: Bool { !lossesByTopic.isEmpty }
 
