@@ -55,7 +55,7 @@ alerts:
   MyelinTLSFilesRefused: a node [refuses its changed TLS files](../../guides/security.md#expiry), and keeps the previous ones
   MyelinRevocationListOld: a revocation list that a node has loaded is past its next update
 checks:
-  processes: a process that is not ready, a silent portal or lake worker, and a cluster that has the topic `_portal` but no running portal
+  processes: a process that is not ready, a silent portal or lake worker, a job of a portal that keeps failing, and a cluster that has the topic `_portal` but no running portal
   disk-space: less than 10 % free (an error below 2 %). Also less than 5 GiB on a broker (1 GiB), or 250 MiB on another process (50 MiB). A full disk is critical.
   zones: a zone with several replicas of a partition whose loss leaves fewer than `min.insync.replicas`, or with several voters whose loss leaves no majority
   certificates: '[TLS material](../../guides/security.md#expiry) that expires within a week, or that a process refuses'

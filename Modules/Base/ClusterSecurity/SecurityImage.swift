@@ -221,6 +221,14 @@ public struct SecurityImage: Equatable, Sendable {
         roles.keys.sorted().map { ($0, roles(of: $0)) }
     }
 
+    /// The principals that have rules or roles, in no order.
+    package var principals: Set<Principal> { Set(rights.keys).union(roles.keys) }
+
+    /// Whether a principal has other rules or roles here than in another image.
+    package func hasOtherAccess(of principal: Principal, than other: SecurityImage) -> Bool {
+        rights[principal] != other.rights[principal] || roles[principal] != other.roles[principal]
+    }
+
     /// What the cluster remembers of the security settings of a role's nodes.
     public func floor(of role: ClientIdentity.NodeRole) -> SecurityFloor { floors[role] ?? SecurityFloor() }
 

@@ -23,6 +23,17 @@ public enum SecurityRecord: Hashable, Sendable {
 }
 
 extension SecurityRecord {
+    /// The principal whose rules or roles the record changes.
+    package var principal: Principal? {
+        switch self {
+        case .entryAdded(let entry), .entryRemoved(let entry), .entryBound(let entry, _): entry.principal
+        case .roleGranted(_, let member), .roleRevoked(_, let member): member
+        case .entriesUnbound, .scramCredentialChanged, .scramCredentialAdded, .decoySecretSet, .floorSet,
+            .certificateRevoked:
+            nil
+        }
+    }
+
     /// The records that leave a user with exactly these credentials for a mechanism; none if there are no credentials.
     package static func setting(
         _ credentials: [ScramCredential], of user: String, _ mechanism: SaslMechanism

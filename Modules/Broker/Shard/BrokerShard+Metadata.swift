@@ -43,6 +43,7 @@ extension BrokerShard {
 
     /// Sends a publication of the controller to all shards. Runs on the controller's shard.
     package func distribute(_ publication: MetadataPublication) {
+        duties?.journal.note(publication.delta, upTo: publication.nextOffset)
         duties?.metadataTerm = publication.term
         askAll({ shard, reply in reply(shard.apply(publication)) }) { [self] (_: [Void]) in
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }

@@ -23,6 +23,8 @@ package final class NodeDuties {
     package internal(set) var cleanerWorker: (any CompactionWorker)?
     /// Called after each publication of metadata that has an open order of erasure.
     package var erasuresAreOpen: (() -> Void)?
+    /// What the latest publications have changed.
+    package internal(set) var journal = MetadataJournal()
     /// The term of the last record in the published metadata.
     var metadataTerm = Term.zero
     /// The contents and health of the data folder.

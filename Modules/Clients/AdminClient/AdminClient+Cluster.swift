@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import AdminProtocol
+package import Primitives
 public import WireProtocol
 
 extension AdminClient {
@@ -10,8 +11,10 @@ extension AdminClient {
     }
 
     /// The totals of the broker that answers, and how far it knows the metadata. It needs `ClusterAction`.
-    package func brokerState() async throws(RPCError) -> Admin.BrokerStateResponse {
-        try await call(Admin.brokerState, Admin.BrokerStateRequest())
+    ///
+    /// - Parameter offset: Asks for the metadata changes from this offset on too.
+    package func brokerState(changesSince offset: Offset? = nil) async throws(RPCError) -> Admin.BrokerStateResponse {
+        try await call(Admin.brokerState, .with { $0.changesSince = offset })
     }
 
     /// The cluster's overall health and the checks that it is based on.
@@ -48,7 +51,8 @@ extension AdminClient {
         do throws(RPCError) {
             let list = try await nodeList(includingHealth: true)
             if !asksBroker { response.acknowledgements = list.acknowledgements }
-            NodeChecks(list.processes, expectsPortal: list.expectsPortal).add(ofNodes, to: &response)
+            NodeChecks(list.processes, expectsPortal: list.expectsPortal, failingJobs: list.failingJobs)
+                .add(ofNodes, to: &response)
         } catch {
             guard asksBroker else { throw error }
             // What the broker has found still counts.

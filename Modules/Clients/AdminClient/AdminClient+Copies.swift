@@ -27,6 +27,10 @@ extension AdminClient {
         _ = try await call(Admin.erasureConfirm, request)
     }
 
+    package func reportFailingJobs(_ jobs: [Admin.FailingJob]) async throws(RPCError) {
+        _ = try await callApart(Admin.portalAnnounce, .with { $0.failingJobs = jobs })
+    }
+
     public func reportTables(_ report: Admin.TableReport) async throws(RPCError) {
         _ = try await callApart(Admin.portalAnnounce, .with { $0.tables = report })
     }

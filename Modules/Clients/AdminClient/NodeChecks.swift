@@ -13,9 +13,11 @@ package struct NodeChecks {
     private let known: [Admin.NodeReport]
     private let unknown: [Admin.NodeReport]
     private let expectsPortal: Bool
+    private let failingJobs: [Admin.FailingJob]
 
     /// - Parameter expectsPortal: Whether the cluster has a portal's data.
-    package init(_ reports: [Admin.NodeReport], expectsPortal: Bool = false) {
+    package init(_ reports: [Admin.NodeReport], expectsPortal: Bool = false, failingJobs: [Admin.FailingJob] = []) {
+        self.failingJobs = failingJobs
         self.expectsPortal = expectsPortal
         known = reports.filter { $0.error == nil }
         unknown = reports.filter { $0.error != nil }
@@ -67,7 +69,8 @@ package struct NodeChecks {
     /// Runs the checks that need the processes' `health`.
     private func addHealth(_ names: [String], to findings: inout [Admin.Finding]) -> [Admin.Check] {
         guard !names.isEmpty else { return [] }
-        let checks = ProcessChecks(known + unknown, expectsPortal: expectsPortal, foundByBrokers: findings)
+        let checks = ProcessChecks(
+            known + unknown, expectsPortal: expectsPortal, failingJobs: failingJobs, foundByBrokers: findings)
         let older = known.filter { $0.health == nil }.map(\.name).joined(separator: ", ")
         let olderGaps: [Admin.Finding] =
             older.isEmpty

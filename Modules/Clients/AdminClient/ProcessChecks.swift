@@ -16,11 +16,16 @@ struct ProcessChecks {
     /// Those that have given a current report.
     private let running: [Process]
     private let expectsPortal: Bool
+    private let failingJobs: [Admin.FailingJob]
     private let explanations: [Admin.Finding]
 
-    init(_ reports: [Admin.NodeReport], expectsPortal: Bool, foundByBrokers: [Admin.Finding]) {
+    init(
+        _ reports: [Admin.NodeReport], expectsPortal: Bool, failingJobs: [Admin.FailingJob],
+        foundByBrokers: [Admin.Finding]
+    ) {
         self.reports = reports
         self.expectsPortal = expectsPortal
+        self.failingJobs = failingJobs
         running = reports.filter { $0.error == nil }.compactMap { report in report.health.map { (report, $0) } }
         explanations = foundByBrokers.filter { $0.isProblem && Self.explainingChecks.contains($0.check) }
     }
@@ -30,7 +35,8 @@ struct ProcessChecks {
     func run(_ name: String) -> (findings: [Admin.Finding], count: Int, items: String) {
         switch name {
         case Admin.NodeReport.processesCheck:
-            return (missingPortal + silent + running.compactMap(unready), running.count, "processes")
+            let findings = missingPortal + silent + running.compactMap(unready) + failingJobs.map(failing)
+            return (findings, running.count, "processes")
         case Admin.NodeReport.diskCheck:
             let others = running.filter { $0.report.role != .broker }
             return (others.compactMap(diskSpace), others.count, "other processes")
@@ -84,6 +90,13 @@ struct ProcessChecks {
             $0.subject == report.name || $0.subject == "controllers" && $0.severity == .critical
         }
         return cause.map { finding.caused(byCheck: $0.check, of: $0.subject) } ?? finding
+    }
+
+    private func failing(_ job: Admin.FailingJob) -> Admin.Finding {
+        Admin.Finding(
+            check: Admin.NodeReport.processesCheck, .error, "portal job \(job.name)",
+            "This background job keeps failing in environment '\(job.environment)': \(job.reason).",
+            "Remove the cause. The portal retries the job by itself, and logs each new error.")
     }
 
     private func diskSpace(_ process: Process) -> Admin.Finding? {

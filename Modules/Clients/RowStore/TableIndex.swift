@@ -13,7 +13,8 @@ package final class TableIndex: Sendable {
     /// How often the `seen` time is refreshed while the index is up to date.
     private static let noteMillisecondsMax: Int64 = 600 * 1_000
     /// Change ids are remembered for this many offsets, so that a writer can look up a write whose response was lost.
-    private static let rememberedOffsetCount: Int64 = 10_000
+    /// The keys of changed rows are remembered as long.
+    static let rememberedOffsetCount: Int64 = 10_000
 
     private let settings: TableSettings
     private let current: Mutex<DatabasePool>
@@ -61,14 +62,16 @@ package final class TableIndex: Sendable {
         try database.execute(
             sql: """
                 DROP TABLE IF EXISTS rows; DROP TABLE IF EXISTS changes; DROP TABLE IF EXISTS state;
-                DROP TABLE IF EXISTS kinds;
+                DROP TABLE IF EXISTS kinds; DROP TABLE IF EXISTS touched;
                 CREATE TABLE rows (
                     number INTEGER PRIMARY KEY, kind TEXT NOT NULL, id TEXT NOT NULL, document TEXT NOT NULL,
                     UNIQUE (kind, id));
                 CREATE TABLE changes (id TEXT PRIMARY KEY, position INTEGER NOT NULL) WITHOUT ROWID;
                 CREATE INDEX changes_position ON changes (position);
                 CREATE TABLE kinds (kind TEXT PRIMARY KEY, position INTEGER NOT NULL) WITHOUT ROWID;
+                CREATE TABLE touched (position INTEGER PRIMARY KEY, kind TEXT NOT NULL, id TEXT NOT NULL);
                 CREATE TABLE state (name TEXT PRIMARY KEY, value) WITHOUT ROWID;
+                INSERT INTO state VALUES ('history', random());
                 """)
         for kind in settings.searchedMembers.keys.sorted() {
             try database.execute(
@@ -120,7 +123,7 @@ package final class TableIndex: Sendable {
     // MARK: State
 
     /// The keys in `state` are `layout`, `topic` (the topic's id), `position` (the offset reached), `complete` (whether
-    /// the index has ever caught up) and `seen` (when it was last up to date).
+    /// the index has ever caught up), `seen` (when it was last up to date) and `history` (drawn when it was cleared).
     private static func state<Value: DatabaseValueConvertible>(
         _ name: String, as type: Value.Type, in database: Database
     ) throws -> Value? {
@@ -227,8 +230,10 @@ package final class TableIndex: Sendable {
             }
             try Self.set("position", position.rawValue, in: database)
             if isComplete { try Self.noteUpToDate(at: now, in: database) }
-            try database.cachedStatement(sql: "DELETE FROM changes WHERE position < ?")
-                .execute(arguments: [position.rawValue - Self.rememberedOffsetCount])
+            for table in ["changes", "touched"] {
+                try database.cachedStatement(sql: "DELETE FROM \(table) WHERE position < ?")
+                    .execute(arguments: [position.rawValue - Self.rememberedOffsetCount])
+            }
         }
     }
 
@@ -239,6 +244,8 @@ package final class TableIndex: Sendable {
         }
         // Any client with the right to write the topic may have put something else there.
         guard try isDocument(row.document, in: database) else { return }
+        try database.cachedStatement(sql: "INSERT OR REPLACE INTO touched VALUES (?, ?, ?)")
+            .execute(arguments: [row.offset.rawValue, row.kind, row.id])
         let number = try Int64.fetchOne(
             database.cachedStatement(sql: "SELECT number FROM rows WHERE kind = ? AND id = ?"),
             arguments: [row.kind, row.id])

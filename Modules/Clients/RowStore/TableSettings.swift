@@ -28,7 +28,7 @@ public struct TableSettings: Hashable, Sendable {
     /// Identifies the SQLite schema. An index with a different layout is rebuilt.
     var layout: String {
         let searched = searchedMembers.sorted { $0.key < $1.key }.map { "\($0.key):\($0.value.joined(separator: ","))" }
-        return "5 " + ([indexedMembers.joined(separator: ";")] + searched).joined(separator: " ")
+        return "6 " + ([indexedMembers.joined(separator: ";")] + searched).joined(separator: " ")
     }
 }
 

@@ -19,8 +19,9 @@ public enum Features {
     /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups. Level 10
     /// adds the tier. Level 11 adds links, residency and erasure. Level 12 adds what disaster recovery relies on,
     /// and the protection that copies inherit. Level 13 adds the fitness of brokers, and agreed settings.
+    /// Level 14 adds the roles of teams.
     /// A level can be lowered as long as nothing that it added is in use.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 13)
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 14)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -45,6 +46,8 @@ public enum Features {
     public static let recoveryLevel: Int16 = 12
     /// From this level of `metadata` on every node takes part in surviving a lasting fault of one broker.
     public static let fitnessLevel: Int16 = 13
+    /// From this level of `metadata` on the portals give the ACLs that a team's applications share to one role.
+    static let teamRoleLevel: Int16 = 14
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -88,6 +91,9 @@ extension MetadataImage {
 
     /// Whether every node understands the records, messages and files of `Features.fitnessLevel`.
     public var allowsFitness: Bool { featureLevel(Features.metadata.name) >= Features.fitnessLevel }
+
+    /// Whether the portals give a team's ACLs to its role. An older portal would not keep that role up to date.
+    public var usesTeamRoles: Bool { featureLevel(Features.metadata.name) >= Features.teamRoleLevel }
 
     /// Whether every broker understands references to records in the object store.
     public var allowsRelay: Bool { allowsFitness }

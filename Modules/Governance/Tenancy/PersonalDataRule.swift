@@ -52,14 +52,18 @@ extension Regions {
     /// The topics that break the rule, each with the part of its residency that the rule admits. Only a topic's own
     /// setting binds the links that operators make. A mirror gets it from its source.
     ///
-    /// - Parameter region: The cluster's, where the rule `*` keeps a topic until its team chooses; may be empty.
-    public func residenciesDue(in environment: String, region: String) throws -> [(topic: String, residency: String)] {
+    /// - Parameters:
+    ///   - names: Limits the search to these topics.
+    ///   - region: The cluster's, where the rule `*` keeps a topic until its team chooses; may be empty.
+    public func residenciesDue(
+        among names: Set<String>? = nil, in environment: String, region: String
+    ) throws -> [(topic: String, residency: String)] {
         guard let rule = try personalDataRule() else { return [] }
         let admitted = Protection(residency: rule.widest.isAnywhere ? Residency(region) ?? .anywhere : rule.widest)
         guard !admitted.residency.isAnywhere else { return [] }
-        return try all(OwnedTopic.self, where: "classification", is: OwnedTopic.Classification.personal.rawValue)
+        return try rows.catalogue.topics(named: names, in: environment)
             .filter { topic in
-                guard topic.environment == environment, topic.state == .ready, topic.isLeftBehind != true,
+                guard topic.classification == .personal, topic.state == .ready, topic.isLeftBehind != true,
                     !rule.admits(topic.residency)
                 else { return false }
                 return try !followsSource(topic)

@@ -150,11 +150,21 @@ extension TopicCatalogue {
         return try find(Tenant.self, claimant)?.holdsName(in: environment) == true ? claimant : nil
     }
 
+    /// - Parameter names: Nil for all topics of the environment.
+    public func topics(named names: Set<String>?, in environment: String) throws -> [OwnedTopic] {
+        try names?.sorted().compactMap { try find(OwnedTopic.self, OwnedTopic.id(environment, $0)) }
+            ?? all(OwnedTopic.self, where: "environment", is: environment)
+    }
+
     /// The names for which `TopicCatalogue.note` would change something, sorted.
     ///
-    /// - Parameter ids: The topics of the cluster, by name.
-    public func outdatedTopics(in environment: String, given ids: [String: TopicID]) throws -> [String] {
-        let known = try all(OwnedTopic.self, where: "environment", is: environment)
+    /// - Parameters:
+    ///   - names: Limits the comparison to these topics.
+    ///   - ids: The topics of the cluster, by name.
+    public func outdatedTopics(
+        among names: Set<String>? = nil, in environment: String, given ids: [String: TopicID]
+    ) throws -> [String] {
+        let known = try topics(named: names, in: environment)
         let outdated = try known.filter { topic in
             guard topic.state == .ready else { return false }
             if topic.isLeftBehind == true { return ids[topic.name] != nil }

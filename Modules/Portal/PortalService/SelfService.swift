@@ -130,7 +130,7 @@ package final class SelfService: Sendable {
             context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess)
         captures = CaptureService(context: context, connectorService: connectors, lakeService: lake)
         lineage = LineageService(context: context, regionService: regions, topicService: topics)
-        notices = NoticeService(context: context, platformService: platform)
+        notices = NoticeService(context: context)
         trials = TrialService(context: context, recordService: records, schemaService: schemas)
         home = HomeService(context: context, groupService: groups, ledgerService: ledger)
         privacy = PrivacyService(context: context, erasureService: erasure, lakeService: lake)

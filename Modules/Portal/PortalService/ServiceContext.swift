@@ -12,6 +12,7 @@ final class ServiceContext: Sendable {
     let provisioner: Provisioner
     let messenger: Messenger
     let auditLog: AuditLog
+    let jobFailures: JobFailures
     let logger: Logger
 
     var clock: PortalClock { store.clock }
@@ -23,6 +24,7 @@ final class ServiceContext: Sendable {
         self.logger = logger
         provisioner = Provisioner(store: store, environments: environments)
         auditLog = AuditLog(in: environments[0], logger: logger)
+        jobFailures = JobFailures(clock: store.clock)
     }
 
     func environment(_ name: String?) throws -> ClusterEnvironment {

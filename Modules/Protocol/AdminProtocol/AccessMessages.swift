@@ -50,6 +50,8 @@ extension Admin {
         public var bindsRules = false  // field 3
         /// Whether another page follows.
         public var hasMore = false  // field 4
+        /// Whether the cluster's metadata level lets portals give a team's rules to its role.
+        public var usesTeamRoles = false  // field 5
         public init() {}
     }
 

@@ -22,6 +22,8 @@ extension Admin {
         public var expectsPortal = false  // field 3
         /// As in `DoctorResponse`.
         public var acknowledgements: [String] = []  // field 4
+        /// What the portals have reported in the last minute. At most 200.
+        public var failingJobs: [FailingJob] = []  // field 5
         public init() {}
     }
 
@@ -115,6 +117,17 @@ extension Admin {
         public var tables: TableReport?  // field 2
         /// A lake worker sends this instead of `report`, so that an older broker does not list it as a portal.
         public var lakeWorker: NodeReport?  // field 3
+        /// May come without `report`, as from the portal of a standalone node.
+        public var failingJobs: [FailingJob] = []  // field 4
+        public init() {}
+    }
+
+    /// A background job of a portal that keeps failing.
+    public struct FailingJob: Message {
+        public var name = ""  // field 1
+        public var environment = ""  // field 2
+        /// The error of its last round.
+        public var reason = ""  // field 3
         public init() {}
     }
 

@@ -10,6 +10,8 @@ extension Admin {
         public var topics: [String] = []  // field 1
         /// Whether to list the partitions as well as the totals.
         public var includesPartitions = false  // field 2
+        /// Asks for `changes`. Pass their last `nextOffset`, or 0 at first.
+        public var changesSince: Offset?  // field 3
         public init() {}
     }
 
@@ -35,6 +37,21 @@ extension Admin {
         public var folder: BrokerFolder?  // field 9
         /// When the broker has got a `LakeClaim`, if that was in the last ten minutes.
         public var lakeClaimedAt: Timestamp?  // field 10
+        /// Nil unless they were asked for, and from an earlier release.
+        public var changes: MetadataChanges?  // field 11
+        public init() {}
+    }
+
+    /// What the latest metadata records have touched. The two lists have at most 2,000 names together.
+    public struct MetadataChanges: Message {
+        /// The offset after the last of these records.
+        public var nextOffset = Offset(0)  // field 1
+        /// If false, the lists are empty and anything may have changed.
+        public var isComplete = false  // field 2
+        /// The topics that were created, deleted or configured.
+        public var topics: [String] = []  // field 3
+        /// The principals whose ACLs or roles have changed.
+        public var principals: [String] = []  // field 4
         public init() {}
     }
 

@@ -7,6 +7,7 @@ catalogue and the bill have to come to what ownership_model.py says.
 Few names are in use, so that the same ones come back all the time.
 """
 
+import json
 import os
 import random
 from contextlib import closing
@@ -243,8 +244,12 @@ class Company:
 
     def differences(self):
         model, rules = self.model, key_wire.access_rules(self.operator)
+        roles = {f"Role:myelin-team-{application.tenant.name}" for application in model.applications.values()}
+        users = json.loads(self.portal.node.myelin("user", "list", "--output", "json").stdout)["users"]
+        roles_of = {user["name"]: {f"Role:{role}" for role in user["roles"]} for user in users}
+        yield from (f"a role outlives its application: {name}" for name in roles_of.keys() - model.applications.keys() if roles_of[name])
         for rule in rules:
-            if rule.principal.removeprefix("User:") not in (*model.applications, "*"):
+            if rule.principal.removeprefix("User:") not in (*model.applications, *roles, "*"):
                 yield f"a rule outlives its application: {rule}"
             if rule.resource == "topic" and not rule.is_prefix and rule.name not in model.topics:
                 yield f"a rule outlives its topic: {rule}"
@@ -253,7 +258,7 @@ class Company:
                 key.connection = key.connection or key_wire.log_in(key.config)
                 if not key.connection:
                     yield f"{application.name} cannot log in"
-            yield from self.differences_of_rights(application, rules)
+            yield from self.differences_of_rights(application, rules, roles_of.get(application.name, ()))
         self.ended_keys = [key for key in self.ended_keys if not key.has_ended()]
         yield from (f"an ended key of {key.config['sasl.username']} works" for key in self.ended_keys)
         owners = {item["name"]: item.get("tenant") for item in answered(self.platform.get("topics"))["items"]}
@@ -264,8 +269,9 @@ class Company:
             if count != tenant.record_count:
                 yield f"{tenant.name} pays for {count} records, and wrote {tenant.record_count}"
 
-    def differences_of_rights(self, application, rules):
+    def differences_of_rights(self, application, rules, roles):
         principal = f"User:{application.name}"
+        rules = [rule._replace(principal=principal) if rule.principal in roles else rule for rule in rules]
         for topic in self.model.topics.values():
             for operation in ("read", "write", "delete"):
                 allowed = key_wire.allows(rules, principal, operation, "topic", topic.name)

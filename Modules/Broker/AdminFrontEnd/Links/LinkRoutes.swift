@@ -40,7 +40,7 @@ struct LinkRoutes: RPCSubject {
         Admin.copyAnnounce.id, Admin.successionList.id, Admin.linkSupersede.id, Admin.linkFailback.id,
         Admin.quotaList.id, Admin.userExport.id, Admin.securityDescribe.id, Admin.shareExport.id,
         Admin.registry.id, Admin.erasureList.id, Admin.erasureOrders.id, Admin.erasureConfirm.id,
-        Admin.erasureRepeat.id,
+        Admin.erasureRepeat.id, Admin.userList.id,
     ]
 
     func register(in methods: inout GuardedMethods) {

@@ -30,6 +30,7 @@ struct AccessService: RPCSubject {
             return .with {
                 $0.fill(from: entries.lazy.map { Admin.AccessRule($0, security.topicID(of: $0)) })
                 ($0.isEnforced, $0.bindsRules) = (isEnforced, image.bindsAccessEntries)
+                $0.usesTeamRoles = image.usesTeamRoles
             }
         }
     }

@@ -28,7 +28,12 @@ struct BrokerService: RPCSubject {
         let topics = request.topics.isEmpty ? nil : Set(request.topics)
         let view = await node.ownView(of: request.includesPartitions ? topics : [])
         let use = await node.diskUse()
+        let changes: Admin.MetadataChanges? = await node.ask { shard, reply in
+            guard let offset = request.changesSince, let journal = shard.duties?.journal else { return reply(nil) }
+            reply(Admin.MetadataChanges(in: journal, since: offset))
+        }
         return .with {
+            $0.changes = changes
             $0.version = process.version
             $0.startedAt = node.identity.startedAt
             $0.folder = node.folder
@@ -59,6 +64,17 @@ struct BrokerService: RPCSubject {
         }
         if !request.validateOnly { onStopRequest() }
         return Admin.BrokerStopResponse()
+    }
+}
+
+extension Admin.MetadataChanges {
+    fileprivate init(in journal: MetadataJournal, since offset: Offset) {
+        self.init()
+        nextOffset = journal.nextOffset
+        guard let changes = journal.changes(since: offset) else { return }
+        isComplete = true
+        topics = changes.topics.sorted()
+        principals = changes.principals.sorted().map(\.description)
     }
 }
 

@@ -42,6 +42,7 @@ struct NodeListService: RPCSubject {
             own.health?.racklessReaders = await racklessReaders()
             own.obstacle = await obstacle()
             response.acknowledgements = view.acknowledgements
+            response.failingJobs = node.portals.withLock { $0.failingJobs(at: .now) }
             response.expectsPortal =
                 !view.node.isStandalone && view.image.topic(named: InternalTopic.portal.name) != nil
         }
@@ -78,8 +79,11 @@ struct NodeListService: RPCSubject {
     func portalAnnounce(
         _ request: Admin.PortalAnnounceRequest, from client: ClientIdentity
     ) async throws -> Admin.PortalAnnounceResponse {
-        if let tables = request.tables, client.node == .portal || client.node == .broker {
-            node.portals.withLock { $0.note(tables, at: .now) }
+        if request.tables != nil || !request.failingJobs.isEmpty, client.node == .portal || client.node == .broker {
+            node.portals.withLock { board in
+                if let tables = request.tables { board.note(tables, at: .now) }
+                board.note(request.failingJobs, at: .now)
+            }
             // A broker that misses this report gets the next one.
             let image = await node.image()
             _ = await node.peers.askEach(

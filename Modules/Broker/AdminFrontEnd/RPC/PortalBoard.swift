@@ -16,6 +16,7 @@ package struct PortalBoard: Sendable {
 
     private var entries: [String: (report: Admin.NodeReport, heardAt: ContinuousClock.Instant)] = [:]
     private var lastTables: (report: Admin.TableReport, heardAt: ContinuousClock.Instant)?
+    private var jobs: [(job: Admin.FailingJob, heardAt: ContinuousClock.Instant)] = []
 
     package init() {}
 
@@ -24,6 +25,19 @@ package struct PortalBoard: Sendable {
     /// The latest report on the cluster's tables; nil once that is too old to go by.
     func tables(at now: ContinuousClock.Instant) -> Admin.TableReport? {
         lastTables.flatMap { now - $0.heardAt < .milliseconds(4 * Self.silenceMilliseconds) ? $0.report : nil }
+    }
+
+    package mutating func note(_ failing: [Admin.FailingJob], at now: ContinuousClock.Instant) {
+        for job in failing.prefix(Self.countMax) {
+            jobs.removeAll { ($0.job.name, $0.job.environment) == (job.name, job.environment) }
+            jobs.append((job, now))
+        }
+        jobs = jobs.suffix(Self.countMax)
+    }
+
+    /// A portal repeats a job's report for as long as the job fails.
+    package func failingJobs(at now: ContinuousClock.Instant) -> [Admin.FailingJob] {
+        jobs.filter { now - $0.heardAt < .milliseconds(4 * Self.silenceMilliseconds) }.map(\.job)
     }
 
     /// - Parameter address: Where the call came from.

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import BrokerPorts
 internal import ClusterControl
 internal import ClusterSecurity
+internal import KafkaClient
 internal import Metadata
 internal import Settings
+internal import WireProtocol
 
 /// Copies the source's access rules about mirrored topics, groups and transactional ids, and takes back the copies of
 /// rules that the source has removed.
@@ -28,8 +31,10 @@ struct AccessDuty: LinkDuty {
             round.notes("", "the source has no ACLs, and this cluster denies every application that has none")
         case .disabled: break
         case .refused(let fault): round.fails(fault, needing: "Describe", for: .acls)
-        case .listed(let entries, let omissions):
+        case .listed(let listed, let omissions):
             let (topics, isMyelin) = (try await host.sourceTopics(of: round), try await source.isMyelin())
+            guard let entries = isMyelin ? try await Self.withTeamRoles(listed, of: source, in: &round) : listed
+            else { return }
             let names = MaskedGrants.topics(of: entries, among: round.followed(among: topics))
             let masks = names.isEmpty ? [:] : try await source.settings([Protection.maskedFieldsName], of: names)
             guard
@@ -42,6 +47,30 @@ struct AccessDuty: LinkDuty {
             let mayAllow = policy.allowsWithoutEntries ? false : try await source.mayAllowWithoutRules()
             plan.reportUnruled(under: policy, sourceMayAllow: mayAllow, in: &round)
         }
+    }
+
+    /// The members are read after the rules, because a portal adds a member before it removes that user's own rules.
+    private static func withTeamRoles(
+        _ entries: [AccessControlEntry], of source: any SourceCluster, in round: inout LinkRound
+    ) async throws -> [AccessControlEntry]? {
+        guard entries.contains(where: { $0.principal.teamOfRole != nil }) else { return entries }
+        var request = Admin.UserListRequest.with { ($0.isPaged, $0.hasRoles) = (true, true) }
+        var roles: [String: [String]] = [:]
+        while true {
+            let page = try await source.call(Admin.userList, request)
+            for user in page.users { roles[user.name] = user.roles }
+            guard page.hasMore, let last = page.users.last else { break }
+            guard roles.count < AlterAccessEntries.entryCountMax else {
+                throw RemoteFault(.malformed, "the source lists more users than a cluster can have")
+            }
+            request = request.continued(after: last)
+        }
+        if let rules = TeamRoleRules(entries, rolesByUser: roles, in: round.image.security) { return rules.entries }
+        round.fails(
+            "",
+            "the roles of teams lack their members here, and a copy of their rules for each member would be too many",
+            remedy: "Let the link copy users.")
+        return nil
     }
 
     private static func carryOut(_ plan: AccessPlan, in round: inout LinkRound, on host: LinkHost) async throws {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Primitives
 
 extension MetadataDelta {
@@ -32,6 +33,8 @@ extension MetadataDelta {
         quotas = Set(old.quotas().map(\.entity)).union(new.quotas().map(\.entity))
             .filter { old.hasOtherQuotas($0, than: new) }.sorted()
         hasOtherSecurity = old.security != new.security
+        principals = old.security.principals.union(new.security.principals)
+            .filter { new.security.hasOtherAccess(of: $0, than: old.security) }.sorted()
         hasOtherPolicies = old.policies != new.policies
     }
 }

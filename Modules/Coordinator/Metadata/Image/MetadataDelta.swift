@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ClusterSecurity
+public import ClusterSecurity
 public import Primitives
 
 /// What changed between two images; each list is sorted.
@@ -27,6 +27,8 @@ public struct MetadataDelta: Hashable, Sendable {
     public internal(set) var quotas: [QuotaEntity] = []
     /// Whether access rules, roles or credentials changed.
     public internal(set) var hasOtherSecurity = false
+    /// The principals whose access rules or roles changed.
+    public internal(set) var principals: [Principal] = []
     /// Whether policies of topics changed.
     public internal(set) var hasOtherPolicies = false
 
@@ -59,6 +61,7 @@ public struct MetadataDeltaRecorder: Sendable {
     private var mirrors: Set<TopicID> = []
     private var quotas: Set<QuotaEntity> = []
     private var hasOtherSecurity = false
+    private var principals: Set<Principal> = []
 
     public init(from image: MetadataImage) {
         old = image
@@ -97,6 +100,7 @@ public struct MetadataDeltaRecorder: Sendable {
         delta.links = links.filter { old.link(named: $0) != image.link(named: $0) }.sorted()
         delta.mirrors = mirrors.filter { image.hasOtherMirror($0, than: old) }.sorted()
         delta.hasOtherSecurity = hasOtherSecurity && old.security != image.security
+        delta.principals = principals.filter { image.security.hasOtherAccess(of: $0, than: old.security) }.sorted()
         delta.hasOtherPolicies = old.policies != image.policies
         delta.quotas = quotas.filter { old.hasOtherQuotas($0, than: image) }.sorted()
         return delta
@@ -117,7 +121,9 @@ public struct MetadataDeltaRecorder: Sendable {
             brokers.insert(id)
         case .lossRecorded(let manifest): losses.insert(manifest.partition)
         case .clientQuotaChanged(let entity, _, _): quotas.insert(entity)
-        case .security: hasOtherSecurity = true
+        case .security(let change):
+            hasOtherSecurity = true
+            if let principal = change.principal { principals.insert(principal) }
         case .policySet, .policyRemoved, .storeOwnershipSet: break
         case .tierSet(let folder, _): folders.insert(folder.id)
         case .tierCommitted(let folder, let index, _): pointers[folder, default: []].insert(index)
@@ -151,8 +157,12 @@ public struct MetadataDeltaRecorder: Sendable {
 
     private mutating func noteRemoval(of id: TopicID) {
         topics[id, default: []] = []
-        if let name = old.topic(id)?.name { configs.insert(.topic(name)) }
         if old.security.hasBoundEntries { hasOtherSecurity = true }
+        guard let name = old.topic(id)?.name else { return }
+        configs.insert(.topic(name))
+        // The topic takes its bound rules along.
+        let entries = old.security.entries(AccessFilter(kind: .topic, name: name, match: .literal))
+        principals.formUnion(entries.map(\.principal))
     }
 }
 

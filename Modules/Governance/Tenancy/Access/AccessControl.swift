@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Primitives
 
 /// The ACLs that follow from ownership and grants, and the end of access to a topic.
@@ -24,7 +25,10 @@ extension AccessControl<Draft> {
         for var request in try liveRequests(in: scope) + productRequests(of: application) {
             try draft.requests.end(&request, .revoked, by: account, reason: "the application was deleted")
         }
-        if let repair = try find(AccessRepair.self, application.id) { delete(repair) }
+        for principal in [Principal.user(application.user), .teamRole(of: application.tenant)] {
+            let id = AccessRepair.id(of: principal, in: application.environment)
+            if let repair = try find(AccessRepair.self, id) { delete(repair) }
+        }
     }
 
     /// Makes the grants and open requests of a topic name its id, and lets its present owner decide on them.

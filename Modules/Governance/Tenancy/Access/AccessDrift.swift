@@ -5,50 +5,83 @@ internal import Primitives
 
 /// How the access rules of a cluster differ from those that follow from the rows. Each list is sorted.
 ///
-/// A rule is the portal's if it is for one of its applications, and either bound to a topic's id or explained by a row.
-/// All other rules are an operator's, and the portal leaves them alone.
+/// A rule is the portal's if it is for one of its applications or for a team's role, and is either bound to a topic's
+/// id or explained by a row. All other rules are an operator's, and the portal leaves them alone.
 public struct AccessDrift: Hashable, Sendable {
     /// The rules to add.
     public let missing: [AccessRule]
     /// The portal's rules to remove.
     public let surplus: [AccessRule]
-    /// What operators have added for the portal's applications.
+    /// What operators have added for the portal's applications and roles.
     public let extra: [AccessRule]
     /// The rules that have to wait until the cluster can bind rules to topics.
     public let unsupported: [AccessRule]
+    public let missingMemberships: [RoleMembership]
+    public let surplusMemberships: [RoleMembership]
+    /// Whether rules have to move between a role and its members, as after a change of the metadata level.
+    public let isMigration: Bool
 
-    public var isSettled: Bool { missing.isEmpty && surplus.isEmpty }
+    public var isSettled: Bool { change.isEmpty }
+
+    /// What settles the drift.
+    public var change: AccessChange {
+        AccessChange(added: missing, removed: surplus, joined: missingMemberships, left: surplusMemberships)
+    }
 
     /// - Parameters:
-    ///   - found: The rules that the cluster has in the scope of `derived`.
-    ///   - added: The rules that the caller has just added. The rows that called for them may be gone by now.
-    ///   - bindsRules: Whether the cluster can bind a rule to a topic's id.
-    public init(
-        of found: Set<AccessRule>, from derived: DerivedAccess, added: Set<AccessRule> = [], bindsRules: Bool = true
-    ) {
+    ///   - found: What the cluster has in the scope of `derived`.
+    ///   - done: What the caller has just changed. The rows that called for its additions may be gone by now.
+    public init(of found: FoundAccess, from derived: DerivedAccess, after done: AccessChange = AccessChange()) {
         var (wanted, unsupported) = (derived.rules, [AccessRule]())
-        if !bindsRules {
+        if !found.bindsRules {
             // Without the binding, only a row of its own lets the portal recognize a rule later, and remove it.
             unsupported = wanted.filter { $0.topicID != nil && !derived.removable.contains($0.entry) }
             wanted = Set(wanted.subtracting(unsupported).map { AccessRule($0.entry) })
         }
         // The cluster has each entry once. Adding a bound rule binds an equal one, and nothing unbinds it.
-        let (wantedEntries, foundEntries) = (Set(wanted.map(\.entry)), Set(found.map(\.entry)))
-        let others = found.filter { !wantedEntries.contains($0.entry) }.filter {
-            added.contains($0) || $0.entry.principal.kind == .user && derived.users.contains($0.entry.principal.name)
+        let (wantedEntries, foundEntries) = (Set(wanted.map(\.entry)), Set(found.rules.map(\.entry)))
+        let added = Set(done.added)
+        let others = found.rules.filter { rule in
+            !wantedEntries.contains(rule.entry)
+                && (added.contains(rule) || derived.principals.contains(rule.entry.principal))
         }
-        let own = others.filter { $0.topicID != nil || derived.removable.contains($0.entry) || added.contains($0) }
+        let own = others.filter { added.contains($0) || derived.owns($0, bindsRules: found.bindsRules) }
         missing =
             wanted.filter { rule in
                 guard let topicID = rule.topicID else { return !foundEntries.contains(rule.entry) }
-                return !found.contains(rule) && !derived.endingTopics.contains(topicID)
+                return !found.rules.contains(rule) && !derived.endingTopics.contains(topicID)
             }.sortedByEntry
-        surplus = own.sortedByEntry
+        surplus = own.filter { derived.mayRemove($0, isJustAdded: added.contains($0)) }.sortedByEntry
         extra = others.subtracting(own).sortedByEntry
         self.unsupported = unsupported.sortedByEntry
+        missingMemberships = derived.memberships.subtracting(found.memberships).sortedByUser
+        // An application may leave its role only where all the rules that replace the role's are compared.
+        let unwanted = derived.scope.topic == nil ? found.memberships.subtracting(derived.memberships) : []
+        surplusMemberships =
+            unwanted.filter { derived.principals.contains(.user($0.user)) || done.joined.contains($0) }.sortedByUser
+        isMigration = surplus.contains { derived.isShared($0.entry) }
+    }
+}
+
+extension DerivedAccess {
+    /// A cluster link copies rules without their binding. While it may still do so, those rules are the link's.
+    fileprivate func owns(_ rule: AccessRule, bindsRules: Bool) -> Bool {
+        rule.topicID != nil || removable.contains(rule.entry)
+            || bindsRules && isShared(rule.entry) && !mirrors.contains(rule.entry.pattern.name)
+    }
+
+    /// A rule may go only where the rules that replace it are added first.
+    fileprivate func mayRemove(_ rule: AccessRule, isJustAdded: Bool) -> Bool {
+        if isShared(rule.entry), let topicID = rule.topicID, endingTopics.contains(topicID) { return false }
+        // The scope of one application lacks the other members of the role.
+        return rule.entry.principal.kind == .user || scope.user == nil || isJustAdded && rule.entry.permission == .allow
     }
 }
 
 extension Sequence<AccessRule> {
     fileprivate var sortedByEntry: [AccessRule] { sorted { $0.entry < $1.entry } }
+}
+
+extension Sequence<RoleMembership> {
+    fileprivate var sortedByUser: [RoleMembership] { sorted { $0.user < $1.user } }
 }

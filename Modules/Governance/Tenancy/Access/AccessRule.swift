@@ -24,17 +24,74 @@ extension AccessRule: CustomStringConvertible {
     }
 }
 
+/// An application's membership in the role of its team.
+public struct RoleMembership: Hashable, Sendable {
+    public var user: String
+    public var team: String
+
+    public var role: Principal { .teamRole(of: team) }
+
+    public init(of user: String, inTeam team: String) {
+        self.user = user
+        self.team = team
+    }
+}
+
+extension RoleMembership: CustomStringConvertible {
+    /// For example `role myelin-team-web for web.shop`.
+    public var description: String { "role \(role.name) for \(user)" }
+}
+
+/// What a cluster has in one scope.
+public struct FoundAccess: Sendable {
+    public var rules: Set<AccessRule>
+    public var memberships: Set<RoleMembership>
+    /// False while the cluster's metadata level is too low to bind a rule to a topic's id.
+    public var bindsRules: Bool
+    /// False while the cluster's metadata level is so low that an older portal may run.
+    public var usesTeamRoles: Bool
+
+    public init(
+        _ rules: Set<AccessRule>, memberships: Set<RoleMembership> = [], bindsRules: Bool = true,
+        usesTeamRoles: Bool = true
+    ) {
+        self.rules = rules
+        self.memberships = memberships
+        self.bindsRules = bindsRules
+        self.usesTeamRoles = usesTeamRoles
+    }
+}
+
 /// A part of a cluster's access rules. A change compares only the part that it touches.
 public struct AccessScope: Hashable, Sendable {
     public var environment: String
-    /// Limits the scope to the rules of this application.
-    public var user: String?
+    /// Limits the scope to the rules of this team's applications and of its role.
+    public private(set) var team: String?
+    /// Limits the scope to the rules of this application and of its team's role.
+    public private(set) var user: String?
     /// Limits the scope to the rules that name exactly this topic.
-    public var topic: String?
+    public private(set) var topic: String?
 
     public init(environment: String, user: String? = nil, topic: String? = nil) {
         self.environment = environment
         self.user = user
         self.topic = topic
+        team = user.map(Self.team(ofUser:))
     }
+
+    public init(environment: String, team: String) {
+        self.environment = environment
+        self.team = team
+    }
+
+    /// The team for which a principal may be an application or the role.
+    public static func team(of principal: Principal) -> String? {
+        principal.kind == .user ? team(ofUser: principal.name) : principal.teamOfRole
+    }
+
+    public static func team(ofApplicationOrRole name: String) -> String {
+        name.contains(".") ? team(ofUser: name) : Principal.role(name).teamOfRole ?? name
+    }
+
+    public static func team(ofUser user: String) -> String { String(user.prefix { $0 != "." }) }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ClusterSecurity
+public import ClusterSecurity
 internal import Primitives
 
 /// The access rules that a cluster should have for the portal's applications, as they follow from the rows.
@@ -8,78 +8,189 @@ internal import Primitives
 /// - SeeAlso: docs/guides/teams.md
 public struct DerivedAccess: Sendable {
     public fileprivate(set) var rules: Set<AccessRule> = []
-    /// The users of the applications, including those that are being deleted.
-    fileprivate(set) var users: Set<String> = []
+    public fileprivate(set) var memberships: Set<RoleMembership> = []
+    let scope: AccessScope
+    /// The applications, including those that are being deleted, and the roles of teams.
+    fileprivate(set) var principals: Set<Principal> = []
     /// The rules that are the portal's to remove although they are bound to no topic.
     fileprivate(set) var removable: Set<AccessControlEntry> = []
+    /// The rules that are the same for a team's applications, as its role has them if the cluster uses team roles.
+    fileprivate(set) var shared: Set<AccessControlEntry> = []
+    /// The role of each team, and the applications that have the team's rights, each with that role.
+    fileprivate var roles: [Principal: Principal] = [:]
+    /// The topics to which a cluster link may copy rules.
+    fileprivate(set) var mirrors: Set<String> = []
     /// The topics that are being deleted, or that a takeover has left behind. Their rules stay until the cluster
     /// removes them, and are not added again.
     fileprivate(set) var endingTopics: Set<TopicID> = []
+
+    /// Whether the entry is one of `shared`, for the role or for one of the team's applications.
+    func isShared(_ entry: AccessControlEntry) -> Bool {
+        roles[entry.principal].map { shared.contains(entry.given(to: $0)) } ?? false
+    }
 }
 
 extension AccessControl {
+    /// - Parameters:
+    ///   - usesTeamRoles: If false, each application gets its own copy of the rules of its team's role.
+    ///   - holders: The principals that have rules in the scope.
     /// - Complexity: Proportional to the rows of the scope.
-    public func derivedAccess(in scope: AccessScope) throws -> DerivedAccess {
+    public func derivedAccess(
+        in scope: AccessScope, usesTeamRoles: Bool, holders: Set<Principal> = []
+    ) throws -> DerivedAccess {
         let grants = try grants(in: scope)
-        let applications = try applications(in: scope, with: grants)
-        let topics = try topics(in: scope, of: applications, with: grants)
-        let topicNamed = Dictionary(topics.map { ($0.name, $0) }) { $1 }
-        let owned = Dictionary(grouping: topicNamed.values, by: \.tenant)
-        let taken = Dictionary(grouping: topicNamed.values, by: \.takenFrom)
+        let applications = try applications(in: scope, with: grants, holders: holders)
+        let topics = try ScopeTopics(self.topics(in: scope, with: grants), workerTopics(in: scope), in: rows)
         let grantsOf = Dictionary(grouping: grants, by: \.application)
-        let storage = try topicNamed.compactMapValues { try rows.workers.storage($0.name, in: $0.environment) }
-        let reserved = Dictionary(grouping: try workerTopics(in: scope, of: applications), by: \.tenant)
-        var access = DerivedAccess()
+        var access = DerivedAccess(scope: scope)
         access.endingTopics = Set(
-            topics.filter { $0.state == .removing || $0.isLeftBehind == true }.compactMap(\.topicID))
-        for application in applications {
-            let (user, tenant) = (application.user, application.tenant)
-            let grants = grantsOf[user] ?? []
-            access.users.insert(user)
-            // Earlier releases, and clusters that cannot bind rules yet, have a grant by the topic's name alone.
-            access.removable.formUnion(grants.flatMap(\.entries))
-            // A standby or a restored cluster may have the rule of the full grant without its binding.
-            access.removable.formUnion(grants.filter { $0.wasFull == true }.map { $0.entry(allowing: .read) })
-            if application.state != .ready {
-                access.removable.formUnion(NameClaim.all(of: tenant).map { $0.entry(for: user) })
-            }
-            guard application.state != .removing else { continue }
-            guard !application.isDerived else {
-                access.rules.formUnion(try rows.derived.rules(of: application, in: scope))
-                continue
-            }
+            topics.named.values.filter { $0.state == .removing || $0.isLeftBehind == true }.compactMap(\.topicID))
+        access.mirrors = Set(try topics.named.values.filter { try find(TopicMirror.self, $0.id) != nil }.map(\.name))
+        // The role of a former owner, or of a team without applications, has rules to lose.
+        for case let team? in holders.map(\.teamOfRole) where try find(Tenant.self, team) != nil {
+            access.principals.insert(.teamRole(of: team))
+        }
+        for (tenant, applications) in Dictionary(grouping: applications, by: \.tenant) {
             let holdsName = try find(Tenant.self, tenant)?.holdsName(in: scope.environment) ?? false
-            let claims = holdsName ? application.claims : []
-            if scope.topic == nil { access.rules.formUnion(claims.map { AccessRule($0.entry(for: user)) }) }
-            if scope.topic == nil, application.program.isWorker,
-                let worker = try rows.connectors.worker(of: tenant, in: scope.environment)?.application, worker != user
-            {
-                access.rules.insert(AccessRule(application.exclusion(fromGroupOf: worker)))
-            }
-            for row in reserved[tenant] ?? [] {
-                access.removable.insert(row.denial(to: user))
-                access.removable.insert(application.exclusion(fromGroupOf: row.worker))
-                guard row.state != .removing, !row.admits(application) else { continue }
-                access.rules.insert(AccessRule(row.denial(to: user)))
-            }
-            func isOpen(_ topic: String) -> Bool { storage[topic]?.admits(application) ?? true }
-            for topic in owned[tenant] ?? [] where isOpen(topic.name) {
-                access.rules.formUnion(
-                    application.sender.map { topic.rules(for: $0, user) } ?? topic.rules(forOwner: user, with: claims))
-            }
-            let usable = grants.filter { !application.isBarred(from: $0.operation, $0.topic) }
-            let granted = Dictionary(
-                grouping: usable.filter { $0.opens(topicNamed[$0.topic]) && isOpen($0.topic) }, by: \.topic)
-            for grant in granted.values.joined() {
-                access.rules.formUnion(grant.entries.map { AccessRule($0, topicID: topicNamed[grant.topic]?.topicID) })
-            }
-            // A worker keeps its storage topics when they get another owner.
-            for topic in taken[tenant] ?? []
-            where claims.cover(topic) && storage[topic.name]?.admits(application) != true {
-                access.rules.formUnion(topic.rules(forFormerOwner: user, with: granted[topic.name] ?? []))
+            let team = try teamRules(of: tenant, holdsName: holdsName, among: topics)
+            access.share(team.rules, of: tenant, among: applications, throughRole: usesTeamRoles)
+            for application in applications {
+                try add(application, of: team, grantsOf[application.user] ?? [], among: topics, to: &access)
             }
         }
         return access
+    }
+
+    private func teamRules(of tenant: String, holdsName: Bool, among topics: ScopeTopics) throws -> TeamRules {
+        let role = Principal.teamRole(of: tenant)
+        // Every program has the names of a plain client.
+        let claims = holdsName ? NameClaim.claims(of: .client, in: tenant) : []
+        var team = TeamRules(holdsName: holdsName)
+        for topic in topics.owned[tenant] ?? [] {
+            if topics.storage[topic.name] == nil {
+                team.rules += topic.rules(forOwner: role, with: claims)
+            } else {
+                team.storageTopics.append(topic)
+            }
+        }
+        for topic in topics.taken[tenant] ?? [] {
+            let isGranted = try grants(in: AccessScope(environment: topic.environment, topic: topic.name)).contains {
+                $0.opens(topic) && AccessScope.team(ofUser: $0.application) == tenant
+            }
+            if claims.cover(topic), !isGranted, topics.storage[topic.name] == nil {
+                team.rules += topic.rules(forFormerOwner: role, with: [])
+            } else {
+                team.unevenlyTaken.append(topic)
+            }
+        }
+        return team
+    }
+
+    /// Adds the rules that an application has by itself.
+    private func add(
+        _ application: ClientApplication, of team: TeamRules, _ grants: [TopicAccess], among topics: ScopeTopics,
+        to access: inout DerivedAccess
+    ) throws {
+        let (user, tenant, scope) = (application.user, application.tenant, access.scope)
+        access.principals.insert(.user(user))
+        // Earlier releases, and clusters that cannot bind rules yet, have a grant by the topic's name alone.
+        access.removable.formUnion(grants.flatMap(\.entries))
+        // A standby or a restored cluster may have the rule of the full grant without its binding.
+        access.removable.formUnion(grants.filter { $0.wasFull == true }.map { $0.entry(allowing: .read) })
+        if application.state != .ready {
+            access.removable.formUnion(NameClaim.all(of: tenant).map { $0.entry(for: user) })
+        }
+        guard application.state != .removing else { return }
+        guard !application.isDerived else {
+            access.rules.formUnion(try rows.derived.rules(of: application, in: scope))
+            return
+        }
+        let claims = team.holdsName ? application.claims : []
+        if scope.topic == nil { access.rules.formUnion(claims.map { AccessRule($0.entry(for: user)) }) }
+        if scope.topic == nil, application.program.isWorker,
+            let worker = try rows.connectors.worker(of: tenant, in: scope.environment)?.application, worker != user
+        {
+            access.rules.insert(AccessRule(application.exclusion(fromGroupOf: worker)))
+        }
+        for row in topics.reserved[tenant] ?? [] {
+            access.removable.insert(row.denial(to: user))
+            access.removable.insert(application.exclusion(fromGroupOf: row.worker))
+            guard row.state != .removing, !row.admits(application) else { continue }
+            access.rules.insert(AccessRule(row.denial(to: user)))
+        }
+        func isOpen(_ topic: String) -> Bool { topics.storage[topic]?.admits(application) ?? true }
+        if let sender = application.sender {
+            if let topic = topics.named[sender.topic], topic.tenant == tenant, isOpen(topic.name) {
+                access.rules.formUnion(topic.rules(.allow, [.write], to: .user(user)))
+            }
+        } else {
+            for topic in team.storageTopics where isOpen(topic.name) {
+                access.rules.formUnion(topic.rules(forOwner: .user(user), with: claims))
+            }
+        }
+        let usable = grants.filter { !application.isBarred(from: $0.operation, $0.topic) }
+        let granted = Dictionary(
+            grouping: usable.filter { $0.opens(topics.named[$0.topic]) && isOpen($0.topic) }, by: \.topic)
+        for grant in granted.values.joined() {
+            access.rules.formUnion(grant.entries.map { AccessRule($0, topicID: topics.named[grant.topic]?.topicID) })
+        }
+        // A worker keeps its storage topics when they get another owner.
+        for topic in team.unevenlyTaken
+        where claims.cover(topic) && topics.storage[topic.name]?.admits(application) != true {
+            access.rules.formUnion(topic.rules(forFormerOwner: .user(user), with: granted[topic.name] ?? []))
+        }
+    }
+}
+
+/// The topics of a scope. The lists are by tenant.
+private struct ScopeTopics {
+    let named: [String: OwnedTopic]
+    let owned: [String: [OwnedTopic]]
+    let taken: [String?: [OwnedTopic]]
+    /// By the name of the topic.
+    let storage: [String: WorkerTopic]
+    let reserved: [String: [WorkerTopic]]
+
+    init(_ topics: [OwnedTopic], _ workerTopics: [WorkerTopic], in rows: some Rows) throws {
+        named = Dictionary(topics.map { ($0.name, $0) }) { $1 }
+        owned = Dictionary(grouping: named.values, by: \.tenant)
+        taken = Dictionary(grouping: named.values, by: \.takenFrom)
+        storage = try named.compactMapValues { try rows.workers.storage($0.name, in: $0.environment) }
+        reserved = Dictionary(grouping: workerTopics, by: \.tenant)
+    }
+}
+
+/// What is the same for a team's applications, and the topics on which they differ.
+private struct TeamRules {
+    let holdsName: Bool
+    /// For the team's role.
+    var rules: [AccessRule] = []
+    /// The team's topics that only a Connect worker may use.
+    var storageTopics: [OwnedTopic] = []
+    /// The topics with the team's prefix that another team owns, and that some of the applications may still use.
+    var unevenlyTaken: [OwnedTopic] = []
+}
+
+extension DerivedAccess {
+    /// A role without members gets no rules, because a rule closes a topic under `allow.everyone.if.no.acl.found`.
+    fileprivate mutating func share(
+        _ teamRules: [AccessRule], of team: String, among applications: [ClientApplication], throughRole: Bool
+    ) {
+        let members = applications.filter { $0.hasTeamRights && $0.state != .removing }.map(\.user)
+        let role = Principal.teamRole(of: team)
+        principals.insert(role)
+        for principal in [role] + members.map(Principal.user) { roles[principal] = role }
+        shared.formUnion(teamRules.map(\.entry))
+        if throughRole, !members.isEmpty {
+            rules.formUnion(teamRules)
+            // Many teams may read a topic. Their memberships matter only if their role has a rule for it.
+            guard scope.topic == nil || !teamRules.isEmpty else { return }
+            memberships.formUnion(members.map { RoleMembership(of: $0, inTeam: team) })
+            return
+        }
+        for user in members {
+            rules.formUnion(teamRules.map { AccessRule($0.entry.given(to: .user(user)), topicID: $0.topicID) })
+        }
     }
 }
 
@@ -89,35 +200,30 @@ extension OwnedTopic {
     /// An application may do everything with its tenant's topics, but delete only those that an application could
     /// have made. Every developer can get a key, so none changes the settings of a topic that is kept for ever,
     /// or that has a residency or an erasure subject.
-    fileprivate func rules(forOwner user: String, with claims: [NameClaim]) -> [AccessRule] {
+    fileprivate func rules(forOwner owner: Principal, with claims: [NameClaim]) -> [AccessRule] {
         let isMadeByApplication = createdBy.isEmpty && NameClaim.tenant(ofTopic: name) == tenant
-        return rules(.allow, claims.cover(self) ? [] : [.all], to: user)
-            + rules(.deny, isMadeByApplication ? [] : [.delete], to: user)
-            + rules(.deny, KeepForEver.hasHistory(settings) || hasPlainProtection ? [.alterConfigs] : [], to: user)
-    }
-
-    fileprivate func rules(for sender: Sender, _ user: String) -> [AccessRule] {
-        rules(.allow, sender.topic == name ? [.write] : [], to: user)
+        return rules(.allow, claims.cover(self) ? [] : [.all], to: owner)
+            + rules(.deny, isMadeByApplication ? [] : [.delete], to: owner)
+            + rules(.deny, KeepForEver.hasHistory(settings) || hasPlainProtection ? [.alterConfigs] : [], to: owner)
     }
 
     /// The application's prefix covers the topic, so all that the present owner has not granted is denied.
     /// A masked grant opens nothing here: the prefix would allow full reads, and their denial covers masked ones too.
-    fileprivate func rules(forFormerOwner user: String, with grants: [TopicAccess]) -> [AccessRule] {
+    fileprivate func rules(forFormerOwner owner: Principal, with grants: [TopicAccess]) -> [AccessRule] {
         let grants = grants.filter { !$0.isMasked }
-        guard !grants.isEmpty else { return rules(.deny, [.all], to: user) }
+        guard !grants.isEmpty else { return rules(.deny, [.all], to: owner) }
         let allowed = grants.flatMap(\.entries).map(\.operation) + [.describe]
-        return rules(.deny, ResourceKind.topic.operations.filter { !allowed.contains($0) }, to: user)
+        return rules(.deny, ResourceKind.topic.operations.filter { !allowed.contains($0) }, to: owner)
     }
 
     /// Empty while the topic's id is unknown, because the rules must not apply to another topic of its name.
-    private func rules(
-        _ permission: AccessControlEntry.Permission, _ operations: [AccessOperation], to user: String
+    fileprivate func rules(
+        _ permission: AccessControlEntry.Permission, _ operations: [AccessOperation], to principal: Principal
     ) -> [AccessRule] {
         guard let topicID else { return [] }
         return operations.map {
             AccessRule(
-                AccessControlEntry(permission, $0, on: ResourcePattern(.topic, name), to: .user(user)), topicID: topicID
-            )
+                AccessControlEntry(permission, $0, on: ResourcePattern(.topic, name), to: principal), topicID: topicID)
         }
     }
 }

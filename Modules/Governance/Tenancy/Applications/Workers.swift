@@ -65,19 +65,32 @@ extension Workers {
 
     /// The names that `reserve` has yet to store: of workers that earlier releases have made, and of copies.
     ///
-    /// - Parameter topics: Those of the cluster.
-    public func unreserved(among topics: [String], in environment: String) throws -> [String] {
-        let workers = try Program.allCases.filter(\.isWorker)
-            .flatMap { try all(ClientApplication.self, where: "declaredProgram", is: $0.rawValue) }
-            .filter { $0.environment == environment }
-        let reserved = try all(WorkerTopic.self, where: "environment", is: environment).map(\.name)
-        return try Set(topics + workers.flatMap { WorkerTopic.names(of: $0.user) })
-            .subtracting(reserved).filter { try storageByName($0, in: environment) != nil }.sorted()
+    /// - Parameters:
+    ///   - topics: Some that the cluster has.
+    ///   - teams: Limits the search for workers to these teams.
+    public func unreserved(
+        among topics: [String], of teams: Set<String>? = nil, in environment: String
+    ) throws -> [String] {
+        let applications =
+            try teams?.flatMap { try all(ClientApplication.self, where: "tenant", is: $0) }
+            ?? Program.allCases.filter(\.isWorker).flatMap {
+                try all(ClientApplication.self, where: "declaredProgram", is: $0.rawValue)
+            }
+        let workers = applications.filter { $0.environment == environment && $0.program.isWorker }
+        return try Set(topics + workers.flatMap { WorkerTopic.names(of: $0.user) }).filter { name in
+            try storageByName(name, in: environment) != nil
+                && find(WorkerTopic.self, OwnedTopic.id(environment, name)) == nil
+        }.sorted()
     }
 
     /// The reservations that have neither a worker, nor a topic, nor anything from which the topic could be restored.
-    public func unused(in environment: String) throws -> [WorkerTopic] {
-        try all(WorkerTopic.self, where: "environment", is: environment).filter { row in
+    ///
+    /// - Parameter teams: Limits the search to the names with these teams' prefixes.
+    public func unused(of teams: Set<String>? = nil, in environment: String) throws -> [WorkerTopic] {
+        let reserved =
+            try teams?.sorted().flatMap { try all(WorkerTopic.self, where: "tenant", is: $0) }
+            ?? all(WorkerTopic.self, where: "environment", is: environment)
+        return try reserved.filter { $0.environment == environment }.filter { row in
             try row.state == .ready && find(OwnedTopic.self, row.id) == nil
                 && worker(named: row.worker, in: environment) == nil
                 && rows.retirements.list(of: row.name, in: environment).isEmpty

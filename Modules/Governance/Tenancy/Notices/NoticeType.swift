@@ -19,6 +19,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
     public static let groupStalled = Self(rawValue: "group.stalled")
     public static let schemaBreaking = Self(rawValue: "schema.breaking")
     public static let clusterUnhealthy = Self(rawValue: "cluster.unhealthy")
+    public static let jobFailing = Self(rawValue: "job.failing")
     public static let joinRequested = Self(rawValue: "join.requested")
     /// What a test button sends.
     public static let test = Self(rawValue: "test")
@@ -37,6 +38,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .groupStalled: "Consumer group stalled"
         case .schemaBreaking: "Breaking schema"
         case .clusterUnhealthy: "Cluster not healthy"
+        case .jobFailing: "Background job keeps failing"
         case .joinRequested: "Request to join"
         case .productWeakened: "Product has lost a factor"
         case .productChanged: "Product changed"

@@ -98,9 +98,9 @@ extension Protections {
 
     /// The names of the topics whose rows differ from their cluster.
     ///
-    /// - Parameter found: The `OwnedTopic.protectionSettings` of the cluster's topics, by name.
+    /// - Parameter found: The `OwnedTopic.protectionSettings` of the topics to compare, by name.
     public func outdatedTopics(in environment: String, given found: [String: [String: String]]) throws -> [String] {
-        try all(OwnedTopic.self, where: "environment", is: environment).filter { topic in
+        try rows.catalogue.topics(named: Set(found.keys), in: environment).filter { topic in
             guard topic.state == .ready, let own = found[topic.name] else { return false }
             var noted = topic
             noted.takeOverProtection(from: own)

@@ -7,41 +7,65 @@ internal import Primitives
 internal import Tenancy
 internal import WireProtocol
 
-/// The access rules that a cluster has in one scope.
-struct FoundAccess: Equatable, Sendable {
-    var rules: Set<AccessRule>
-    /// False while the cluster's metadata level is too low to bind a rule to a topic's id.
-    var bindsRules: Bool
-}
-
 extension ClusterEnvironment {
-    /// Well below what the controller accepts in one request.
-    private static let ruleBatchCount = 2_000
-
-    func access(in scope: AccessScope) async throws -> FoundAccess {
+    /// - Parameter teams: In the scope of a topic, the teams whose roles matter.
+    func access(in scope: AccessScope, withMembersOf teams: Set<String> = []) async throws -> FoundAccess {
+        // The metadata level comes with the last listing. So a portal that has yet to hear of a higher level sees
+        // nothing that another one has added at that level, and removes none of it.
+        var found = FoundAccess([], memberships: try await memberships(in: scope, of: teams))
         var filter = Admin.AccessRule()
-        if let user = scope.user { filter.principal = Principal.user(user).description }
         if let topic = scope.topic {
             (filter.resourceType, filter.resourceName, filter.patternType) = ("topic", topic, "literal")
         }
-        let list = try await admin.accessRules(filter)
-        let rules = list.rules.compactMap { rule in
-            AccessControlEntry(rule).map { AccessRule($0, topicID: rule.topicID) }
+        if let team = scope.team {
+            if let user = scope.user {
+                filter.principal = Principal.user(user).description
+                found.add(try await admin.accessRules(filter))
+                guard scope.topic == nil || teams.contains(team) else { return found }
+            } else {
+                found.add(try await admin.accessRules(matching: .with { $0.principalPrefix = "User:\(team)." }))
+            }
+            filter.principal = Principal.teamRole(of: team).description
         }
-        return FoundAccess(rules: Set(rules), bindsRules: list.bindsRules)
+        found.add(try await admin.accessRules(filter))
+        return found
     }
 
-    /// Denials are added first and removals come last, so that no state in between allows too much.
-    func alterAccess(adding added: [AccessRule], removing removed: [AccessRule]) async throws(RPCError) {
-        var added = (added.filter { $0.entry.permission == .deny } + added.filter { $0.entry.permission == .allow })[
-            ...]
-        var removed = removed[...]
-        while !added.isEmpty || !removed.isEmpty {
-            let adding = added.prefix(Self.ruleBatchCount)
-            let removing = removed.prefix(Self.ruleBatchCount - adding.count)
-            try await admin.alterAccess(adding: adding.map(\.message), removing: removing.map(\.message))
-            (added, removed) = (added.dropFirst(adding.count), removed.dropFirst(removing.count))
+    func carryOut(_ change: AccessChange) async throws(RPCError) {
+        for step in change.steps {
+            switch step {
+            case .rules(let added, let removed):
+                try await admin.alterAccess(adding: added.map(\.message), removing: removed.map(\.message))
+            case .members(let team, let added, let removed):
+                try await admin.alterRole(Principal.teamRole(of: team).name, adding: added, removing: removed)
+            }
         }
+    }
+
+    private func memberships(in scope: AccessScope, of teams: Set<String>) async throws -> Set<RoleMembership> {
+        var listed: [Admin.UserInfo] = []
+        if let user = scope.user {
+            guard scope.topic == nil || teams.contains(AccessScope.team(ofUser: user)) else { return [] }
+            listed = [try await admin.user(named: user)].compactMap(\.self)
+        } else if scope.team == nil, scope.topic == nil {
+            listed = try await admin.users(hasRoles: true)
+        } else if case let teams = scope.team.map({ [$0] }) ?? teams, !teams.isEmpty {
+            listed = try await admin.users(prefixes: teams.map { "\($0)." }, hasRoles: true)
+        }
+        return Set(
+            listed.compactMap { user in
+                let membership = RoleMembership(of: user.name, inTeam: AccessScope.team(ofUser: user.name))
+                return user.roles.contains(membership.role.name) ? membership : nil
+            })
+    }
+}
+
+extension FoundAccess {
+    fileprivate mutating func add(_ list: Admin.AccessListResponse) {
+        for rule in list.rules {
+            if let entry = AccessControlEntry(rule) { rules.insert(AccessRule(entry, topicID: rule.topicID)) }
+        }
+        (bindsRules, usesTeamRoles) = (list.bindsRules, list.usesTeamRoles)
     }
 }
 

@@ -5,6 +5,15 @@ internal import Tenancy
 internal import WireProtocol
 
 extension Provisioner {
+    /// What `settleAccess` has done.
+    struct Settlement {
+        var change = AccessChange()
+        /// Whether rules have moved between a team's role and its members.
+        var isMigration = false
+        /// Why a rule for reads has to wait, if one does.
+        var delay: String?
+    }
+
     /// After so many passes the rows are changing all the time, and each of those changes settles its own rules.
     private static let passCountMax = 5
 
@@ -13,50 +22,60 @@ extension Provisioner {
     /// The rows are read after the rules, and are current. So a rule that another portal has just added for a new row
     /// is never taken for surplus.
     func drift(
-        in scope: AccessScope, of environment: ClusterEnvironment, added: Set<AccessRule> = []
+        in scope: AccessScope, of environment: ClusterEnvironment, after done: AccessChange = AccessChange()
     ) async throws -> AccessDrift {
-        try await drift(of: try await environment.access(in: scope), in: scope, added: added)
+        try await drift(of: try await access(in: scope, of: environment), in: scope, after: done)
     }
 
-    func drift(of found: FoundAccess, in scope: AccessScope, added: Set<AccessRule> = []) async throws -> AccessDrift {
+    func drift(
+        of found: FoundAccess, in scope: AccessScope, after done: AccessChange = AccessChange()
+    ) async throws -> AccessDrift {
         try await store.catchUp()
-        let derived = try await store.read { try $0.access.derivedAccess(in: scope) }
-        return AccessDrift(of: found.rules, from: derived, added: added, bindsRules: found.bindsRules)
+        let holders = Set(found.rules.map(\.entry.principal))
+        let derived = try await store.read {
+            try $0.access.derivedAccess(in: scope, usesTeamRoles: found.usesTeamRoles, holders: holders)
+        }
+        return AccessDrift(of: found, from: derived, after: done)
+    }
+
+    func access(in scope: AccessScope, of environment: ClusterEnvironment) async throws -> FoundAccess {
+        guard let topic = scope.topic else { return try await environment.access(in: scope) }
+        let teams = try await store.read { try $0.access.teams(ofTopic: topic, in: scope.environment) }
+        return try await environment.access(in: scope, withMembersOf: teams)
     }
 
     /// Gives the cluster the rules that follow from the rows, within a scope.
     ///
     /// It compares again after each change. A right that was revoked while this portal added it is thus removed again.
-    /// - Parameter settlesFollowers: Whether derived topics that read by a grant of the scope get their rules too.
-    /// - Returns: What was changed, and why a rule for reads has to wait, if one does.
+    /// - Parameter settlesFollowers: Whether the other rules that depend on a grant of the scope are settled too.
     @discardableResult
     func settleAccess(
         _ scope: AccessScope, in environment: ClusterEnvironment, settlesFollowers: Bool = true
-    ) async throws -> (added: Set<AccessRule>, removed: Set<AccessRule>, delay: String?) {
+    ) async throws -> Settlement {
         if let topic = scope.topic { try await refresh([topic], in: environment) }
-        var (added, removed): (Set<AccessRule>, Set<AccessRule>) = ([], [])
-        var delay: String?
+        var settled = Settlement()
         for pass in 1...Self.passCountMax {
-            let drift = try await drift(in: scope, of: environment, added: added)
+            let drift = try await drift(in: scope, of: environment, after: settled.change)
             // The broker that listed the rules may not have heard of the last pass yet.
-            var missing = drift.missing.filter { !added.contains($0) }
-            let unprotected = try await withholdReadsOfUnprotectedProjects(from: &missing, in: scope, of: environment)
-            delay = try await withholdEarlyMaskedReads(from: &missing, in: environment) ?? unprotected
-            let surplus = drift.surplus.filter { !removed.contains($0) }
-            guard !missing.isEmpty || !surplus.isEmpty else { break }
+            var change = drift.change.subtracting(settled.change)
+            let unprotected = try await withholdReadsOfUnprotectedProjects(
+                from: &change.added, in: scope, of: environment)
+            settled.delay = try await withholdEarlyMaskedReads(from: &change.added, in: environment) ?? unprotected
+            settled.isMigration = settled.isMigration || drift.isMigration
+            guard !change.isEmpty else { break }
             do throws(RPCError) {
-                try await environment.alterAccess(adding: missing, removing: surplus)
-                added = added.subtracting(surplus).union(missing)
-                removed = removed.subtracting(missing).union(surplus)
+                try await environment.carryOut(change)
+                settled.change = settled.change.followed(by: change)
             } catch {
                 // A rule names a topic that was deleted outside the portal.
                 guard error.code == .notFound, pass < Self.passCountMax else { throw error }
-                try await refresh(missing.filter { $0.topicID != nil }.map(\.entry.pattern.name), in: environment)
+                try await refresh(
+                    change.added.filter { $0.topicID != nil }.map(\.entry.pattern.name), in: environment)
             }
         }
-        let followers = settlesFollowers ? try await store.read { try $0.derived.scopes(following: scope) } : []
+        let followers = settlesFollowers ? try await store.read { try $0.access.scopes(following: scope) } : []
         for follower in followers { try await settleAccess(follower, in: environment, settlesFollowers: false) }
-        return (added, removed, delay)
+        return settled
     }
 
     /// Takes out the rules for masked reads of topics whose masks the cluster lacks, since they would reveal

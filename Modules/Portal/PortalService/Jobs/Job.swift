@@ -35,7 +35,7 @@ package struct Job: Sendable {
         case triggered([JobTrigger])
     }
 
-    /// Appears in the log beside the errors of a round.
+    /// Unique among the jobs. It appears in the log beside the errors of a round, and in the portal's health.
     let name: String
     /// The pause after each round.
     let period: Duration
@@ -44,6 +44,8 @@ package struct Job: Sendable {
     /// Sets up what the rounds remember from one to the next.
     let begin: @Sendable (PortalWorker, ClusterEnvironment) -> Round
     private(set) var pace = Pace.usual
+    /// Whether a round lasts for as long as it works well.
+    private(set) var isContinuous = false
 
     init(
         _ name: String, seconds: Int, in scope: Scope = .portal, needs need: Need = .rows,
@@ -83,6 +85,12 @@ package struct Job: Sendable {
     func paced(_ pace: Pace) -> Job {
         var job = self
         job.pace = pace
+        return job
+    }
+
+    func continuous() -> Job {
+        var job = self
+        job.isContinuous = true
         return job
     }
 

@@ -38,14 +38,14 @@ package struct PortalWorker: Sendable {
     /// A job for a test to run by hand. Each call of the result runs one round in each environment, and waits for
     /// its tasks.
     package func rounds(of job: Job) -> () async throws -> Void {
-        let rounds = environments(of: job).map { job.begin(self, $0) }
+        let rounds = environments(of: job).map { ($0, job.begin(self, $0)) }
         return {
             guard try await has(job.need) else { return }
-            for round in rounds {
+            for (environment, round) in rounds {
                 let outcome = await withTaskGroup(of: Void.self, returning: Result<Duration, any Error>.self) { tasks in
                     do { return .success(try await round(&tasks)) } catch { return .failure(error) }
                 }
-                _ = try outcome.get()
+                try await watching(job, in: environment) { _ = try outcome.get() }
             }
         }
     }
@@ -60,10 +60,12 @@ package struct PortalWorker: Sendable {
             let round = job.begin(self, environment)
             var (told, need, alarm) = ("", job.need, alarm.makeAsyncIterator())
             while !Task.isCancelled {
-                if service.alarms.holdsBack(job.pace), await alarm.next() == nil { return }
+                // A job that has failed runs again without its alarm, so that its recovery is noticed.
+                if told.isEmpty, service.alarms.holdsBack(job.pace), await alarm.next() == nil { return }
                 var pause = Self.retryInterval
                 do {
-                    if try await has(need) {
+                    try await watching(job, in: environment) {
+                        guard try await has(need) else { return }
                         // A portal that has had an account is in use.
                         if need == .account { need = .rows }
                         pause = job.period + (try await round(&tasks))
@@ -78,6 +80,26 @@ package struct PortalWorker: Sendable {
                 }
                 try? await clock.sleep(for: pause)
             }
+        }
+    }
+
+    /// Notes whether a round fails. While its cluster or the rows are unavailable, the cluster's health says so.
+    private func watching(_ job: Job, in environment: ClusterEnvironment, _ round: () async throws -> Void) async throws
+    {
+        let failures = service.context.jobFailures
+        do {
+            try await round()
+            failures.forget(job.name, in: environment.name)
+        } catch {
+            if error is StandingBy || !environment.health.answers
+                || service.environments[0].monitor.writeObstacle != nil
+            {
+                failures.forget(job.name, in: environment.name)
+            } else {
+                failures.noteFailure(
+                    of: job.name, in: environment.name, reason: "\(error)", isContinuous: job.isContinuous)
+            }
+            throw error
         }
     }
 

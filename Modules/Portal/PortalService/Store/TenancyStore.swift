@@ -162,6 +162,11 @@ package struct StoredRows: Rows {
             .map { try Self.decode(type, $0) }
     }
 
+    /// - Parameter ids: Nil for all rows of the type.
+    func find<R: Row>(_ type: R.Type, among ids: Set<String>?) throws -> [R] {
+        try ids?.sorted().compactMap { try find(type, $0) } ?? page(type, atMost: .max)
+    }
+
     private static func decode<R: Row>(_ type: R.Type, _ document: String) throws -> R {
         try JSONDecoder().decode(type, from: Data(document.utf8))
     }

@@ -35,6 +35,15 @@ struct ProcessChecksTests {
         doctor(reports).findings.map { "\($0.check) \($0.severity)" }
     }
 
+    @Test("a job of a portal that keeps failing is an error, with its reason")
+    func failingJob() {
+        var response = Admin.DoctorResponse()
+        let job = Admin.FailingJob.with { ($0.name, $0.reason) = ("reconciliation", "the cluster has too many ACLs") }
+        NodeChecks([report(.broker)], failingJobs: [job]).add(Admin.NodeReport.checkNames, to: &response)
+        #expect(response.findings.map { "\($0.subject) \($0.severity)" } == ["portal job reconciliation error"])
+        #expect(response.findings.allSatisfy { $0.summary.contains(job.reason) })
+    }
+
     @Test("a large disk is judged by its share")
     func share() {
         let percents: [Int64] = [18, 9, 1]

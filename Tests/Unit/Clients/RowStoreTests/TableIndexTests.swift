@@ -40,6 +40,27 @@ struct TableIndexTests {
         return index
     }
 
+    @Test("a reader learns which rows have changed since its mark, unless the index has forgotten that")
+    func changedRows() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let mark = try await index.read { try $0.mark() }
+            func changed() async throws -> [String]? {
+                let ids = try await index.read { try $0.changedIDs(of: ["thing"], after: mark) }
+                return ids.flatMap { $0 }.map { $0["thing", default: []].sorted() }
+            }
+            #expect(try await changed() == [])
+            let rows = [Self.row("c", nil, at: 3), Self.row("d", "{}", at: 4), Self.row("d", "{}", at: 5)]
+            try await index.apply(rows, upTo: Offset(6), isComplete: true, at: Timestamp(Self.hour))
+            #expect(try await changed() == ["c", "d"])
+            try await index.apply([], upTo: Offset(20_000), isComplete: true, at: Timestamp(Self.hour))
+            #expect(try await changed() == nil)
+            try await index.clear()
+            try await index.apply(rows, upTo: Offset(6), isComplete: true, at: Timestamp(Self.hour))
+            #expect(try await changed() == nil)
+        }
+    }
+
     @Test("a member that is not a text is counted as one, and any text can be searched for")
     func strangeValues() async throws {
         try await inFolder { settings in

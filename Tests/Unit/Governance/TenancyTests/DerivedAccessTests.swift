@@ -114,7 +114,8 @@ struct AccessDriftTests {
     @Test("a portal without rows removes nothing")
     func emptyRows() throws {
         let found = try TenancyWorld.provisioned().access().rules
-        let derived = try MemoryRows().access.derivedAccess(in: AccessScope(environment: "production"))
+        let derived = try MemoryRows().access.derivedAccess(
+            in: AccessScope(environment: "production"), usesTeamRoles: true)
         #expect(AccessDrift(of: found, from: derived).isSettled)
     }
 

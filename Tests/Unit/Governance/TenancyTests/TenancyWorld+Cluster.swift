@@ -33,10 +33,20 @@ extension TenancyWorld {
         _ = try rows.decide { try $0.topics.adopt(name, of: tenant, in: "production", description: "", by: root) }
     }
 
+    /// Each application has all its rules by itself. `TeamRoleTests` shows that roles give the same rights.
     func access(of user: String? = nil, to topic: String? = nil) throws -> DerivedAccess {
-        try rows.access.derivedAccess(in: AccessScope(environment: "production", user: user, topic: topic))
+        let scope = AccessScope(environment: "production", user: user, topic: topic)
+        return try rows.access.derivedAccess(in: scope, usesTeamRoles: false)
     }
 
     /// The rules that name a topic, in words.
     func rules(on topic: String) throws -> [String] { try access(to: topic).rules.map(\.description).sorted() }
+}
+
+extension AccessDrift {
+    /// For a cluster without team roles.
+    init(of rules: Set<AccessRule>, from derived: DerivedAccess, added: [AccessRule] = [], bindsRules: Bool = true) {
+        let found = FoundAccess(rules, bindsRules: bindsRules, usesTeamRoles: false)
+        self.init(of: found, from: derived, after: AccessChange(added: added))
+    }
 }

@@ -34,6 +34,7 @@ struct ListTests {
         "each metric has a limit of series": ["Metrics"],
         "BalanceService.plannedMoveCountMax": ["Balance.moves"],
         "AlterPolicies.countMax": ["PolicyList"],
+        "PortalBoard.countMax": ["NodeList.failingJobs"],
         "TestPolicies.violationCountMax": ["PolicyTest"],
         "AlterAccessEntries.changeCountMax": ["AccessAlter"],
         "5,000 revoked certificates": ["SecurityDescribe.revocations"],

@@ -23,5 +23,9 @@ extension ClientApplication: Provisionable {
         }
     }
 
-    package var accessScope: AccessScope? { AccessScope(environment: environment, user: user) }
+    /// The last application of a team takes the rules of the team's role along.
+    package var accessScope: AccessScope? {
+        state == .removing
+            ? AccessScope(environment: environment, team: tenant) : AccessScope(environment: environment, user: user)
+    }
 }

@@ -23,17 +23,20 @@ extension Provisioner {
 
     /// Stores the reservations that are missing, and frees the unused ones.
     ///
-    /// - Parameter topics: Those of the cluster.
-    func reviewStorage(among topics: [String], in environment: ClusterEnvironment) async throws {
+    /// - Parameters:
+    ///   - topics: Some that the cluster has.
+    ///   - teams: Nil for all teams.
+    func reviewStorage(among topics: [String], of teams: Set<String>?, in environment: ClusterEnvironment) async throws
+    {
         let name = environment.name
-        let missing = try await store.read { try $0.workers.unreserved(among: topics, in: name) }
+        let missing = try await store.read { try $0.workers.unreserved(among: topics, of: teams, in: name) }
         // Each change has the names of one worker, which differ only after their last hyphen.
         for names in Dictionary(grouping: missing, by: { $0[..<($0.lastIndex(of: "-") ?? $0.endIndex)] }).values {
             let reserved = try await store.change { try $0.workers.reserve(names, in: name) }
             for row in reserved { try await settle(row) }
         }
         let unused = try await store.read {
-            try $0.workers.unused(in: name).prefix(PortalWorker.batchCount).map(\.name)
+            try $0.workers.unused(of: teams, in: name).prefix(PortalWorker.batchCount).map(\.name)
         }
         guard !unused.isEmpty else { return }
         // The worker may have created a topic just before its application was deleted.

@@ -15,11 +15,11 @@ extension Job {
 
     /// Keeps the payers current.
     package static let payers = Job("payers", seconds: 2) { worker, _ in
-        var noted: Int64?
+        var noted = RowFollower(of: [Tenant.kind, Payer.kind])
         return { _ in
-            let position = try await worker.store.read { try $0.rows.position(of: [Tenant.kind, Payer.kind]) }
-            if position != noted { try await worker.notePayers() }
-            noted = position
+            let news = try await worker.store.read { [noted] in try noted.news(in: $0) }
+            try await worker.notePayers(among: news.names())
+            noted = news.follower
             return .zero
         }
     }
@@ -52,9 +52,11 @@ extension PortalWorker {
     /// The jobs that follow the usage log why it cannot be read.
     fileprivate func isUsageKnown() async -> Bool { (try? await service.usage.sources.coverage()) != nil }
 
-    fileprivate func notePayers() async throws {
+    /// - Parameter tenants: Nil for all.
+    fileprivate func notePayers(among tenants: Set<String>?) async throws {
+        guard tenants != [] else { return }
         var outdated = try await store.read { rows in
-            Payer.outdated(try rows.page(Payer.self, atMost: .max), of: try rows.page(Tenant.self, atMost: .max))
+            Payer.outdated(try rows.find(Payer.self, among: tenants), of: try rows.find(Tenant.self, among: tenants))
         }[...]
         while !outdated.isEmpty {
             let names = Array(outdated.prefix(Self.payerCountMax))

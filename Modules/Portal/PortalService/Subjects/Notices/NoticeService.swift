@@ -14,14 +14,13 @@ package struct MailStatus: Sendable {
 /// An account's notices, and whether it gets them by mail.
 package struct NoticeService: SubjectService {
     let context: ServiceContext
-    @Given var platformService: PlatformService
 
     /// The account's conditions and then its news, each with the newest first.
     package func list(for account: Account) async throws -> [Notice] {
         let stored = try await store.read { try $0.notices.list(for: account, at: clock.now) }
         guard account.isPlatformAdmin else { return stored }
         // The stored notice of a cluster serves only its delivery: it cannot change while the first cluster is down.
-        return platformService.health.compactMap(\.unstoredNotice) + stored.filter { $0.type != .clusterUnhealthy }
+        return environments.compactMap(\.health.unstoredNotice) + stored.filter { $0.type != .clusterUnhealthy }
     }
 
     package func mailStatus(of account: Account) async throws -> MailStatus {

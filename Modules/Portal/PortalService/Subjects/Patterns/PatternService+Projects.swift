@@ -171,9 +171,15 @@ extension PatternService {
 
 extension StoredRows {
     /// The projects of all tenants in an environment whose patterns declare copies.
-    func projects(in environment: String) throws -> [Project] {
-        try patterns().filter { $0.copies?.isEmpty == false }.flatMap {
-            $0.projects(among: try all(ClientApplication.self, where: "pattern", is: $0.name))
+    ///
+    /// - Parameter teams: Nil for all teams.
+    func projects(of teams: Set<String>?, in environment: String) throws -> [Project] {
+        try patterns().filter { $0.copies?.isEmpty == false }.flatMap { pattern in
+            let applications =
+                try teams?.flatMap {
+                    try all(ClientApplication.self, matching: ["pattern": pattern.name, "tenant": $0], atMost: .max)
+                } ?? all(ClientApplication.self, where: "pattern", is: pattern.name)
+            return pattern.projects(among: applications)
         }.filter { $0.environment == environment }
     }
 }

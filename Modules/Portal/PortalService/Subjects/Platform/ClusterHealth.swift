@@ -62,6 +62,17 @@ extension ClusterHealth {
             at: now)
     }
 
+    /// The health as people see it. It names the portal's failing jobs, but not their errors, which may name anything.
+    func including(_ failing: [FailingJob]) -> ClusterHealth {
+        let jobs = failing.filter { $0.environment == environment }
+        guard let first = jobs.map(\.since).min() else { return self }
+        var health = self
+        if state == .healthy { (health.state, health.since) = (.degraded, first) }
+        let sentence = "These background jobs of the portal keep failing: \(jobs.map(\.name).joined(separator: ", "))."
+        health.summary = summary.isEmpty ? sentence : "\(summary) \(sentence)"
+        return health
+    }
+
     mutating func noteNoAnswer(at now: Timestamp) {
         (answers, summary, impairedTopics) = (false, "None of its brokers answers.", [:])
         enter(.down, at: now)

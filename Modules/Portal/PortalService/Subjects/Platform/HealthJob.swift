@@ -23,8 +23,17 @@ extension Job {
     .paced(.vigilant)
 
     /// Tells the platform's administrators of a cluster that is not healthy.
-    package static let healthNotices = Job.inEachEnvironment("health", seconds: 2, needs: .account) {
+    package static let healthNotices = Job.inEachEnvironment("health notices", seconds: 2, needs: .account) {
         try await $0.tellHealth(of: $1)
+    }
+
+    /// Tells `myelin doctor` and the platform's administrators of the jobs that keep failing.
+    package static let failingJobs = Job("failing jobs", seconds: 5) { worker, home in
+        var watch = FailingJobWatch(worker: worker, home: home)
+        return { _ in
+            try await watch.round()
+            return .zero
+        }
     }
 }
 

@@ -37,7 +37,7 @@ extension PlatformService {
         return found.map { Surveyed(value: $0.value[order] ?? [], at: $0.at) }
     }
 
-    /// The applications whose access rules differ from the portal's rows or were repaired, sorted by name.
+    /// The applications and roles whose access rules differ from the portal's rows or were repaired, sorted by name.
     package func accessDrift(in name: String?, within deadline: Deadline? = nil, for account: Account) async throws
         -> Surveyed<[ApplicationRulesView]>?
     {
@@ -109,19 +109,15 @@ extension PlatformService {
         let drift = try await provisioner.drift(in: AccessScope(environment: name), of: environment)
         let stored = try await store.read { try $0.page(AccessRepair.self, atMost: .max) }
         let prefix = ClientApplication.id(name, "")
-        var repairs: [String: AccessRepairView] = [:]
+        var views = ApplicationRulesView.byName(in: drift)
         for repair in stored where repair.id.hasPrefix(prefix) {
-            repairs[String(repair.id.dropFirst(prefix.count))] = AccessRepairView(
-                repairedAt: Moment(repair.repairedAt), added: repair.added, removed: repair.removed)
+            let user = String(repair.id.dropFirst(prefix.count))
+            let view = views[user]
+            views[user] = ApplicationRulesView(
+                application: user, missing: view?.missing ?? [], surplus: view?.surplus ?? [], extra: view?.extra ?? [],
+                unsupported: view?.unsupported ?? [], lastRepair: AccessRepairView(repair))
         }
-        let lists = [drift.missing, drift.surplus, drift.extra, drift.unsupported].map { rules in
-            Dictionary(grouping: rules, by: \.entry.principal.name).mapValues { $0.map(\.description) }
-        }
-        return Set(lists.flatMap(\.keys) + repairs.keys).sorted().map { user in
-            ApplicationRulesView(
-                application: user, missing: lists[0][user] ?? [], surplus: lists[1][user] ?? [],
-                extra: lists[2][user] ?? [], unsupported: lists[3][user] ?? [], lastRepair: repairs[user])
-        }
+        return views.values.sorted { $0.application < $1.application }
     }
 }
 

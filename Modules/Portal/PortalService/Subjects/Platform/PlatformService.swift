@@ -16,7 +16,7 @@ package struct PlatformService: SubjectService {
     @Given var usageService: UsageService
 
     /// The health of each environment, from memory. Every account may see it.
-    package var health: [ClusterHealth] { environments.map(\.health) }
+    package var health: [ClusterHealth] { environments.map { $0.health.including(context.jobFailures.failing) } }
 
     /// Only platform administrators may ask.
     package func cluster(_ name: String?, within deadline: Deadline? = nil, for account: Account) async throws
@@ -25,7 +25,7 @@ package struct PlatformService: SubjectService {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
         let examination = try await environment.survey(\.findings, within: deadline) { await environment.findings() }
-        let health = environment.health
+        let health = environment.health.including(context.jobFailures.failing)
         let info = health.info
         return ClusterView(
             health: HealthView(health), brokers: info.brokers.map { BrokerView($0, isCurrent: health.answers) },

@@ -3,7 +3,6 @@
 internal import AdminProtocol
 internal import Logging
 internal import RecordPrivacy
-internal import RowStore
 internal import Settings
 internal import Tenancy
 
@@ -28,7 +27,7 @@ struct ColumnWatch {
     let worker: PortalWorker
     let environment: ClusterEnvironment
     private var watched: [String: Watched] = [:]
-    private var rowsPosition: Int64?
+    private var catalogue = RowFollower(of: [OwnedTopic.kind])
 
     init(worker: PortalWorker, environment: ClusterEnvironment) {
         self.worker = worker
@@ -60,18 +59,20 @@ struct ColumnWatch {
     }
 
     private mutating func followCatalogue() async throws {
-        let position = try await worker.store.read { try $0.rows.position(of: [OwnedTopic.kind]) }
-        guard position != rowsPosition else { return }
-        let topics = try await worker.store.read { [name = environment.name] in
-            try $0.all(OwnedTopic.self, where: "environment", is: name)
+        let (names, topics, follower) = try await worker.store.read { [catalogue, name = environment.name] rows in
+            let news = try catalogue.news(in: rows)
+            let names = news.names(in: name)
+            let masked = try rows.catalogue.topics(named: names, in: name)
                 .filter { $0.state != .removing && $0.topicID != nil && !$0.maskedFields.isEmpty }
+            return (names, masked, news.follower)
         }
-        let before = exchange(&watched, with: [:])
+        var before: [String: Watched] = [:]
+        for name in names ?? Set(watched.keys) { before[name] = watched.removeValue(forKey: name) }
         for topic in topics {
             if before[topic.name]?.topic.topicID == topic.topicID { watched[topic.name] = before[topic.name] }
             watched[topic.name, default: Watched(topic: topic)].topic = topic
         }
-        rowsPosition = position
+        catalogue = follower
     }
 
     private func tell(_ entry: inout Watched, ofWait reason: String) async throws {

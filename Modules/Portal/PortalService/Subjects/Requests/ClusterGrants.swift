@@ -54,11 +54,12 @@ struct ClusterGrants: ClusterPart {
         if base.isSuper(client(at: AccessControlEntry.everyHost)) {
             return Dictionary(topics.map { ($0, "it is a super user") }) { $1 }
         }
+        let own = [principal, .teamRole(of: AccessScope.team(ofUser: user))].map(\.description)
         var found: [String: String] = [:]
         for topic in topics {
             let rules = try await admin.accessRules(
                 .with { ($0.resourceType, $0.resourceName, $0.patternType) = ("topic", topic, "match") })
-            let entries = rules.rules.filter { $0.topicID == nil || $0.principal != principal.description }
+            let entries = rules.rules.filter { $0.topicID == nil || !own.contains($0.principal) }
                 .compactMap { AccessControlEntry($0) }
             var denials = Authorizer(AccessPolicy(), base.image)
             for entry in entries where entry.permission == .deny { denials.image.replay(.entryAdded(entry)) }

@@ -5,7 +5,7 @@ internal import Tenancy
 
 extension Job {
     /// Ends the access whose time is up.
-    package static let accessExpiry = Job.repeating("expiry", seconds: 1) { worker in
+    package static let accessExpiry = Job.repeating("access expiry", seconds: 1) { worker in
         let accesses = try await worker.store.read {
             try $0.all(
                 TopicAccess.self, where: "expiresAt", upTo: $0.now.rawValue, atMost: PortalWorker.batchCount)

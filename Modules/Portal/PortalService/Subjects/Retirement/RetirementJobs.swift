@@ -16,8 +16,10 @@ extension Job {
     .woken(by: [.any(Retirement.self)])
 
     /// Finishes what a crashed portal or an unreachable cluster left undone, and removes archives whose time is up.
-    package static let retirementSteps = Job.inEachEnvironment("retirement", seconds: 1) { try await $0.settle(in: $1) }
-        .woken(by: [.any(Retirement.self)])
+    package static let retirementSteps = Job.inEachEnvironment("retirement steps", seconds: 1) {
+        try await $0.settle(in: $1)
+    }
+    .woken(by: [.any(Retirement.self)])
 
     /// Copying is a job of its own, so that a large archive does not delay the return of a hidden topic.
     package static let archiving = Job.inEachEnvironment("archive", seconds: 1) { try await $0.copyRecords(in: $1) }

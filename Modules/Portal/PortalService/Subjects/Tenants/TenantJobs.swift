@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import RowStore
 internal import Tenancy
 
 extension Job {
@@ -20,8 +19,8 @@ private struct QuotaWatch {
 
     private let provisioner: Provisioner
     private let environment: String
-    /// The position of the rows that were last found to agree.
-    private var agreed: Int64?
+    /// It has seen the rows that were last found to agree.
+    private var agreed = RowFollower(of: [Tenant.kind, ClusterQuota.kind])
 
     init(_ provisioner: Provisioner, environment: String) {
         self.provisioner = provisioner
@@ -29,11 +28,11 @@ private struct QuotaWatch {
     }
 
     mutating func requestOutdated() async throws {
-        let (position, outdated) = try await provisioner.store.read { [agreed, environment] stored in
-            let position = try stored.rows.position(of: [Tenant.kind, ClusterQuota.kind])
-            return (position, position == agreed ? [] : try stored.outdatedQuotas(in: environment))
+        let (follower, outdated) = try await provisioner.store.read { [agreed, environment] stored in
+            let news = try agreed.news(in: stored)
+            return (news.follower, try stored.outdatedQuotas(of: news.names(in: environment), in: environment))
         }
-        guard !outdated.isEmpty else { return agreed = position }
+        guard !outdated.isEmpty else { return agreed = follower }
         let rows = try await provisioner.store.change { [environment] draft in
             try outdated.prefix(Self.batchCount).compactMap { try draft.quotas.requestQuota(of: $0, in: environment) }
         }
@@ -43,9 +42,12 @@ private struct QuotaWatch {
 
 extension StoredRows {
     /// The tenants whose `ClusterQuota` does not say what their effective quota says, sorted.
-    fileprivate func outdatedQuotas(in environment: String) throws -> [String] {
-        let wanted = Dictionary(try page(Tenant.self, atMost: .max).map { ($0.name, $0.effectiveQuota) }) { $1 }
-        let quotas = try all(ClusterQuota.self, where: "environment", is: environment)
+    ///
+    /// - Parameter names: Nil for all tenants.
+    fileprivate func outdatedQuotas(of names: Set<String>?, in environment: String) throws -> [String] {
+        let wanted = Dictionary(try find(Tenant.self, among: names).map { ($0.name, $0.effectiveQuota) }) { $1 }
+        let quotas = try find(ClusterQuota.self, among: names.map { Set($0.map { ClusterQuota.id(environment, $0) }) })
+            .filter { $0.environment == environment }
         let requested = Dictionary(quotas.map { ($0.tenant, $0.limits) }) { $1 }
         return Set(wanted.keys).union(requested.keys)
             .filter { wanted[$0, default: TenantQuota()] != requested[$0, default: TenantQuota()] }.sorted()

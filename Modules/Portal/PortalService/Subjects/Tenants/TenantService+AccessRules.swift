@@ -1,56 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Logging
+package import PortalAPI
 internal import Primitives
 package import Tenancy
 
-/// How the rules of one application compare with those that it should have.
-package struct ApplicationAccess: Sendable {
-    package let user: String
-    package let drift: AccessDrift
-    package let lastRepair: AccessRepair?
-}
-
 extension TenantService {
-    /// Compares the rules of a tenant's applications, now.
+    /// Compares the rules of a tenant's applications, now. Those of the team's role count for each of its members.
     ///
     /// - Parameter repairs: Whether to repair the rules first, for which the account must be a developer.
     package func accessRules(
         of tenant: String, in environment: String?, repairs: Bool = false, for account: Account
-    ) async throws -> [ApplicationAccess] {
+    ) async throws -> [ApplicationRulesView] {
         let environment = try self.environment(environment)
+        let (name, role) = (environment.name, Principal.teamRole(of: tenant))
         let applications = try await store.read {
             try $0.tenant(tenant, for: account, as: repairs ? .developer : .viewer)
-            return try $0.all(ClientApplication.self, where: "tenant", is: tenant)
+            return try $0.all(ClientApplication.self, where: "tenant", is: tenant).filter { $0.environment == name }
         }
-        var compared: [ApplicationAccess] = []
-        for application in applications where application.environment == environment.name {
-            if repairs { try await repairAccess(of: application.user, in: environment) }
-            let drift = try await provisioner.drift(
-                in: AccessScope(environment: environment.name, user: application.user), of: environment)
-            let repair = try await store.read { try $0.find(AccessRepair.self, application.id) }
-            compared.append(ApplicationAccess(user: application.user, drift: drift, lastRepair: repair))
+        if repairs { try await repairAccess(of: tenant, in: environment) }
+        let drift = try await provisioner.drift(in: AccessScope(environment: name, team: tenant), of: environment)
+        let differences = ApplicationRulesView.byName(in: drift)
+        return try await store.read { rows in
+            try applications.map { application in
+                let principals = [Principal.user(application.user)] + (application.hasTeamRights ? [role] : [])
+                let parts = principals.compactMap { differences[$0.name] }
+                let repairs = try principals.compactMap {
+                    try rows.find(AccessRepair.self, AccessRepair.id(of: $0, in: name))
+                }
+                return ApplicationRulesView(
+                    application: application.user, missing: parts.flatMap(\.missing),
+                    surplus: parts.flatMap(\.surplus), extra: parts.flatMap(\.extra),
+                    unsupported: parts.flatMap(\.unsupported),
+                    lastRepair: repairs.max { $0.repairedAt < $1.repairedAt }.map(AccessRepairView.init))
+            }
         }
-        return compared
     }
 
-    /// Settles the rules of an application outside any change, and records what had drifted.
-    func repairAccess(of user: String, in environment: ClusterEnvironment) async throws {
+    /// Settles the rules of a team outside any change, and records what had drifted.
+    ///
+    /// - Returns: False if a rule has to wait.
+    @discardableResult
+    func repairAccess(of team: String, in environment: ClusterEnvironment) async throws -> Bool {
         let (name, provisioner) = (environment.name, provisioner)
-        let (settled, removed, _) = try await provisioner.settleAccess(
-            AccessScope(environment: name, user: user), in: environment)
-        let added = try await store.read { rows in
-            try settled.filter { try !rows.access.isFirstRule($0, in: name, at: clock.now) }
+        let settled = try await provisioner.settleAccess(AccessScope(environment: name, team: team), in: environment)
+        guard !settled.isMigration else {
+            logger.info("moved the ACLs of team '\(team)' in cluster '\(name)' between its role and its applications")
+            return settled.delay == nil
         }
-        guard !added.isEmpty || !removed.isEmpty else { return }
-        let repair = try await provisioner.store.change {
-            try $0.access.noteRepair(of: user, in: name, added: added, removed: removed)
+        let repaired = try await store.read { [change = settled.change] rows in
+            try rows.access.repairs(among: change, of: team, in: name, at: rows.now)
         }
-        logger.warning(
-            "repaired the ACLs of '\(user)' in cluster '\(name)'",
-            metadata: [
-                "added": "\(repair.added.joined(separator: "; "))",
-                "removed": "\(repair.removed.joined(separator: "; "))",
-            ])
+        for principal in repaired.principals.sorted() {
+            let repair = try await provisioner.store.change {
+                try $0.access.noteRepair(repaired.part(of: principal), of: principal, in: name)
+            }
+            logger.warning(
+                "repaired the ACLs of '\(principal.name)' in cluster '\(name)'",
+                metadata: [
+                    "added": "\(repair.added.joined(separator: "; "))",
+                    "removed": "\(repair.removed.joined(separator: "; "))",
+                ])
+        }
+        return settled.delay == nil
+    }
+}
+
+extension ApplicationRulesView {
+    /// The differences of each application and of each team's role, without their repairs.
+    static func byName(in drift: AccessDrift) -> [String: ApplicationRulesView] {
+        func words(_ rules: [AccessRule], _ memberships: [RoleMembership] = []) -> [String: [String]] {
+            let named = memberships.map { ($0.user, ["\($0)"]) } + rules.map { ($0.entry.principal.name, ["\($0)"]) }
+            return Dictionary(named, uniquingKeysWith: +)
+        }
+        let missing = words(drift.missing, drift.missingMemberships)
+        let surplus = words(drift.surplus, drift.surplusMemberships)
+        let (extra, unsupported) = (words(drift.extra), words(drift.unsupported))
+        var views: [String: ApplicationRulesView] = [:]
+        for name in [missing, surplus, extra, unsupported].flatMap(\.keys) {
+            views[name] = ApplicationRulesView(
+                application: name, missing: missing[name] ?? [], surplus: surplus[name] ?? [], extra: extra[name] ?? [],
+                unsupported: unsupported[name] ?? [], lastRepair: nil)
+        }
+        return views
+    }
+}
+
+extension AccessRepairView {
+    init(_ repair: AccessRepair) {
+        self.init(repairedAt: Moment(repair.repairedAt), added: repair.added, removed: repair.removed)
     }
 }

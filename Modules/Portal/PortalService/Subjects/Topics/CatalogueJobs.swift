@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Governance
 internal import Metering
+internal import MyelinClient
 internal import PortalAPI
 internal import Primitives
 internal import RegistryClient
@@ -19,7 +20,7 @@ extension Job {
     package static let topicActivity = Job.following("activity", sumsUsage: true) { environment in
         // The job that follows the usage logs why it cannot be read.
         try? await environment.usage.read { try $0.span()?.upperBound.rawValue }
-    } update: { _, environment in
+    } update: { _, environment, _ in
         try await environment.topics.measureActivity()
     }
 
@@ -27,18 +28,20 @@ extension Job {
     package static let topicFields = Job.following("fields") { environment in
         try await environment.admin.describeTopics([RegistryRecord.topic]).first?.partitions.first?.highWatermark
             .rawValue
-    } update: { worker, environment in
-        try await worker.copyFields(from: environment)
+    } update: { worker, environment, offsets in
+        try await worker.copyFields(of: environment.topics.topics(withSchemasChangedIn: offsets), from: environment)
     }
 
     /// A job that runs `update` whenever `position` has changed. After a run it rests twenty times as long, up to a
     /// minute.
     ///
-    /// - Parameter position: Nil while there is nothing to follow.
+    /// - Parameters:
+    ///   - position: Nil while there is nothing to follow.
+    ///   - update: Gets the positions since its last run; nil at first, and if the position has gone back.
     private static func following(
         _ name: String, sumsUsage: Bool = false,
         position: @escaping @Sendable (ClusterEnvironment) async throws -> Int64?,
-        update: @escaping @Sendable (PortalWorker, ClusterEnvironment) async throws -> Void
+        update: @escaping @Sendable (PortalWorker, ClusterEnvironment, Range<Int64>?) async throws -> Void
     ) -> Job {
         Job(name, seconds: 2, in: .eachEnvironment, needs: .account) { worker, environment in
             var done: Int64?
@@ -49,7 +52,7 @@ extension Job {
                     return .zero
                 }
                 let start = worker.clock.uptime
-                try await update(worker, environment)
+                try await update(worker, environment, done.flatMap { $0 < now ? $0..<now : nil })
                 done = now
                 quiet.noteRound(of: worker.service)
                 return min((worker.clock.uptime - start) * 20, .seconds(60))
@@ -74,8 +77,47 @@ extension ClusterTopics {
         activity.topics.withLock { $0 = measured }
     }
 
+    /// The topics whose schemas these records of the registry have changed; nil if it is cheaper to list all schemas.
+    fileprivate func topics(withSchemasChangedIn offsets: Range<Int64>?) async throws -> Set<String>? {
+        guard let offsets, offsets.count <= PortalWorker.batchCount else { return nil }
+        var subjects: [SubjectName] = []
+        let partition = TopicPartition(topic: RegistryRecord.topic, partition: PartitionIndex(0))
+        try await cluster.read(partition, Offset(offsets.lowerBound)..<Offset(offsets.upperBound)) { records in
+            for record in records {
+                // The registry reports the records that it cannot read.
+                switch try? RegistryRecord.read(
+                    key: record.key?.array ?? [], value: record.value?.array, writtenAt: record.timestamp)
+                {
+                case .version(let version)?: subjects.append(version.subject)
+                case .versionRemoved(let key)?: subjects.append(key.subject)
+                case .subjectDeleted(let subject, _)?: subjects.append(subject)
+                case .subjectCleared?, .config?, .mode?, .context?, .association?, .lastID?, nil: break
+                }
+            }
+        }
+        return Set(subjects.filter(\.isOfRecordPart).map { $0.topic() })
+    }
+
     /// The latest versions of the subjects of keys and values, by the name of their topic.
-    fileprivate func latestSchemas() async throws -> [String: [SchemaVersion]] {
+    ///
+    /// - Parameter topics: Nil for all.
+    fileprivate func latestSchemas(of topics: Set<String>?) async throws -> [String: [SchemaVersion]] {
+        guard let topics else { return try await latestSchemas() }
+        var found: [String: [SchemaVersion]] = [:]
+        for topic in topics {
+            for part in RecordPart.allCases {
+                do {
+                    let latest = try await cluster.schemas.registry.versions(of: part.subject(of: topic), last: 1)
+                    for version in latest { found[topic, default: []].append(version) }
+                } catch let refusal as RegistryRefusal where refusal.status == 404 {
+                    continue
+                }
+            }
+        }
+        return found
+    }
+
+    private func latestSchemas() async throws -> [String: [SchemaVersion]] {
         let versions = try await cluster.schemas.registry.versions(isLatestOnly: true)
         return Dictionary(grouping: versions.filter(\.subject.isOfRecordPart)) { $0.subject.topic() }
     }
@@ -114,11 +156,15 @@ extension SubjectName {
 }
 
 extension PortalWorker {
-    fileprivate func copyFields(from environment: ClusterEnvironment) async throws {
-        let rows = try await store.read { try $0.all(TopicFields.self, where: "environment", is: environment.name) }
+    /// - Parameter topics: Nil for all.
+    fileprivate func copyFields(of topics: Set<String>?, from environment: ClusterEnvironment) async throws {
+        let rows = try await store.read { [name = environment.name] rows in
+            try topics?.compactMap { try rows.find(TopicFields.self, OwnedTopic.id(name, $0)) }
+                ?? rows.all(TopicFields.self, where: "environment", is: name)
+        }
         var outdated = Dictionary(rows.map { ($0.id, $0) }) { $1 }
         var changed: [TopicFields] = []
-        for (topic, versions) in try await environment.topics.latestSchemas() {
+        for (topic, versions) in try await environment.topics.latestSchemas(of: topics) {
             let schemas = versions.map(\.id.rawValue).sorted()
             let old = outdated.removeValue(forKey: OwnedTopic.id(environment.name, topic))
             guard old?.schemas != schemas || old?.documentation == nil else { continue }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Adoption
+internal import Ledger
 internal import RowStore
+internal import Tenancy
 internal import Usage
 internal import UsageStore
 
@@ -12,11 +15,15 @@ struct QuietUsage {
     static let rest = Duration.seconds(10)
     /// How old the sums of stored bytes and of partitions may get.
     private static let ageMax = Duration.seconds(900)
+    /// The rows that change the sums or their meaning. A new team, topic or grant has no usage yet, so it can wait.
+    private static let kinds = [
+        Books.kind, PriceVersion.kind, Budget.kind, Correction.kind, Tenure.kind, Product.kind, UseCase.kind, Goal.kind,
+    ]
 
     private var begun: [Int64]?
     private var done: (mark: [Int64], at: Duration)?
 
-    /// Whether the day, the rows and the traffic are those of the last complete round, and that is recent.
+    /// Whether the day, those rows and the traffic are those of the last complete round, and that is recent.
     ///
     /// - Parameter versions: Of the round's other inputs, which have to be the same too.
     mutating func maySkipRound(of service: SelfService, versions: [Int64] = []) async throws -> Bool {
@@ -25,7 +32,7 @@ struct QuietUsage {
         // The first round can begin before the size of the clusters is known.
         guard isLarge || done == nil else { return false }
         var mark = [
-            Int64(service.clock.today.number), try await service.store.read { try $0.positionBesidesHeartbeats() },
+            Int64(service.clock.today.number), try await service.store.read { try $0.rows.position(of: Self.kinds) },
         ]
         mark += versions
         for environment in service.environments {

@@ -17,6 +17,7 @@ extension Job {
             try await worker.store.read { try $0.tenures.handovers(in: environment.name, on: days) }
         }
     }
+    .continuous()
 
     /// Adds what this portal has read to the archive of usage by day.
     package static let usageArchive = Job.repeating("usage archive", seconds: 2, needs: .account) {

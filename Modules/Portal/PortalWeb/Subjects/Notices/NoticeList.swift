@@ -31,7 +31,7 @@ extension NoticeList {
     init?(_ notices: some Collection<Notice>) {
         guard !notices.isEmpty else { return nil }
         items = notices.map { notice in
-            let isHarm = [.budgetExceeded, .groupStalled, .clusterUnhealthy].contains(notice.type)
+            let isHarm = [.budgetExceeded, .groupStalled, .clusterUnhealthy, .jobFailing].contains(notice.type)
             let tone: Tone = isHarm ? .bad : notice.wantsAttention ? .warning : .neutral
             // A budget's text keeps the API's word for a team, because webhooks carry it.
             return Item(

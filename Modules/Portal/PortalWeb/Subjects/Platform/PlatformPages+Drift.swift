@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import PortalService
+internal import Tenancy
 
 extension PlatformPages {
     var driftPages: [PageRoute] {
@@ -36,7 +37,7 @@ extension ApplicationRulesView {
     /// One for each rule that differs or was repaired.
     fileprivate func rows(_ visit: Visit) -> [[TableView.Cell]] {
         typealias Cell = TableView.Cell
-        let team = String(application.prefix { $0 != "." })
+        let team = AccessScope.team(ofApplicationOrRole: application)
         let repair = PostButton(
             csrf: visit.session.csrfToken, label: "Repair now",
             href: PlatformPath.repairRules(of: team).inEnvironment(of: visit),

@@ -58,19 +58,6 @@ extension TenantAPI {
     private func accessRules(_ call: Call, repairs: Bool) async throws -> OK<AccessRulesView> {
         let compared = try await service.tenants.accessRules(
             of: call.path("tenant"), in: call.query(.environment), repairs: repairs, for: call.account)
-        return OK(AccessRulesView(applications: compared.map(ApplicationRulesView.init)))
-    }
-}
-
-extension ApplicationRulesView {
-    fileprivate init(_ access: ApplicationAccess) {
-        let drift = access.drift
-        self.init(
-            application: access.user, missing: drift.missing.map(\.description),
-            surplus: drift.surplus.map(\.description), extra: drift.extra.map(\.description),
-            unsupported: drift.unsupported.map(\.description),
-            lastRepair: access.lastRepair.map {
-                AccessRepairView(repairedAt: Moment($0.repairedAt), added: $0.added, removed: $0.removed)
-            })
+        return OK(AccessRulesView(applications: compared))
     }
 }

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import Ledger
+import PortalAPI
+import PortalService
+import Primitives
+import RowStore
+import Tenancy
+import TestNode
+import Testing
+import WireProtocol
+
+@Suite("the reconciliation of a cluster with the rows", .timeLimit(.minutes(5)))
+struct ReconciliationTests {
+    private static let role = "myelin-team-web"
+
+    /// Gives team `web` an application and a topic.
+    private func fill(_ portal: TestPortal, by root: Account) async throws {
+        try await portal.decideOnShop(by: root)
+        try await portal.store.change {
+            _ = try $0.topics.create(TopicPlan(name: "clicks"), of: "web", in: "production", by: root)
+        }
+        try await portal.provision()
+    }
+
+    private func deniedPrincipals(_ portal: TestPortal) async throws -> [String] {
+        try await portal.node.client.accessRules(.with { $0.permission = "deny" }).rules.map(\.principal)
+    }
+
+    @Test("a round repairs the rules and the members that an operator has taken from a team's role")
+    func repair() async throws {
+        try await TestPortal.with { portal, root in
+            try await fill(portal, by: root)
+            let (client, round) = (portal.node.client, portal.worker.rounds(of: .reconciliation))
+            try await round()
+            try await client.alterAccess(removing: [.with { $0.principal = "Role:\(Self.role)" }])
+            try await client.alterRole(Self.role, removing: ["web.shop"])
+            try await round()
+            #expect(try await deniedPrincipals(portal) == ["Role:\(Self.role)"])
+            #expect(try await client.user(named: "web.shop")?.roles == [Self.role])
+            #expect(
+                try await portal.rows(AccessRepair.self).map(\.id) == [
+                    "production/\(Self.role)", "production/web.shop",
+                ])
+        }
+    }
+
+    @Test("the rules follow the metadata level to the applications and back, and that is no repair")
+    func migration() async throws {
+        try await TestPortal.with { portal, root in
+            try await fill(portal, by: root)
+            let round = portal.worker.rounds(of: .reconciliation)
+            for (level, principal) in [(Int32(13), "User:web.shop"), (14, "Role:\(Self.role)")] {
+                try await round()
+                let update = Admin.FeatureUpdate.with { ($0.name, $0.level) = ("myelin.metadata", level) }
+                _ = try await portal.node.client.updateFeatures([update], allowsDowngrade: true)
+                portal.pass(seconds: 60)
+                try await round()
+                #expect(try await deniedPrincipals(portal) == [principal])
+            }
+            #expect(try await portal.rows(AccessRepair.self).isEmpty)
+        }
+    }
+
+    @Test("a job that keeps failing shows in the health, in the doctor and in a notice, until it works again")
+    func failing() async throws {
+        try await TestPortal.with { portal, root in
+            // No release of the portal can read this row.
+            func store(_ document: String?) async throws {
+                let row = TableChange.Row(kind: Payer.kind, id: "pay", document: document)
+                try await portal.store.table.change { _ in (TableChange([row]), ()) }
+            }
+            func notices() async throws -> [NoticeType] { try await portal.service.notices.list(for: root).map(\.type) }
+            let (job, watch) = (portal.worker.rounds(of: .payers), portal.worker.rounds(of: .failingJobs))
+            try await store("{}")
+            for _ in 0..<3 {
+                #expect(portal.service.platform.health.map(\.state) == [.healthy])
+                await #expect(throws: DecodingError.self) { try await job() }
+                portal.pass(seconds: 25)
+            }
+            try await watch()
+            #expect(portal.service.platform.health.map(\.state) == [.degraded])
+            #expect(try await notices() == [.jobFailing])
+            #expect(try await portal.node.client.doctor().findings.contains { $0.subject == "portal job payers" })
+            try await store(nil)
+            try await job()
+            try await watch()
+            #expect(portal.service.platform.health.map(\.state) == [.healthy])
+            #expect(try await notices().isEmpty)
+        }
+    }
+}
