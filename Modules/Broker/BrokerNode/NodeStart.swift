@@ -74,6 +74,10 @@ struct NodeStart: Sendable {
         } catch let refusal as DataFolderRefusal {
             throw StartFailure.folderRefused(path: dataDirectory, refusal)
         }
+        // On a full disk, the start needs this space to replay the journals and to open the metadata log.
+        do throws(DiskFault) { try LogDirectory.releaseReserve(on: disk) } catch {
+            throw StartFailure.folderUnusable(path: dataDirectory, error)
+        }
         clock?.keepSaving(log: log)
         if let lacks = disk.probe() { log.info(lacks) }
         do {
@@ -165,13 +169,15 @@ struct NodeStart: Sendable {
         let descriptor = try await shards.run(on: home) { [settings, identity] shard in
             let disk = try Self.disk(path, settings)
             let controller: MetadataController
-            do {
+            do throws(MetadataOpenError) {
                 controller = try MetadataController(
                     opening: disk, node: identity.id, settings: settings, entropy: .fromSystem(),
                     at: shard.wallClock, now: shard.now)
             } catch {
+                if let fault = error.fullDisk { throw StartFailure.folderUnusable(path: path, fault) }
                 throw StartFailure.metadataUnreadable("\(error)")
             }
+            controller.quorum.makeRoom = { [unowned shard] in shard.dataDirectory.makeRoomForMetadata(after: $0) }
             shard.duties?.controller = controller
             shard.duties?.controllerPort = controller
             controller.subscribe { [unowned shard] publication in shard.distribute(publication) }

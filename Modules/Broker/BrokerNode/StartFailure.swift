@@ -19,6 +19,9 @@ public enum StartFailure: Error, CustomStringConvertible {
 
     public var description: String {
         switch self {
+        case .folderUnusable(let path, let fault) where fault.isOutOfSpace,
+            .folderRefused(let path, .disk(let fault)) where fault.isOutOfSpace:
+            fault.fullDiskText(of: path)
         case .folderUnusable(let path, let fault):
             "the data folder \(path) cannot be used: \(fault.operation) of \(fault.target) failed with error \(fault.errno)"
         case .folderInUse(let path, let process):

@@ -27,6 +27,18 @@ package struct DataDirectory {
         }
     }
 
+    /// Releases the reserve at once, because the node's own controller lacks the space to record a change.
+    package func makeRoomForMetadata(after fault: DiskFault) {
+        guard shard.duties?.logDirectory?.health == .healthy else { return }
+        updateHealth(after: .disk(fault))
+        shard.resources.preallocation.release()
+    }
+
+    /// Reports the failed write of a file that is not a log, if the disk is full.
+    package func noteIfFull(_ error: any Error) {
+        if let fault = error as? DiskFault, fault.isOutOfSpace { shard.noteFault(.disk(fault)) }
+    }
+
     private func updateHealth(after fault: LogFault) {
         guard var directory = shard.duties?.logDirectory else { return }
         let before = directory.health
@@ -36,9 +48,12 @@ package struct DataDirectory {
             shard.logger.error("the reserved space cannot be released: error \(error.errno)", limitedBy: "reserve")
         }
         shard.duties?.logDirectory = directory
-        guard directory.health != before else { return }
+        if directory.health != before { announce(directory.health) }
+    }
+
+    private func announce(_ health: LogDirectory.Health) {
         broadcastHealth()
-        switch directory.health {
+        switch health {
         case .healthy: break
         case .full(let fault):
             shard.logger.error("the disk is full (\(fault.target)): appends are refused until space is freed")
@@ -89,10 +104,7 @@ package struct DataDirectory {
         try ErasureHold.load(contents, on: shard)
         try shard.synchronizer.pulse.start()
         shard.duties?.logDirectory = directory
-        if directory.health != .healthy {
-            broadcastHealth()
-            checkSpaceLater()
-        }
+        if directory.health != .healthy { announce(directory.health) }
         for folder in contents.leftovers { removeFolder(folder) }
         for (folder, fault) in contents.faults { shard.logger.error("\(folder) cannot be read: \(fault)") }
     }

@@ -30,4 +30,12 @@ public enum MetadataOpenError: Error, Equatable, Sendable {
     case gap(snapshotEnd: Offset, logStart: Offset)
     /// A later version wrote this: a feature's level is above what this one understands.
     case unsupportedFeature(name: String, level: Int16)
+
+    /// The cause, if it is a full disk.
+    package var fullDisk: DiskFault? {
+        switch self {
+        case .disk(let fault), .log(.disk(let fault)), .folder(.disk(let fault)): fault.isOutOfSpace ? fault : nil
+        default: nil
+        }
+    }
 }

@@ -6,7 +6,17 @@ from contextlib import closing
 
 import pytest
 from confluent_kafka import OFFSET_END, TopicPartition
-from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
+from confluent_kafka.admin import (
+    AclBinding,
+    AclOperation,
+    AclPermissionType,
+    AdminClient,
+    AlterConfigOpType,
+    ConfigEntry,
+    ConfigResource,
+    ResourcePatternType,
+    ResourceType,
+)
 
 from harness import needs
 from harness.disks import KAFKA_STORAGE_ERROR, command, fill
@@ -67,6 +77,53 @@ def test_a_full_disk_refuses_producers_and_heals_without_a_restart(mounts, topic
         assert produce(node, topic, ["last"]) == [11 + len(stored)]
         assert read_all(node, topic) == expected + stored + [
             (10 + len(stored), b"patient"), (11 + len(stored), b"last")]
+
+
+@pytest.mark.parametrize("restart", ["SIGTERM", *long("SIGKILL")])
+def test_a_node_starts_on_a_full_disk_and_deletes_a_topic(mounts, topic, restart):
+    disk = mounts("disk", "-t", "tmpfs", "-o", "size=64m", "tmpfs")
+    with closing(Node(data=disk / "data").start()) as node:
+        create(node, topic)
+        create(node, "kept")
+        produce(node, topic, [b"x" * 500_000] * 40)
+        produce(node, "kept", [b"old"])
+        node.stop() if restart == "SIGTERM" else node.kill()
+        fill(disk)
+        node.start()
+        assert read_all(node, "kept") == [(0, b"old")]
+        # After a crash, recovery may have freed enough preallocated space.
+        if restart == "SIGTERM":
+            node.says("the disk is full")
+            with wire.Connection(node.kafka_port) as connection:
+                assert wire.produce(connection, "kept", wire.batch([wire.record(b"x")]))[0] == KAFKA_STORAGE_ERROR
+        node.myelin("topic", "delete", topic, "--yes")
+        assert produce(node, "kept", [b"new"]) == [1]
+        assert (node.data / "space.reserve").stat().st_size == 8 << 20
+
+
+@pytest.mark.long
+def test_a_change_of_the_metadata_releases_the_reserve(mounts):
+    disk = mounts("disk", "-t", "tmpfs", "-o", "size=64m", "tmpfs")
+    with closing(Node(data=disk / "data").start()) as node:
+        fill(disk)
+        # The records of this change exceed what the metadata log has preallocated.
+        admin = AdminClient({"bootstrap.servers": node.bootstrap})
+        rules = [AclBinding(ResourceType.TOPIC, os.urandom(100).hex(), ResourcePatternType.LITERAL, "User:ann", "*",
+                            AclOperation.READ, AclPermissionType.ALLOW) for _ in range(2_000)]
+        for future in admin.create_acls(rules).values():
+            future.result(PATIENCE)
+        node.says("the disk is full")
+
+
+@pytest.mark.long
+def test_a_start_without_any_space_names_the_full_disk(mounts):
+    disk = mounts("disk", "-t", "tmpfs", "-o", "size=64m", "tmpfs")
+    with closing(Node(data=disk / "data").start()) as node:
+        node.stop()
+        (node.data / "space.reserve").unlink()
+        fill(disk)
+        with pytest.raises(AssertionError, match=f"the disk of {node.data} is full"):
+            node.start()
 
 
 def alter(admin, topic, name, value):

@@ -122,6 +122,7 @@ package struct ShardHealth {
             try shard.disk.remove(Self.probePath)
             return nil
         } catch {
+            shard.dataDirectory.noteIfFull(error)
             return "\(error.operation) of \(error.target) failed with error \(error.errno)"
         }
     }

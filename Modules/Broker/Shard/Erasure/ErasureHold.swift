@@ -87,6 +87,7 @@ package final class ErasureHold {
             try disk.rename(Self.temporary, to: Self.file)
             try disk.synchronizeDirectory("")
         } catch {
+            shard.dataDirectory.noteIfFull(error)
             shard.logger.warning("\(Self.file) cannot be used: \(error)", limitedBy: Self.file)
         }
     }

@@ -26,6 +26,7 @@ enum SavedReports {
             try disk.synchronize(opened)
             try disk.rename(temporary, to: file)
         } catch {
+            shard.dataDirectory.noteIfFull(error)
             shard.logger.warning("\(file) cannot be used: \(error)")
         }
     }

@@ -197,6 +197,7 @@ private enum AuditHead {
             try disk.rename(temporary, to: file)
         } catch {
             shard.logger.error("\(file) cannot be written: \(error)", limitedBy: "audit head")
+            shard.dataDirectory.noteIfFull(error)
         }
     }
 }

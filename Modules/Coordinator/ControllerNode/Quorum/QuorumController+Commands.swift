@@ -73,6 +73,7 @@ extension QuorumController {
         let batch = LogEntries.batch(of: draft.records, at: time.wallClock, using: compressor)
         // Brokers that made contact are alive, whether or not the records are committed.
         speculation?.sessions.hear(asIn: draft.sessions)
+        if let makeRoom, let fault = store.lackOfRoom(for: batch.bytes.count) { makeRoom(fault) }
         if let fault = store.lackOfRoom(for: batch.bytes.count) {
             refuse(draft.answers, .diskFull(fault))
             fitness.refusedByteCount = batch.bytes.count

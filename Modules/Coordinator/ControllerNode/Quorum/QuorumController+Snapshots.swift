@@ -90,7 +90,10 @@ extension QuorumController {
             snapshotJob = .synchronizing(described, file, ticket)
             store.disk.submitSynchronize(file, ticket: ticket)
             store.disk.flushSubmissions()
-        } catch { abandonSnapshot() }
+        } catch {
+            abandonSnapshot()
+            if error.isOutOfSpace { makeRoom?(error) }
+        }
     }
 
     /// Continues the snapshot that is being written.

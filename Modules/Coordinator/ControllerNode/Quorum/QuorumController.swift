@@ -128,6 +128,8 @@ public final class QuorumController {
     var upkeepDeadline = Instant.distantFuture
     private var subscribers: [(MetadataPublication) -> Void] = []
     private var observers: [() -> Void] = []
+    /// Called during a turn when the disk is full. A standalone node releases its reserve.
+    package var makeRoom: ((DiskFault) -> Void)?
     /// The active controller and the metadata end offset when observers were last notified.
     private var told: (leader: NodeID?, end: Offset) = (nil, .zero)
     private var isTurning = false
@@ -315,6 +317,7 @@ public final class QuorumController {
         var completions: [DiskCompletion] = []
         store.disk.takeCompletions(into: &completions)
         let (durable, didSubmit) = store.advance(completions, at: time.now, time.wallClock)
+        if let fault = store.full, fault.isOutOfSpace { makeRoom?(fault) }
         if let durable { step(.persisted(durable)) }
         didWork = didWork || didSubmit || durable != nil
         if let fault = store.fault { return fail(.disk(fault)) }

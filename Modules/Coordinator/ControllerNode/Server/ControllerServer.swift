@@ -28,6 +28,9 @@ public enum ControllerStartFailure: Error, Sendable {
 extension ControllerStartFailure: CustomStringConvertible {
     public var description: String {
         switch self {
+        case .folderUnusable(let path, let fault) where fault.isOutOfSpace,
+            .folderRefused(let path, .disk(let fault)) where fault.isOutOfSpace:
+            fault.fullDiskText(of: path)
         case .folderUnusable(let path, let fault):
             "\(path) cannot be used: \(fault.operation) of \(fault.target), errno \(fault.errno)"
         case .folderInUse(let path, let processID?): "\(path) is in use by process \(processID)"
@@ -300,8 +303,10 @@ public final class ControllerServer: Sendable {
                     member.tellStatusForever()
                     done.resume()
                 } catch {
-                    done.resume(
-                        throwing: ControllerStartFailure.metadataUnreadable(path: path, "\(error)"))
+                    let full = (error as? MetadataOpenError)?.fullDisk
+                    let failure: ControllerStartFailure =
+                        full.map { .folderUnusable(path: path, $0) } ?? .metadataUnreadable(path: path, "\(error)")
+                    done.resume(throwing: failure)
                 }
             }
         }

@@ -6,7 +6,7 @@ import Glibc
 /// Why a directory could not be locked.
 public enum DirectoryLockRefusal: Error, Hashable, Sendable {
     /// Another process holds the lock. `processID` is the id that it wrote to the file, or nil if it has not done so
-    /// yet.
+    /// yet or its disk is full.
     case held(processID: Int32?)
     case failed(DiskFault)
 }
@@ -47,9 +47,10 @@ public final class DirectoryLock: Sendable {
         }
         guard result == 0 else { throw .failed(DiskFault(.lock, target: path, errno: -result)) }
         let text = Array("\(getpid())\n".utf8)
-        guard ftruncate(descriptor, 0) == 0, unsafe pwrite(descriptor, text, text.count, 0) == text.count else {
-            throw .failed(DiskFault(.lock, target: path, errno: errno))
-        }
+        guard ftruncate(descriptor, 0) != 0 || (unsafe pwrite(descriptor, text, text.count, 0)) < 0 else { return }
+        let fault = DiskFault(.lock, target: path, errno: errno)
+        // The lock holds without the id.
+        guard fault.isOutOfSpace else { throw .failed(fault) }
     }
 
     /// Whether a process has exited or is only waiting for its last threads, in which case its main thread is a zombie.

@@ -40,7 +40,12 @@ public struct DiskFault: Error, Hashable, Sendable {
     /// Whether the disk is full. Nothing is damaged, and freeing space resolves it.
     public var isOutOfSpace: Bool { errno == 28 || errno == 122 }
 
-    /// Whether reads in flight have used up their memory budget (`EAGAIN`). The caller can retry later.
+    /// Tells the operator why a node does not start, if `isOutOfSpace`.
+    package func fullDiskText(of folder: String) -> String {
+        "the disk of \(folder) is full (\(operation) of \(target) failed with error \(errno)): free some space on it"
+    }
+
+    /// Whether reads in flight have used up their budget (`EAGAIN`). The caller can retry later.
     package var isTemporary: Bool { errno == 11 }
     /// The device failed (EIO).
     package var isUnreadable: Bool { errno == 5 }

@@ -44,14 +44,20 @@ public struct LogDirectory: Sendable {
     package static let deletedSuffix = "-delete"
     public static let straySuffix = ".stray"
 
-    /// Creates the reserve file if needed. If there is no room for it, the directory starts as full.
+    /// Creates the reserve file if needed. Without room for it and as much again, the directory starts as full.
     public init(reserveByteCount: Int64 = 8 << 20, on disk: any Disk) throws(DiskFault) {
         self.reserveByteCount = reserveByteCount
         if disk.exists(Self.probePath) { try disk.remove(Self.probePath) }
-        do throws(DiskFault) { try makeReserve(on: disk) } catch {
+        do throws(DiskFault) { try takeReserve(on: disk) } catch {
             guard error.isOutOfSpace else { throw error }
             health = .full(error)
+            try Self.releaseReserve(on: disk)
         }
+    }
+
+    /// Deletes the reserve file. A node does that before it writes anything at a start, and `init` restores the file.
+    package static func releaseReserve(on disk: any Disk) throws(DiskFault) {
+        if disk.exists(reservePath) { try disk.remove(reservePath) }
     }
 
     /// Folder of a partition: Kafka's `<topic>-<index>`.
@@ -138,7 +144,7 @@ public struct LogDirectory: Sendable {
         case .failed(let fault): health = .failed(fault)
         case .disk(let fault) where fault.isOutOfSpace && health == .healthy:
             health = .full(fault)
-            if disk.exists(Self.reservePath) { try disk.remove(Self.reservePath) }
+            try Self.releaseReserve(on: disk)
         case .disk, .closed: break
         }
     }
@@ -153,12 +159,7 @@ public struct LogDirectory: Sendable {
         case .failed: return false
         case .full:
             guard try disk.freeByteCount() >= 2 * reserveByteCount else { return false }
-            // The free space of a file system says nothing of quotas and inodes, so only taking it is proof.
-            defer { try? disk.remove(Self.probePath) }
-            do throws(DiskFault) {
-                try makeReserve(at: Self.probePath, on: disk)
-                try makeReserve(on: disk)
-            } catch {
+            do throws(DiskFault) { try takeReserve(on: disk) } catch {
                 guard error.isOutOfSpace else { throw error }
                 return false
             }
@@ -167,9 +168,14 @@ public struct LogDirectory: Sendable {
         }
     }
 
-    private func makeReserve(at path: String = reservePath, on disk: any Disk) throws(DiskFault) {
-        let file = try disk.open(path, .createOrOpen)
-        defer { disk.close(file) }
-        try disk.allocate(file, size: reserveByteCount)
+    /// Creates the reserve file, if that leaves as much free again.
+    private func takeReserve(on disk: any Disk) throws(DiskFault) {
+        // The free space of a file system says nothing of quotas and inodes, so only taking it is proof.
+        defer { try? disk.remove(Self.probePath) }
+        for path in [Self.probePath, Self.reservePath] {
+            let file = try disk.open(path, .createOrOpen)
+            defer { disk.close(file) }
+            try disk.allocate(file, size: reserveByteCount)
+        }
     }
 }

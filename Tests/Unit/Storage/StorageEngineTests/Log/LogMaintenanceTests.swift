@@ -218,6 +218,16 @@ struct LogDirectoryTests {
         #expect(try disk.freeByteCount() <= before)
     }
 
+    @Test("a folder starts as full, and without its reserve, if the reserve would take the last free space")
+    func startsFull() throws {
+        let disk = SimulatedDisk(seed: 1, capacity: 4 << 20)
+        #expect(try LogDirectory(reserveByteCount: 1 << 20, on: disk).health == .healthy)
+        disk.capacity = 1 << 20
+        let directory = try LogDirectory(reserveByteCount: 1 << 20, on: disk)
+        #expect(directory.health != .healthy)
+        #expect(try disk.freeByteCount() == 1 << 20)
+    }
+
     @Test(
         "a log that is out of service is final, whatever it met",
         arguments: [DiskFault.Operation.synchronize, .open, .rename])
