@@ -76,7 +76,7 @@ groups:
           runbook_url: file:///usr/share/myelin/manual/reference/generated/alerts.html#myelindescriptorsrunout
           summary: >-
             {{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open; without more it refuses
-            connections and new partitions. Raise LimitNOFILE of the service.
+            connections. Raise LimitNOFILE of the service.
       - alert: MyelinActiveProducersEvicted
         expr: increase(myelin_producer_evictions_total{producer="active"}[1h]) > 0
         labels: {severity: warning}

@@ -118,9 +118,6 @@ struct NodeStart: Sendable {
     static func disk(_ path: String, _ settings: BrokerSettings) throws -> FileDisk {
         do {
             let disk = try FileDisk.open(at: path, preferring: settings[.diskMechanism].preference)
-            // The closed segments of all shards together get a thirty-second of the descriptors.
-            let share = DescriptorLimit.current / 32 / (settings[.numNetworkThreads] ?? 1)
-            disk.unparkedFileCountMax = min(max(1, share), 1_024)
             disk.mount = settings[.journalDirectory].map { (JournalVolume.folder, $0) }
             return disk
         } catch {
@@ -133,6 +130,9 @@ struct NodeStart: Sendable {
         var entropy = Entropy.fromSystem()
         for _ in group.loops {
             let disk = try Self.disk(identity.dataDirectory, settings)
+            // A third of the descriptors remains for connections and for the `DescriptorReserve`.
+            let share = DescriptorLimit.current / group.loops.count
+            disk.limitDescriptors(active: share * 5 / 8, closed: min(share / 32, 1_024))
             shards.addShard(of: identity, limits: limits, disk: disk, entropy: entropy.split(), logger: log)
         }
         try await shards.start()

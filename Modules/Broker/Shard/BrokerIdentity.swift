@@ -60,8 +60,4 @@ package struct BrokerIdentity: Sendable {
         self.clock = clock
         self.isStandalone = isStandalone
     }
-
-    /// The most replicas that the broker accepts. Each keeps a file open, and a quarter of all descriptors is reserved
-    /// for connections and for the closed segments that are being read.
-    var replicaCountMax: Int { descriptorCountMax / 4 * 3 }
 }

@@ -293,7 +293,7 @@ extension BrokerShard {
             checkpointer.endRound()
             synchronizer.endRound()
         } while !dirty.isEmpty || !wokenWatches.isEmpty
-        if !rolls.isEmpty { driver.wake(at: rolls.pauseEnd) }
+        if !rolls.isEmpty { driver.wake(at: max(rolls.pauseEnd, resources.descriptors.pauseEnd())) }
         disk.flushSubmissions()
         postOutboxes()
         knownTime = nil
@@ -363,7 +363,7 @@ extension BrokerShard {
         repeat {
             swap(&dirty, &writing)
             for partition in writing {
-                if partition.inspectLog({ $0.hasStagedRoll }) {
+                if partition.inspectLog({ $0.hasStagedRoll || disk.descriptorPressure != .low && $0.needsDescriptor }) {
                     rolls.append(partition)
                 } else {
                     if !rolls.isEmpty { rolls.passed(by: partition, at: roundTime.now) }
@@ -371,7 +371,9 @@ extension BrokerShard {
                 }
             }
             writing.removeAll(keepingCapacity: true)
-            while !rolls.isEmpty, let partition = rolls.next(among: limits.rollCountMax, at: now) {
+            while !rolls.isEmpty, now >= resources.descriptors.pauseEnd(),
+                let partition = rolls.next(among: limits.rollCountMax, at: now)
+            {
                 write(partition)
                 rolls.written(at: now)
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import DequeModule
+internal import Primitives
 internal import StorageEngine
 
 /// The partitions whose files lag behind a shard's journal, and the order in which they catch up.
@@ -15,6 +16,10 @@ final class JournalBacklog {
     private var steps = Deque<(partition: Partition, position: Int64)>()
     /// The partitions that should catch up even if the ring needs no room.
     private var listed = Deque<Partition>()
+    /// The partitions that catch up last, because they are idle.
+    private var idle = Deque<Partition>()
+    /// Where the logs that relied on the journal ended at the latest `listIdle`.
+    private var knownEnds: [PartitionID: Offset] = [:]
     /// The bytes of each catch-up in flight.
     private var inFlight: [DiskTicket: Int64] = [:]
 
@@ -38,6 +43,17 @@ final class JournalBacklog {
         guard !partition.scheduled.isListedForCatchUp, !partition.scheduled.isCatchingUp else { return }
         partition.scheduled.isListedForCatchUp = true
         listed.append(partition)
+    }
+
+    /// Lists the partitions that have written nothing since the previous call.
+    func listIdle() {
+        let before = exchange(&knownEnds, with: [:])
+        idle = []
+        for (partition, position) in steps where partition.journalPosition == position {
+            let end = partition.inspectLog { $0.writtenOffset }
+            knownEnds[partition.id] = end
+            if before[partition.id] == end { idle.append(partition) }
+        }
     }
 
     func began(_ ticket: DiskTicket, of partition: Partition) {
@@ -79,11 +95,13 @@ final class JournalBacklog {
             partition.scheduled.isListedForCatchUp = false
             if partition.inspectLog({ $0.unsynchronizedByteCount }) >= stepByteCount { catchUp(partition) }
         }
+        while !idle.isEmpty, hasRoom { catchUp(idle.removeFirst()) }
     }
 
     /// Lets go of the partitions after the loop has ended.
     func abandon() {
         steps = []
         listed = []
+        idle = []
     }
 }

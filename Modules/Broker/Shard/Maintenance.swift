@@ -15,7 +15,7 @@ package struct Maintenance {
             maintainSoon(shard.partitions.keys)
             for driver in shard.groups.inOrder { driver.forgetDeletedTopics() }
             shard.replicas.openLeftOut()
-            shard.disk.parkFiles()
+            shard.resources.descriptors.releaseIdle()
             start()
         }
     }

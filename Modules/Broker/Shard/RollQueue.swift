@@ -7,7 +7,7 @@ internal import Primitives
 /// so that the rounds of other clients are free of them. Topics take turns, so that a large one delays no other.
 ///
 /// Each new segment brings up to four syncs. So the shard begins only one segment between two pauses while other
-/// clients need the disk.
+/// clients need the disk. A write that needs one of the last descriptors costs a sync too, and waits in the same queue.
 struct RollQueue {
     /// How long an ordinary append counts as a sign of other clients.
     private static let courtesyMilliseconds: Int64 = 100

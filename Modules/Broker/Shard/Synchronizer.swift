@@ -65,6 +65,7 @@ final class Synchronizer {
     }
 
     private var isJournalOpen: Bool { !isJournalPaused && !isJournalEnding }
+    private var lacksDescriptors: Bool { shard.disk.descriptorPressure != .low }
 
     /// When the oldest operation in flight began, or nil if there is none.
     var oldestStart: Instant? { starts.values.min() }
@@ -89,7 +90,7 @@ final class Synchronizer {
             }
             considered.removeAll(keepingCapacity: true)
         }
-        if isBacklogDue { beginCatchUps() }
+        if isBacklogDue || lacksDescriptors { beginCatchUps() }
         guard !queued.isEmpty, !isJournalBusy else { return }
         let mustWait = backlog.isCatchingUp && isJournalOpen && journal?.ring.isHeldBack == true
         if mustWait, !isHeldBack { shard.metrics.journalWaitCount += 1 }
@@ -170,7 +171,7 @@ final class Synchronizer {
     }
 
     private func fileSynchronized(of partition: Partition, _ fault: DiskFault?) {
-        if let fault { note(fault, of: partition) }
+        if let fault { note(fault, of: partition) } else { shard.resources.descriptors.fileSynchronized() }
         releaseJournal()
         if fault == nil { review(partition) }
     }
@@ -318,11 +319,17 @@ final class Synchronizer {
         if partition.inspectLog({ journal?.isBehind($0) }) == true { backlog.list(partition) }
     }
 
+    /// Lets the files catch up that have not been written since the previous call, so that the disk can park them.
+    func catchUpIdle() {
+        backlog.listIdle()
+        isBacklogDue = true
+    }
+
     private func beginCatchUps() {
         isBacklogDue = false
         guard let ring = journal?.ring else { return }
         // A volume that refuses writes may be about to lose what it has.
-        let isAllDue = isJournalEnding || isJournalPaused && journal?.isOnVolume == true
+        let isAllDue = isJournalEnding || lacksDescriptors || isJournalPaused && journal?.isOnVolume == true
         backlog.offer(where: { isAllDue || ring.isBehind($0) || backlog.pace.isDue($0, in: ring) }, to: catchUp)
     }
 

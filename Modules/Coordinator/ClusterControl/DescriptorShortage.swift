@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// A broker that could not keep the files of all its replicas open.
+/// A broker of an earlier version, which keeps a file open for each replica, would run out of descriptors.
 public struct DescriptorShortage: Error, Hashable, Sendable, Codable {
     public var broker: NodeID
     /// Replicas that it would have.

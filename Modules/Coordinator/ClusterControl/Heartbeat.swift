@@ -55,7 +55,7 @@ public struct BrokerHeartbeat: ControllerCommand {
     /// Whether the broker's disk is full. It then takes no new replicas. nil, from an
     /// earlier version, means unknown.
     public var isFull: Bool?
-    /// How many replicas the broker's limit of open files allows. nil, from an earlier version, means unknown.
+    /// How many replicas the broker's limit of open files allows. Only earlier versions have such a bound.
     public var replicaCountMax: Int?
     /// nil until the broker has joined, and while its fitness is not monitored.
     public var symptoms: Symptoms?

@@ -35,6 +35,8 @@ public final class SimulatedDisk: Disk {
     public var tearsSectors = true
     /// Small, so that the short logs of a simulation are padded too.
     public var folioByteCount: Int64? = 4096
+    /// This disk has no descriptors, so a test decides what it reports.
+    public var descriptorPressure = DescriptorPressure.low
 
     var entropy: Entropy
     var plans: [PlannedFault] = []

@@ -170,26 +170,12 @@ def write_to_all(node, topics, partitions):
 def test_a_low_soft_limit_of_open_files_does_not_bound_partitions(own_node):
     needs.open_files(4_096)
     node, topics = own_node(wrapper=limited("-Sn", 1_024)), ["a", "b", "c"]
+    assert "descriptors=1024" not in node.says(" is ready ")
     for topic in topics:
         create(node, topic, partitions=400)
     write_to_all(node, topics, 400)
     node.restart()
     write_to_all(node, topics, 400)
-
-
-@pytest.mark.long
-def test_partitions_beyond_the_limit_of_open_files_are_refused(own_node):
-    node = own_node(wrapper=limited("-n", 1_024))
-    assert "descriptors=1024" in node.says(" is ready ")
-    create(node, "a", partitions=400)
-    for refused in (
-        node.myelin("topic", "create", "b", "--partitions", "400", check=False),
-        node.myelin("topic", "alter", "a", "--partitions", "800", check=False),
-    ):
-        assert refused.returncode != 0
-        assert "limit of open files" in refused.stderr
-    create(node, "c", partitions=300)
-    write_to_all(node, ["a", "c"], 300)
 
 
 # MARK: Refusals

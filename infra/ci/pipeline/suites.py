@@ -347,6 +347,7 @@ GROUPS: Groups = with_installations({
     "scaled": [
         scaled("metering", "usage/test_metering.py", "METERING_SECONDS", 120, 20),
         scaled("durability", "storage/test_durability.py", "MYELIN_KILLS", 100, 20),
+        scaled("partitions", "storage/test_many_partitions.py", "MYELIN_PARTITIONS", 100_000, 5_000, load=Load.BUSY),
         scaled("lake-kills", "lake/test_lake_worker.py", "MYELIN_KILLS", 100, 10, only="workers_that_are_killed"),
         scaled("derived-kills", "lake/test_derived_worker.py", "MYELIN_KILLS", 100, 15, only="after_kills"),
         scaled("lake-columns", "lake/test_lake_columns.py", "LAKE_SEEDS", 150, 35, load=Load.BUSY),

@@ -81,7 +81,7 @@ spec:
       annotations:
         runbook_url: file:///usr/share/myelin/manual/reference/generated/alerts.html#myelindescriptorsrunout
         summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open; without more
-          it refuses connections and new partitions. Raise LimitNOFILE of the service.'
+          it refuses connections. Raise LimitNOFILE of the service.'
     - alert: MyelinActiveProducersEvicted
       expr: increase(myelin_producer_evictions_total{producer="active"}[1h]) > 0
       labels:

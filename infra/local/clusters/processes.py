@@ -214,7 +214,7 @@ def clean_environment():
 
 
 def soft_limit():
-    """As many open files as the system lets us have: partitions need several each."""
+    """As many open files as the system lets us have: connections and busy partitions need one each."""
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
 

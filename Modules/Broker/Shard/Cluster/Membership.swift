@@ -202,8 +202,7 @@ package final class Membership {
         beatSince = sent
         var heartbeat = BrokerHeartbeat(
             broker: shard.node.id, epoch: epoch, metadataOffset: shard.imageOffset, wantsFence: !health.isGood,
-            wantsShutdown: !leaving.isEmpty, loads: loads.next, isFull: shard.directory == .full ? true : nil,
-            replicaCountMax: shard.node.replicaCountMax)
+            wantsShutdown: !leaving.isEmpty, loads: loads.next, isFull: shard.directory == .full ? true : nil)
         heartbeat.systemTime = shard.systemTime
         heartbeat.symptoms = fitness.symptoms
         heartbeat.proposals = proposals

@@ -9,6 +9,7 @@ package final class ShardResources {
     let preallocation: Preallocation
     let buffers: WriteBuffers
     let tails: TailBudget
+    let descriptors: DescriptorBudget
     private var isReviewDue = false
 
     /// A review looks at every partition, so it cannot follow every write.
@@ -20,6 +21,7 @@ package final class ShardResources {
         preallocation = Preallocation(shard: shard)
         buffers = WriteBuffers(shard: shard)
         tails = TailBudget(shard: shard)
+        descriptors = DescriptorBudget(shard: shard)
     }
 
     func opened(_ partition: Partition) {

@@ -24,7 +24,9 @@ final class WriteBuffers {
 
     init(shard: BrokerShard) {
         self.shard = shard
-        holderCountMax = shard.limits.bufferedByteCountMax / shard.node.shardCount / WriteBuffer.capacity
+        // A flush pins a descriptor without asking the `DescriptorBudget`.
+        let countMax = min(shard.limits.bufferedByteCountMax / WriteBuffer.capacity, shard.node.descriptorCountMax / 16)
+        holderCountMax = countMax / shard.node.shardCount
         busyWriteCount = shard.limits.busyWriteCount
     }
 

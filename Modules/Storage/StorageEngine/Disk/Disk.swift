@@ -121,13 +121,19 @@ public protocol Disk: AnyObject {
     func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID
     /// Invalidates the id at once. Operations in flight on the file still finish.
     func close(_ file: FileID)
-    /// Lets the disk close the descriptor of a rarely used file once its writes are durable. The id stays valid, also
-    /// when this disk renames the file or its directory, but any operation on it may then fail as `open` does.
+    /// Lets the disk close the descriptor of a segment whenever its writes are durable. The id stays valid, also when
+    /// this disk renames the file or its directory, but any operation on it may then fail as `open` does.
     ///
+    /// Call it again when the role changes.
     /// - Parameter path: The file's current path. The file must be open for writing.
-    func allowParking(_ file: FileID, at path: String)
-    /// Closes the descriptors of all such files.
-    func parkFiles()
+    func allowParking(_ file: FileID, at path: String, as role: SegmentRole)
+    /// Keeps the descriptor until the next synchronize, for a file with writes of an earlier process.
+    func assumeDirty(_ file: FileID)
+    /// Takes a short step of a pass, which parks the files that have not been used since the previous pass.
+    ///
+    /// - Returns: Whether the pass has ended.
+    func parkIdleFiles() -> Bool
+    var descriptorPressure: DescriptorPressure { get }
     func size(of file: FileID) throws(DiskFault) -> Int64
     /// Like `freeByteCount()`, for the file system that has `file`.
     func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64
@@ -176,7 +182,7 @@ public protocol Disk: AnyObject {
     func submitDurableWrite(
         _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
     ) throws(DiskFault)
-    /// An asynchronous `read`. Fails with EAGAIN if the reads in flight already use the disk's memory budget.
+    /// An asynchronous `read`. Fails with EAGAIN if the reads in flight use up the disk's memory or descriptors.
     func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket)
     /// Removes a file, or a directory with all that is in it, off this thread. Fails with ENOENT when it is absent.
     func submitRemove(_ path: String, ticket: DiskTicket)
@@ -221,8 +227,10 @@ enum DiskBlock {
 }
 
 extension Disk {
-    public func allowParking(_ file: FileID, at path: String) {}
-    public func parkFiles() {}
+    public func allowParking(_ file: FileID, at path: String, as role: SegmentRole) {}
+    public func assumeDirty(_ file: FileID) {}
+    public func parkIdleFiles() -> Bool { true }
+    public var descriptorPressure: DescriptorPressure { .low }
     public func removeLarge(_ path: String) throws(DiskFault) { try remove(path) }
     public func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64 { try freeByteCount() }
     public func identity(of file: FileID) throws(DiskFault) -> UInt64? { nil }

@@ -32,7 +32,8 @@ public final class FileDisk: Disk {
     private var finished: [Finished] = []
     /// The operations that failed before they were submitted.
     private var refused: [DiskCompletion] = []
-    /// Bytes asked for by reads in flight.
+    /// The reads in flight, and the bytes that they ask for.
+    private var readCount = 0
     private var readByteCount = 0
     /// What the system has been found to refuse so far.
     public private(set) var lacking: Set<DiskFeature> = []
@@ -41,6 +42,9 @@ public final class FileDisk: Disk {
 
     /// A read that would take the bytes in flight above this limit fails with EAGAIN, unless it is the only one.
     public static let readByteCountMax = 256 << 20
+
+    /// This many reads may be in flight although the descriptors are exhausted, so that writes cannot starve them.
+    private static let readCountMin = 8
 
     /// Freeing less is not worth a thread.
     private static let largeByteCount = 64 << 20
@@ -56,10 +60,10 @@ public final class FileDisk: Disk {
 
     public var mechanism: String { engine.mechanism }
 
-    /// How many of the files given to `allowParking` keep their descriptors.
-    package var unparkedFileCountMax: Int {
-        get { files.unparkedCountMax }
-        set { files.unparkedCountMax = newValue }
+    /// Sets how many of the files given to `allowParking` keep their descriptors. Without this, all active segments do.
+    package func limitDescriptors(active activeCountMax: Int, closed closedCountMax: Int) {
+        files.activeCountMax = max(1, activeCountMax)
+        files.closedCountMax = max(1, closedCountMax)
     }
 
     // MARK: Names
@@ -146,9 +150,15 @@ public final class FileDisk: Disk {
         directFiles[file] = nil
     }
 
-    public func allowParking(_ file: FileID, at path: String) { files.allowParking(files[file], at: checked(path)) }
+    public func allowParking(_ file: FileID, at path: String, as role: SegmentRole) {
+        files.allowParking(files[file], at: checked(path), as: role)
+    }
 
-    public func parkFiles() { files.park(keeping: 0) }
+    public func assumeDirty(_ file: FileID) { files.setDirty(files[file], true) }
+
+    public func parkIdleFiles() -> Bool { files.parkIdle() }
+
+    public var descriptorPressure: DescriptorPressure { files.pressure }
 
     public func size(of file: FileID) throws(DiskFault) -> Int64 {
         let file = try trimmed(file)
@@ -232,7 +242,7 @@ public final class FileDisk: Disk {
     public func synchronize(_ file: FileID) throws(DiskFault) {
         if files[file].isSynchronizing { try awaitSynchronize(of: file) }
         try SystemCalls.synchronize(trimmed(file))
-        files[file].isDirty = false
+        files.setDirty(files[file], false)
     }
 
     /// Waits for the synchronize in flight. The kernel reports a failed write-back only once, so a second, concurrent
@@ -266,7 +276,7 @@ public final class FileDisk: Disk {
         do throws(DiskFault) {
             let opened = try beginSynchronize(of: file)
             // The other bytes still need this descriptor, which would report their loss.
-            files[file].isDirty = true
+            files.setDirty(files[file], true)
             pathWorkers.submit(Submission(ticket: ticket, work: .synchronizeRange(opened, range)))
         } catch { refuse(ticket, error) }
     }
@@ -280,14 +290,7 @@ public final class FileDisk: Disk {
         pathWorkers.submit(Submission(ticket: ticket, work: work))
     }
 
-    private func beginSynchronize(of id: FileID) throws(DiskFault) -> OpenFile {
-        let entry = files[id]
-        precondition(!entry.isSynchronizing, "two synchronizes of file \(id.rawValue) in flight")
-        let file = try files.opened(entry)
-        entry.isSynchronizing = true
-        entry.isDirty = false
-        return file
-    }
+    private func beginSynchronize(of id: FileID) throws(DiskFault) -> OpenFile { try files.beginSynchronize(files[id]) }
 
     private func refuse(_ ticket: DiskTicket, _ fault: DiskFault) {
         refused.append(DiskCompletion(ticket: ticket, outcome: .failed(fault)))
@@ -322,11 +325,14 @@ public final class FileDisk: Disk {
 
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         do throws(DiskFault) {
-            let file = try opened(file)
-            guard readByteCount == 0 || count <= Self.readByteCountMax - readByteCount else {
-                throw DiskFault(.read, target: file.path, errno: EAGAIN)
-            }
+            let entry = files[file]
+            let file = try files.opened(entry)
+            guard readByteCount == 0 || count <= Self.readByteCountMax - readByteCount,
+                readCount < Self.readCountMin || files.pressure != .exhausted
+            else { throw DiskFault(.read, target: file.path, errno: EAGAIN) }
             readByteCount += count
+            readCount += 1
+            files.readBegan(entry)
             let buffer = ReadBuffer(count: count)
             engine.submit(Submission(ticket: ticket, work: .read(file, position: position, buffer: buffer)))
         } catch { refuse(ticket, error) }
@@ -354,7 +360,10 @@ public final class FileDisk: Disk {
             case .synchronize(let file), .synchronizeRange(let file, _), .durableWrite(let file, _, _):
                 files.synchronizeEnded(file.id, one.outcome)
             case .synchronizePaths(_, _, let file): if let file { files.synchronizeEnded(file.id, one.outcome) }
-            case .read(_, _, let buffer): readByteCount -= buffer.count
+            case .read(let file, _, let buffer):
+                readByteCount -= buffer.count
+                readCount -= 1
+                files.readEnded(file.id)
             case .remove: break
             // Nobody waits for it. The next operation on the file meets its fault.
             case .trim: continue
@@ -385,7 +394,7 @@ public final class FileDisk: Disk {
     private func trimmed(_ id: FileID, toWrite: Bool = false) throws(DiskFault) -> OpenFile {
         let entry = files[id]
         let file = try files.opened(entry)
-        if toWrite { entry.isDirty = true }
+        if toWrite { files.setDirty(entry, true) }
         try file.finishTrim()
         return file
     }

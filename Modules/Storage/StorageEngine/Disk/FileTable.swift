@@ -4,18 +4,26 @@ import Glibc
 
 /// The files that a `FileDisk` has open.
 ///
-/// A *parkable* file keeps its id without a descriptor, and is opened again by its path when it is used. Operations in
-/// flight hold their own reference to the descriptor, so parking never disturbs them.
+/// A *parkable* file keeps its id without a descriptor, and is opened again by its path when it is used. A *pinned*
+/// file is not parked.
+/// - SeeAlso: docs/contributing/internals/recovery.md
 final class FileTable {
     final class Entry {
         /// Nil while the file is parked.
         fileprivate(set) var file: OpenFile?
-        /// Whether the file has changed since its last synchronize began, or that one failed. Such a file is not
-        /// parked, because the kernel may forget a failed write-back of a file that nobody has open.
-        var isDirty = false
-        var isSynchronizing = false
+        /// Whether the file has changed since its last synchronize began, or that one failed. That pins the file,
+        /// because the kernel may forget a failed write-back of a file that nobody has open.
+        fileprivate var isDirty = false
+        fileprivate(set) var isSynchronizing = false
+        /// The reads in flight. They keep the descriptor open, so parking would not free it.
+        fileprivate var readCount = 0
+        /// The table's `useCount` at the latest use.
+        fileprivate(set) var lastUse = 0
+        /// The index in its `ParkingPool`, while it is in one.
+        var place = 0
         fileprivate let id: FileID
-        /// The current path of a parkable file; nil for any other.
+        /// The role and the current path of a parkable file; nil for any other.
+        fileprivate var role: SegmentRole?
         fileprivate var path: String?
         /// As of the time of parking.
         fileprivate var inode: ino_t = 0
@@ -24,17 +32,29 @@ final class FileTable {
             self.file = file
             id = file.id
         }
+
+        fileprivate var isPinned: Bool { isDirty || isSynchronizing || readCount > 0 }
     }
 
-    /// How many parkable files keep their descriptors for their next reader.
-    var unparkedCountMax = 8
+    /// Parking takes three system calls, so this many files take about a millisecond.
+    private static let idleCountMax = 256
+
+    /// How many closed segments keep their descriptors for their next reader.
+    var closedCountMax = 8
+    /// How many descriptors the active segments and all pinned files have together. If nil, no active one is parked.
+    var activeCountMax: Int?
 
     private let root: OpenFile
     private var entries: [FileID: Entry] = [:]
     /// The parkable files by directory, and then by path.
     private var parkable: [String: [String: [Entry]]] = [:]
-    /// The parkable files that have a descriptor, in the order in which they got it.
-    private var unparked: [Entry] = []
+    /// Each parkable file that has a descriptor is either in the pool of its role or counted as pinned.
+    private var active = ParkingPool()
+    private var closed = ParkingPool()
+    private var pinnedCount = 0
+    private var useCount = 0
+    /// The `useCount` at the end of the latest pass of `parkIdle`. A file that has not been used since is idle.
+    private var idleUse = 0
 
     init(root: OpenFile) { self.root = root }
 
@@ -43,7 +63,11 @@ final class FileTable {
         return entry
     }
 
-    func add(_ file: OpenFile) { entries[file.id] = Entry(file) }
+    func add(_ file: OpenFile) {
+        let entry = Entry(file)
+        entry.lastUse = useCount
+        entries[file.id] = entry
+    }
 
     func close(_ id: FileID) {
         let entry = self[id]
@@ -53,20 +77,66 @@ final class FileTable {
         entries[id] = nil
     }
 
+    // MARK: Pins
+
+    var pressure: DescriptorPressure {
+        guard let countMax = activeCountMax, pinnedCount >= countMax - countMax / 8 else { return .low }
+        return pinnedCount < countMax ? .high : .exhausted
+    }
+
+    func setDirty(_ entry: Entry, _ isDirty: Bool) {
+        if entry.isDirty != isDirty { change(entry) { entry.isDirty = isDirty } }
+    }
+
+    /// This does not count as a use, because an idle file is synchronized in order to park it.
+    func beginSynchronize(_ entry: Entry) throws(DiskFault) -> OpenFile {
+        precondition(!entry.isSynchronizing, "two synchronizes of file \(entry.id.rawValue) in flight")
+        let file = if let file = entry.file { file } else { try reopen(entry) }
+        change(entry) { (entry.isSynchronizing, entry.isDirty) = (true, false) }
+        return file
+    }
+
     /// The file may have been closed meanwhile.
     func synchronizeEnded(_ id: FileID, _ outcome: DiskCompletion.Outcome) {
         guard let entry = entries[id] else { return }
-        entry.isSynchronizing = false
-        if case .failed = outcome { entry.isDirty = true }
-        if entry.path != nil { park(keeping: unparkedCountMax) }
+        change(entry) {
+            entry.isSynchronizing = false
+            if case .failed = outcome { entry.isDirty = true }
+        }
+        guard let role = entry.role else { return }
+        if !entry.isPinned, entry.lastUse <= idleUse { park(entry) } else { makeRoom(for: 0, as: role) }
     }
 
-    // MARK: Descriptors
+    func readBegan(_ entry: Entry) { change(entry) { entry.readCount += 1 } }
+
+    /// The file may have been closed meanwhile.
+    func readEnded(_ id: FileID) {
+        guard let entry = entries[id] else { return }
+        change(entry) { entry.readCount -= 1 }
+        if let role = entry.role { makeRoom(for: 0, as: role) }
+    }
+
+    /// Runs `body`, and moves the entry to where its new state belongs.
+    private func change(_ entry: Entry, _ body: () -> Void) {
+        if let role = entry.role, entry.file != nil {
+            if entry.isPinned { pinnedCount -= 1 } else { withPool(role) { $0.remove(entry) } }
+        }
+        body()
+        if let role = entry.role, entry.file != nil {
+            if entry.isPinned { pinnedCount += 1 } else { withPool(role) { $0.insert(entry) } }
+        }
+    }
+
+    private func withPool<Value>(_ role: SegmentRole, _ body: (inout ParkingPool) -> Value) -> Value {
+        role == .active ? body(&active) : body(&closed)
+    }
+
+    // MARK: Opening
 
     /// Linux's `O_NOATIME`, which Glibc's module lacks.
     private static let noAccessTime: Int32 = 0o1_000_000
 
-    /// If the process is out of descriptors, it parks what it can and tries once more.
+    /// If the process is out of descriptors, it parks files and tries once more.
     func open(_ path: String, flags: Int32, as id: FileID) throws(DiskFault) -> OpenFile {
         // Without O_NOATIME, a read after a write updates the inode. Only the file's owner may ask for it.
         var optional = Self.noAccessTime
@@ -78,7 +148,7 @@ final class FileTable {
             if fault.errno == EPERM, optional != 0 {
                 optional = 0
             } else if fault.isOutOfDescriptors, !hasParked {
-                park(keeping: 0)
+                parkForShortage()
                 hasParked = true
             } else if fault.errno != EINTR {
                 throw fault
@@ -87,42 +157,72 @@ final class FileTable {
     }
 
     func opened(_ entry: Entry) throws(DiskFault) -> OpenFile {
+        useCount += 1
+        entry.lastUse = useCount
         if let file = entry.file { return file }
-        guard let path = entry.path else { throw DiskFault(.open, target: "a removed file", errno: ENOENT) }
-        park(keeping: unparkedCountMax - 1)
+        return try reopen(entry)
+    }
+
+    private func reopen(_ entry: Entry) throws(DiskFault) -> OpenFile {
+        guard let path = entry.path, let role = entry.role else {
+            throw DiskFault(.open, target: "a removed file", errno: ENOENT)
+        }
+        makeRoom(for: 1, as: role)
         let file = try open(path, flags: O_RDWR, as: entry.id)
         guard inode(of: file) == entry.inode else { throw DiskFault(.open, target: path, errno: ESTALE) }
-        entry.file = file
-        unparked.append(entry)
+        change(entry) { entry.file = file }
         return file
     }
 
-    func allowParking(_ entry: Entry, at path: String) {
-        guard entry.path == nil, entry.file != nil else { return }
-        park(keeping: unparkedCountMax - 1)
-        name(entry, path)
-        unparked.append(entry)
-    }
+    // MARK: Parking
 
-    /// Closes the descriptors that have been open longest.
-    func park(keeping count: Int) {
-        var place = 0
-        while unparked.count > count, place < unparked.count {
-            if maybePark(unparked[place]) { unparked.remove(at: place) } else { place += 1 }
+    func allowParking(_ entry: Entry, at path: String, as role: SegmentRole) {
+        guard role == .closed || activeCountMax != nil else { return }
+        let isNew = entry.path == nil
+        if isNew {
+            guard entry.file != nil else { return }
+            name(entry, path)
         }
+        change(entry) { entry.role = role }
+        // A log that has just been opened is idle until a client asks for it.
+        if isNew, role == .active, !entry.isPinned { park(entry) } else { makeRoom(for: 0, as: role) }
     }
 
-    private func maybePark(_ entry: Entry) -> Bool {
-        guard !entry.isDirty, !entry.isSynchronizing, let file = entry.file, let path = entry.path else { return false }
+    /// - Returns: Whether the pass has ended.
+    func parkIdle() -> Bool {
+        var idle: [Entry] = []
+        for entry in [closed.entries, active.entries].joined() where entry.lastUse <= idleUse {
+            idle.append(entry)
+            if idle.count == Self.idleCountMax { break }
+        }
+        for entry in idle { park(entry) }
+        guard idle.count < Self.idleCountMax else { return false }
+        idleUse = useCount
+        return true
+    }
+
+    private func makeRoom(for count: Int, as role: SegmentRole) {
+        let countMax = role == .closed ? closedCountMax : (activeCountMax ?? .max) - pinnedCount
+        while let entry = withPool(role, { $0.count + count > countMax ? $0.nextToPark() : nil }) { park(entry) }
+    }
+
+    /// Gives up only one active segment. If the limit has been lowered, none of them could be opened again.
+    private func parkForShortage() {
+        while let entry = closed.nextToPark() { park(entry) }
+        if let entry = active.nextToPark() { park(entry) }
+    }
+
+    private func park(_ entry: Entry) {
+        precondition(!entry.isPinned, "file \(entry.id.rawValue) is parked while it is pinned")
+        guard let file = entry.file, let path = entry.path else { return }
         // If another process has taken the name away, the descriptor is the only way to the bytes.
         var named = stat()
         guard unsafe fstatat(root.descriptor, path, &named, 0) == 0, named.st_ino == inode(of: file) else {
-            return false
+            return forbidParking(entry)
         }
         file.endTrim()
         entry.inode = named.st_ino
-        entry.file = nil
-        return true
+        change(entry) { entry.file = nil }
     }
 
     private func inode(of file: OpenFile) -> ino_t? {
@@ -156,7 +256,7 @@ final class FileTable {
     private func forbidParking(_ entry: Entry) {
         guard entry.path != nil else { return }
         name(entry, nil)
-        unparked.removeAll { $0 === entry }
+        change(entry) { entry.role = nil }
     }
 
     private func name(_ entry: Entry, _ path: String?) {

@@ -67,11 +67,16 @@ extension ForwardingDisk {
     package func flushSubmissions() { disk.flushSubmissions() }
     package func takeCompletions(into completions: inout [DiskCompletion]) { disk.takeCompletions(into: &completions) }
     package var completionDescriptor: Int32? { disk.completionDescriptor }
-    package func allowParking(_ file: FileID, at path: String) { disk.allowParking(file, at: path) }
-    package func parkFiles() { disk.parkFiles() }
+    package func assumeDirty(_ file: FileID) { disk.assumeDirty(file) }
+    package func parkIdleFiles() -> Bool { disk.parkIdleFiles() }
+    package var descriptorPressure: DescriptorPressure { disk.descriptorPressure }
     package func descriptor(of file: FileID) -> Int32? { disk.descriptor(of: file) }
     package var folioByteCount: Int64? { disk.folioByteCount }
     package var mechanism: String { disk.mechanism }
+
+    package func allowParking(_ file: FileID, at path: String, as role: SegmentRole) {
+        disk.allowParking(file, at: path, as: role)
+    }
 
     package func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool {
         disk.isCached(file, at: position, count: count)

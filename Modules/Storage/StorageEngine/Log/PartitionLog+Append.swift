@@ -263,7 +263,8 @@ extension PartitionLog {
         do throws(DiskFault) {
             try disk.write(staging.pieces, to: file, at: start)
         } catch {
-            mustCut = true
+            // A parked file that cannot be opened is unchanged.
+            mustCut = error.operation != .open
             throw error
         }
         for index in range { commit(index) }
@@ -393,8 +394,8 @@ extension PartitionLog {
         (fresh.file, fresh.index, fresh.aborted, fresh.nameIsDurable) = (file, SegmentIndex(), [], false)
         reservationStep /= 2
         keepIndex(ofSegment: old)
-        allowParking(ofSegment: old, on: disk)
         segments.append(fresh)
+        for number in [old, old + 1] { allowParking(ofSegment: number, on: disk) }
     }
 
     /// Writes the index files of a segment as they are in memory.

@@ -18,10 +18,7 @@ extension PartitionLog {
             guard try scanner.lacksSector(from: damage.position, to: end, of: first, on: disk) else { continue }
             let before = byteCount
             do throws(LogFault) { try truncateDiscarding(from: first, on: disk) } catch {
-                switch error {
-                case .disk(let fault), .failed(let fault): throw fault
-                case .closed: preconditionFailure("a log that is being opened is closed")
-                }
+                throw Self.cause(ofRecovery: error)
             }
             recovery.cutByteCount += before - byteCount
             return

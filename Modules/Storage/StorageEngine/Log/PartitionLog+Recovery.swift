@@ -18,6 +18,7 @@ extension PartitionLog {
             try recoverBounds(checkpoint, on: disk)
             try finishRecovery(checkpoint, on: disk)
             try cutLostSector(on: disk)
+            try releaseDescriptor(on: disk)
         } catch {
             closeFiles(on: disk)
             throw .disk(error)
@@ -229,13 +230,11 @@ extension PartitionLog {
             }
             noteGap(before: base)
         }
-        if !segments.isEmpty {
-            try endSegment(on: disk)
-            allowParking(ofSegment: segments.count - 1, on: disk)
-        }
+        if !segments.isEmpty { try endSegment(on: disk) }
         (segment.file, segment.index, segment.aborted, segment.nameIsDurable) = (file, SegmentIndex(), [], false)
         isKept = true
         segments.append(segment)
+        if segments.count > 1 { try releaseDescriptor(ofScanned: segments.count - 2, on: disk) }
         logEndOffset = base
         try scanTail(at: now, on: disk)
     }
@@ -447,6 +446,31 @@ extension PartitionLog {
         }
         guard isLost, last.nextOffset > last.baseOffset else { return }
         try beginSegment(at: last.nextOffset, snapshot: ProducerSnapshot.encode(producers), on: disk)
+    }
+
+    /// Lets the disk park the active segment. After a crash there can be more logs to synchronize than descriptors, so
+    /// the logs that get none wait for the disk here.
+    private mutating func releaseDescriptor(on disk: any Disk) throws(DiskFault) {
+        if needsSynchronize, disk.descriptorPressure == .exhausted {
+            do throws(LogFault) { try synchronizeWritten(on: disk) } catch { throw Self.cause(ofRecovery: error) }
+        }
+        try releaseDescriptor(ofScanned: segments.count - 1, on: disk)
+    }
+
+    /// The scanned bytes may be only in the page cache. Their write-back can fail like that of new ones, so the file
+    /// is parked only after a synchronize.
+    private func releaseDescriptor(ofScanned number: Int, on disk: any Disk) throws(DiskFault) {
+        if let file = segments[number].file, !segments[number].isDurable {
+            if disk.descriptorPressure == .exhausted { try disk.synchronize(file) } else { disk.assumeDirty(file) }
+        }
+        allowParking(ofSegment: number, on: disk)
+    }
+
+    static func cause(ofRecovery fault: LogFault) -> DiskFault {
+        switch fault {
+        case .disk(let fault), .failed(let fault): fault
+        case .closed: preconditionFailure("a log that is being opened is closed")
+        }
     }
 
     private mutating func beginFirstSegment(on disk: any Disk) throws(DiskFault) {

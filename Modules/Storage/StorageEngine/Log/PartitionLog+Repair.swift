@@ -97,6 +97,7 @@ extension PartitionLog {
             throw .log(.disk(error))
         }
         segments.insert(fresh, at: place)
+        allowParking(ofSegment: place, on: disk)
     }
 
     /// Drops the index of a segment that has grown by a repair. It is rebuilt when a read needs it.

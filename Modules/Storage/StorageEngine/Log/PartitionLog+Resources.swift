@@ -25,8 +25,13 @@ extension PartitionLog {
     }
 
     func allowParking(ofSegment number: Int, on disk: any Disk) {
-        if let file = segments[number].file { disk.allowParking(file, at: path(segments[number], LogFiles.log)) }
+        guard let file = segments[number].file else { return }
+        let role: SegmentRole = number == segments.count - 1 ? .active : .closed
+        disk.allowParking(file, at: path(segments[number], LogFiles.log), as: role)
     }
+
+    /// Whether the next write will pin a descriptor. Bytes that are not durable in the file have pinned it already.
+    package var needsDescriptor: Bool { segments[segments.count - 1].isDurable }
 
     package var producerCount: Int { producers.count }
 

@@ -173,6 +173,8 @@ extension PartitionLog {
                 segments[number].durableByteCount = segments[number].byteCount
             }
         } catch {
+            // A parked file could not be opened, so no synchronize was attempted.
+            guard !error.isOutOfDescriptors else { throw .disk(error) }
             state = .failed(error)
             throw .failed(error)
         }

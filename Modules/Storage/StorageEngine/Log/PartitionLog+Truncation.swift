@@ -59,6 +59,7 @@ extension PartitionLog {
             state = .failed(error)
             throw .failed(error)
         }
+        allowParking(ofSegment: keep, on: disk)
     }
 
     /// Durably drops all records and restarts the log, empty, at `offset`. A wrong call discards acknowledged data.
@@ -92,6 +93,7 @@ extension PartitionLog {
             throw error
         }
         for segment in before.segments { closeFiles(of: segment, on: disk) }
+        allowParking(ofSegment: 0, on: disk)
         do throws(DiskFault) {
             // The new checkpoint lists none of these segments, so recovery would also remove them.
             for base in try segmentsOnDisk(disk).reversed() where base != offset {

@@ -55,6 +55,36 @@ struct JournalingTests {
         return (0..<4).map { broker.partition($0, of: topic)?.log.logEndOffset.rawValue }
     }
 
+    private var laggingCount: Int {
+        (0..<4).count { broker.partition($0, of: topic)?.log.unsynchronizedByteCount != 0 }
+    }
+
+    @Test("lets the files catch up when descriptors are short")
+    func shortOfDescriptors() throws {
+        try write(to: [0, 1, 2, 3])
+        #expect(laggingCount == 4)
+        broker.disk.descriptorPressure = .high
+        cluster.run(milliseconds: 5)
+        #expect(laggingCount == 0)
+    }
+
+    @Test("holds back a write that needs a descriptor while there is none, for at most five seconds")
+    func withoutDescriptors() throws {
+        func answered(within milliseconds: Int64, then step: () -> Void = {}) -> [Bool] {
+            let client = cluster.send(cluster.record("x", for: "payments"), version: 11, to: 1)
+            cluster.run(milliseconds: milliseconds)
+            let isEarly = !client.output.isEmpty
+            step()
+            cluster.run(milliseconds: 200)
+            return [isEarly, !client.output.isEmpty]
+        }
+        broker.disk.descriptorPressure = .exhausted
+        #expect(answered(within: 1_000) { broker.disk.descriptorPressure = .high } == [false, true])
+        broker.disk.descriptorPressure = .exhausted
+        #expect(answered(within: 4_900) == [false, true])
+        #expect(endsAfterPowerCut() == [3, 1, 1, 1])
+    }
+
     @Test("makes a round durable with one write, whatever the number of partitions")
     func oneWrite() throws {
         #expect(try synchronizeCount { try write(to: [0, 1, 2, 3]) } == 1)
