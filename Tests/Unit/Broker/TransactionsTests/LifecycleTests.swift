@@ -214,6 +214,7 @@ import Transactions
         }
         let many = (0...10_000).map { TopicPartition(topic: "a", partition: PartitionIndex(Int32($0))) }
         #expect(throws: TransactionRefusal.tooManyPartitions(capacity: 10_000)) { try bench.add("t", me, many) }
+        try bench.add("t", me, many.dropLast())
     }
 
     @Test("a coordinator that still loads or has resigned serves nobody")
@@ -252,12 +253,10 @@ import Transactions
 
     @Test("no more ids are held than the limit says")
     func transactionLimit() throws {
-        var limits = TransactionLimits()
-        limits.transactionCountMax = 1
-        var bench = Bench(limits: limits)
-        _ = try bench.initialize("one")
-        #expect(throws: TransactionRefusal.tooManyTransactions(capacity: 1)) { try bench.initialize("two") }
-        _ = try bench.initialize("one")
+        var bench = Bench()
+        for number in 0..<100_000 { _ = try bench.initialize("t\(number)") }
+        #expect(throws: TransactionRefusal.tooManyTransactions(capacity: 100_000)) { try bench.initialize("more") }
+        _ = try bench.initialize("t0")
     }
 
     @Test("listing filters by state, producer and age, and is sorted")

@@ -142,6 +142,19 @@ struct LogProducerTests {
         #expect(fixture.log.describeProducers().map(\.producerID.rawValue) == [1, 3, 4])
     }
 
+    @Test("a log remembers 10,000 producers, also after a restart")
+    func capacity() throws {
+        var fixture = try LogFixture()
+        for producer in Int64(0)...10_000 {
+            let batch = try clientBatch(count: 1, producer: producer, sequence: 0)
+            _ = try fixture.log.append(batch, epoch: .zero, at: Timestamp(producer))
+        }
+        try fixture.log.close(on: fixture.disk)
+        try fixture.reopen()
+        #expect(fixture.log.producerCount == 10_000)
+        #expect(try fixture.write(clientBatch(count: 1, producer: 1, sequence: 0)).isDuplicate)
+    }
+
     @Test("a restart, clean or not, remembers all five batches", arguments: [true, false])
     func restart(isClean: Bool) throws {
         var fixture = try LogFixture(LogFixture.small())
