@@ -21,7 +21,8 @@ pytestmark = pytest.mark.without_portal
 PARTITION_COUNT = int(os.environ.get("MYELIN_PARTITIONS", "600"))
 OPEN_FILE_COUNT = max(384, PARTITION_COUNT // 5)
 TOPIC_SIZE = min(PARTITION_COUNT, 10_000)
-SETTINGS = {"num.network.threads": 2, "myelin.cluster.partitions.max": 150_000, "log.retention.ms": -1}
+# The records have an old timestamp, which must neither remove them nor begin a segment.
+SETTINGS = {"num.network.threads": 2, "myelin.cluster.partitions.max": 150_000, "log.retention.ms": -1, "log.roll.ms": 1 << 50}
 
 
 def value(topic: str, partition: int, offset: int) -> bytes:
@@ -45,7 +46,7 @@ def check_all(node: Node, topic: str, count: int, end: int) -> None:
     parts = wire.array([wire.int32(index) + wire.int64(0) + wire.int32(4096) for index in range(count)])
     body = wire.int32(-1) + wire.int32(0) + wire.int32(0) + wire.int32(1 << 24) + wire.int8(0) + wire.array([wire.string(topic) + parts])
 
-    def is_whole() -> bool:
+    def first_incomplete() -> tuple[int, bytes] | None:
         with wire.Connection(node.kafka_port) as connection:
             answer = connection.ask(wire.FETCH, 4, body)
         assert (answer.int32(), answer.int32(), answer.string(), answer.int32()) == (0, 1, topic, count)
@@ -56,9 +57,9 @@ def check_all(node: Node, topic: str, count: int, end: int) -> None:
             answer.take(20)
             records = bytes(answer.take(max(0, answer.int32())))
             if not all(value(topic, index, offset) in records for offset in range(end)):
-                return False
-        return True
-    until(is_whole, f"all records of {topic} are read")
+                return index, records
+        return None
+    until(lambda: first_incomplete() is None, f"all records of {topic} are read", first_incomplete)
 
 
 def open_segment_count(node: Node, topic: str) -> int:

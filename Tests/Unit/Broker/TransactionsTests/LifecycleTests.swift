@@ -254,7 +254,7 @@ import Transactions
     @Test("no more ids are held than the limit says")
     func transactionLimit() throws {
         var bench = Bench()
-        for number in 0..<100_000 { _ = try bench.initialize("t\(number)") }
+        for number in 0..<100_000 { _ = try bench.initialize(TransactionalID(rawValue: "t\(number)")) }
         #expect(throws: TransactionRefusal.tooManyTransactions(capacity: 100_000)) { try bench.initialize("more") }
         _ = try bench.initialize("t0")
     }
