@@ -22,7 +22,10 @@ final class DescriptorBudget {
 
     /// Until when the queued writes have to wait. The end of a synchronize can bring that forward.
     func pauseEnd() -> Instant {
-        guard shard.disk.descriptorPressure == .exhausted else { return Instant(nanoseconds: 0) }
+        guard shard.disk.descriptorPressure == .exhausted else {
+            pauseStart = nil
+            return Instant(nanoseconds: 0)
+        }
         let start = pauseStart ?? shard.now
         if pauseStart == nil {
             pauseStart = start
