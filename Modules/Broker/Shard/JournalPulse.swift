@@ -18,6 +18,8 @@ final class JournalPulse {
     private var isBeating = false
     private var isBeatDue = false
     private var isAsking = false
+    /// The times of the stamps on the volume, which show a slow volume even while the journals are idle.
+    private(set) var times = WriteTimes()
 
     init(shard: BrokerShard) { self.shard = shard }
 
@@ -48,6 +50,7 @@ final class JournalPulse {
     private func writeStamp() {
         guard !shard.isDraining, let stamper else { return }
         isBeating = true
+        if !stamper.isVolumeAhead { times.began(at: shard.now) }
         let ticket = shard.nextTicket()
         do throws(DiskFault) { try stamper.submit(ticket: ticket, on: shard.disk) } catch { return finish(error) }
         // A volume that hangs thus counts as stalled even after the broker has handed over its partitions.
@@ -55,6 +58,7 @@ final class JournalPulse {
     }
 
     private func finish(_ fault: DiskFault?) {
+        times.ended(at: shard.now)
         if let fault {
             shard.logger.warning(
                 "the journal's stamp \(fault.target) cannot be written (error \(fault.errno))", limitedBy: "stamp")

@@ -20,6 +20,8 @@ final class Synchronizer {
     /// How often, and how long, `renewJournal` looks whether the files have become durable.
     private static let renewalCheckMilliseconds: Int64 = 5
     private static let renewalCheckCountMax = 6_000
+    /// The time of a larger write of the journal says more about the load than about the disk.
+    private static let timedByteCountMax: Int64 = 256 << 10
 
     private unowned let shard: BrokerShard
     /// Nil if `myelin.journal.bytes` is 0.
@@ -37,6 +39,8 @@ final class Synchronizer {
     /// Whether the next write of the journal has had to wait for a catch-up.
     private var isHeldBack = false
     let pulse: JournalPulse
+    /// The times of the journal's small writes, by which the broker's fitness is judged.
+    private(set) var journalTimes = WriteTimes()
 
     /// The partitions that requests wait for in this round, and those whose files or entries are being synchronized.
     private var waitingCount: Int { considered.count + queued.count + busyCount }
@@ -254,7 +258,10 @@ final class Synchronizer {
         }
         guard !members.isEmpty else { return }
         isJournalBusy = true
-        awaitDisk(ticket) { [self, start = shard.now] fault in
+        let start = shard.now
+        if byteCount <= Self.timedByteCountMax { journalTimes.began(at: start) }
+        awaitDisk(ticket) { [self] fault in
+            journalTimes.ended(at: shard.roundTime.now)
             if load.noteWrite(of: byteCount, from: start, to: shard.roundTime.now) { followLoad() }
             backlog.pace.noteJournalWrite(of: byteCount)
             journalWritten(members, ticket, fault)

@@ -89,7 +89,7 @@ public struct BrokerHeartbeat: ControllerCommand {
         for record in ReportedSafeguards.changes(on: state, hearing: known) { draft.add(record) }
         if let proposals { AgreedSettings.hear(proposals, of: broker, on: state, in: &draft) }
         let verdict = verdict(on: known, state)
-        draft.setUnfitness(verdict?.unfitness, of: known)
+        draft.setUnfitness(verdict?.unfitness, of: known, with: verdict?.companions ?? [])
         let needsFence = verdict?.needsFence ?? wantsFence
         let mayServe = isCaughtUp && !needsFence && !known.isInControlledShutdown
         if known.isFenced, mayServe {

@@ -190,7 +190,7 @@ public struct BrokerSessions: Sendable, Equatable {
     /// Brokers that cannot take more replicas, for lack of space or descriptors or because they cannot copy them.
     public func fullBrokers(on image: MetadataImage) -> Set<NodeID> {
         Set(sessions.filter { $0.value.isFull || image.replicaCount(on: $0.key) >= $0.value.replicaCountMax }.keys)
-            .union(sessions.keys.filter { image.demotion(of: $0)?.delaysReplication == true })
+            .union(sessions.keys.filter { image.fault(of: $0)?.delaysReplication == true })
     }
 
     /// nil if the broker's session has expired since its last heartbeat.

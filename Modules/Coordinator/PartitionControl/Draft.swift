@@ -74,28 +74,36 @@ package struct Draft {
     }
 
     /// Records a broker's fitness, and hands over the partitions that this concerns.
-    package mutating func setUnfitness(_ unfitness: Unfitness?, of broker: BrokerRecord) {
+    ///
+    /// - Parameter companions: Other brokers whose fitness changes in the same step.
+    package mutating func setUnfitness(
+        _ unfitness: Unfitness?, of broker: BrokerRecord, with companions: [(BrokerRecord, Unfitness)] = []
+    ) {
         guard unfitness != broker.unfitness else { return }
         add(.brokerFitnessChanged(broker.id, epoch: broker.epoch, unfitness))
-        for id in image.partitions(on: broker.id) { handOver(id) }
+        for (other, unfitness) in companions { add(.brokerFitnessChanged(other.id, epoch: other.epoch, unfitness)) }
+        for id in image.partitions(on: [broker.id] + companions.map(\.0.id)) { handOver(id) }
     }
 
-    /// Takes a partition's leadership and in-sync membership from demoted brokers, if the others can do without them.
+    /// Takes a partition's leadership from a faulty broker, and its in-sync membership from demoted brokers, if the
+    /// others can do without them. A change of leader costs no redundancy, so a tolerated broker gives way too.
     package mutating func handOver(_ id: PartitionID) {
-        guard let partition = image.partition(id),
-            partition.inSyncReplicas.contains(where: { image.demotion(of: $0) != nil })
-        else { return }
+        guard let partition = image.partition(id), partition.inSyncReplicas.contains(where: image.isFaulty) else {
+            return
+        }
         let inSyncMin = inSyncMin(of: id.topic)
         var inSync = partition.inSyncReplicas.filter {
             !image.excludes($0, from: partition.inSyncReplicas, inSyncMin: inSyncMin)
         }
         var election = Election.ifNeeded
-        if let reason = image.demotion(of: partition.leader) {
+        // A broker that gets no metadata would not learn of its successor. Only a fence replaces it.
+        if let reason = image.fault(of: partition.leader), reason != .cutOffFromController {
             if hasSuccessor(among: inSync) {
                 election = .fittest
             } else if reason == .cutOffFromBrokers, hasSuccessor(among: partition.eligibleLeaderReplicas) {
                 // The leader has already dropped the followers that it cannot reach, and they will never catch up.
-                inSync.removeAll { image.demotion(of: $0) != nil }
+                // Nothing has been committed since, so an eligible replica has every acknowledged record.
+                inSync.removeAll(where: image.isFaulty)
             }
         }
         change(id) { change in
@@ -108,7 +116,7 @@ package struct Draft {
         replicas.contains { image.isActive($0) && !image.isFaulty($0) }
     }
 
-    /// Lets a broker that is active again lead the partitions that have no leader, or a demoted one.
+    /// Lets a broker that is active again lead the partitions that have no leader, or a faulty one.
     package mutating func revive(_ broker: NodeID) {
         for id in image.partitions(on: broker) {
             if image.partition(id)?.leader == NodeID.none { change(id) } else { handOver(id) }

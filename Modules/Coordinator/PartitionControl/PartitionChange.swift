@@ -7,7 +7,7 @@ public import Primitives
 package enum Election: Equatable {
     /// Keeps the current leader as long as it is in sync and active.
     case ifNeeded
-    /// Elects the first replica if it is in sync, active and not demoted.
+    /// Elects the first replica if it is in sync, active and not faulty.
     case preferred
     /// Elects the in-sync replica whose broker is in the best condition.
     case fittest
@@ -112,9 +112,7 @@ package struct PartitionChange {
     private func elect(_ partition: inout PartitionImage, on image: MetadataImage) {
         let inSync = partition.inSyncReplicas
         func mayLead(_ broker: NodeID) -> Bool { inSync.contains(broker) && image.isActive(broker) }
-        if case .preferred = election, let first = partition.replicas.first, mayLead(first),
-            image.demotion(of: first) == nil
-        {
+        if case .preferred = election, let first = partition.replicas.first, mayLead(first), !image.isFaulty(first) {
             partition.leader = first
         } else if election == .fittest || !(mayLead(partition.leader) && partition.replicas.contains(partition.leader))
         {

@@ -45,9 +45,9 @@ public struct Unfitness: Hashable, Sendable {
     }
 
     public enum Stage: String, Sendable {
-        /// The broker keeps its partitions, because too many brokers are unfit.
+        /// The broker hands over its leaderships, but stays in the in-sync sets, because too many brokers are unfit.
         case tolerated
-        /// The broker leads only the partitions that no other broker can lead.
+        /// The broker hands over its leaderships, and leaves the in-sync sets if it would delay producers.
         case demoted
         /// The fault has ended. The broker gets its leaderships back after the quiet period.
         case recovering

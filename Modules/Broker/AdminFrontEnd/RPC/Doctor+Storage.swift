@@ -38,7 +38,7 @@ extension Doctor {
 
     private var fullDiskEffect: String {
         let (image, id) = (facts.view.image, facts.view.node.id)
-        let hasHandedOver = image.demotion(of: id) != nil && image.leaderCount(on: id) == 0
+        let hasHandedOver = image.isFaulty(id) && image.leaderCount(on: id) == 0
         return hasHandedOver ? "other brokers serve its clients" : "producers are refused, consumers are served"
     }
 

@@ -41,14 +41,17 @@ struct FitnessCheck {
         let effect =
             if ledCount == 0 {
                 "It leads no partitions."
-            } else if unfitness.stage == .tolerated {
-                "Other brokers are unfit or down too, so it keeps its partitions: \(ledCount)."
+            } else if reason == .cutOffFromController {
+                "It cannot learn of new leaders, so it keeps its partitions: \(ledCount)."
             } else {
                 "It still leads the partitions that have no other healthy replica in sync: \(ledCount)."
             }
+        let delay =
+            unfitness.stage == .tolerated && reason.delaysReplication
+            ? " Other brokers are unfit or down too, so it stays in sync while it can, and may delay producers." : ""
         return doctor.finding(
             .brokerFitness, ledCount == 0 ? .warning : .error, "broker \(id)",
-            "Broker \(id) is unfit (\(reason.rawValue)): \(reason.clause). \(effect)", Self.remedy(for: reason)
+            "Broker \(id) is unfit (\(reason.rawValue)): \(reason.clause). \(effect)\(delay)", Self.remedy(for: reason)
         ).caused(by: Self.check(thatFinds: reason), of: "broker \(id)")
     }
 
@@ -82,10 +85,12 @@ struct FitnessCheck {
         case .diskFull: "Enlarge its disk, or free space on it. 'myelin doctor disk-space' has the details."
         case .diskFailed: "Read its log and the kernel's. Repair or replace the disk, and restart the node."
         case .diskFrozen: "Check that its volume is attached, and that no snapshot has left the file system frozen."
-        case .diskSlow: "Check the volume's limits for IOPS and throughput, and what else uses the disk."
+        case .diskSlow:
+            "Check the limits for IOPS and throughput of its data volume and of any journal volume, and what else "
+                + "uses those disks."
         case .outOfDescriptors: "Raise LimitNOFILE of the service, and restart the node."
         case .cutOffFromBrokers, .cutOffFromController:
-            "Check the routes and firewall rules for the RPC ports, in both directions."
+            "Check the routes and firewall rules for the RPC ports, and the MTU of the path, in both directions."
         case .cutOffFromClients:
             "Check its limits of connections and open files, and the routes, firewall rules and load balancers for its "
                 + "advertised listeners. Then connect a Kafka client to it."

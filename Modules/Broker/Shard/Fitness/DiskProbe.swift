@@ -9,32 +9,26 @@ internal import StorageEngine
 final class DiskProbe {
     private static let path = "disk.probe"
     private static let block = SharedBytes([UInt8](repeating: 0, count: 4_096))
-    /// The median of this many writes ignores two outliers.
-    private static let sampleCount = 5
 
     private unowned let shard: BrokerShard
-    private var sampleMilliseconds = [Int64](repeating: 0, count: sampleCount)
-    private var startedAt: Instant?
+    private var times = WriteTimes()
     private var failure: DiskFault?
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    /// The median time of the latest writes, or the time of the current one if that is longer.
-    var milliseconds: Int64 { max(sampleMilliseconds.sorted()[Self.sampleCount / 2], waitedMilliseconds) }
+    var milliseconds: Int64 { times.milliseconds(at: shard.now) }
 
     var fault: Unfitness.Reason? {
-        guard waitedMilliseconds < DiskHealth.stallMilliseconds else { return .diskFrozen }
+        guard times.waitedMilliseconds(at: shard.now) < DiskHealth.stallMilliseconds else { return .diskFrozen }
         guard let failure else { return nil }
         if failure.isOutOfDescriptors { return .outOfDescriptors }
         return failure.isOutOfSpace ? .diskFull : .diskFailed
     }
 
-    private var waitedMilliseconds: Int64 { startedAt.map { shard.now.milliseconds(since: $0) } ?? 0 }
-
     /// Starts a write, unless one is in flight.
     func run() {
-        guard startedAt == nil else { return }
-        startedAt = shard.now
+        guard !times.isWriting else { return }
+        times.began(at: shard.now)
         let ticket = shard.nextTicket()
         do throws(DiskFault) {
             // A frozen file system blocks an open that may create the file, even if the file exists.
@@ -48,9 +42,7 @@ final class DiskProbe {
     }
 
     private func finish(_ fault: DiskFault?) {
-        sampleMilliseconds.removeFirst()
-        sampleMilliseconds.append(waitedMilliseconds)
-        startedAt = nil
+        times.ended(at: shard.now)
         failure = fault
     }
 }

@@ -16,6 +16,8 @@ final class FitnessMonitor {
     private let health: DiskHealth
     private let disk: DiskProbe
     let peers: PeerProbes
+    private var work = WorkSurvey(combining: [])
+    private var isSurveying = false
     private var isStarted = false
 
     init(shard: BrokerShard, health: DiskHealth) {
@@ -34,7 +36,8 @@ final class FitnessMonitor {
 
     var symptoms: Symptoms? {
         guard isEnabled else { return nil }
-        var symptoms = Symptoms(diskMilliseconds: disk.milliseconds, peers: peers.report)
+        var symptoms = Symptoms(diskMilliseconds: diskMilliseconds, peers: peers.report)
+        if !work.droppedFollowers.isEmpty { symptoms.droppedFollowers = work.droppedFollowers.sorted() }
         if let fault = health.fault ?? disk.fault { symptoms.faults.append(fault) }
         if health.fault == .diskFrozen {
             symptoms.diskMilliseconds = max(symptoms.diskMilliseconds, DiskHealth.stallMilliseconds)
@@ -43,6 +46,13 @@ final class FitnessMonitor {
         if peers.isCutOffFromClients { symptoms.faults.append(.cutOffFromClients) }
         if shard.hasWrongClock { symptoms.faults.append(.wrongClock) }
         return symptoms
+    }
+
+    /// The time of the probe, or that of the journal if it is clearly longer. A lack of CPU time delays both alike.
+    private var diskMilliseconds: Int64 {
+        let probe = disk.milliseconds
+        let journal = max(work.journalMilliseconds ?? 0, shard.synchronizer.pulse.times.milliseconds(at: shard.now))
+        return journal > 2 * probe ? journal : probe
     }
 
     private var isEnabled: Bool {
@@ -64,8 +74,18 @@ final class FitnessMonitor {
         setIsolated(lacksController && peers.suggestsFence)
         // The requests that wait for a blocked shard would get no answer, and so no word of the new leaders.
         if health.fault == .diskFrozen, !shard.isMember { shard.duties?.clientNetwork?.disconnectClients() }
-        peers.run()
+        peers.run(silentFollowers: work.silentFollowers)
         disk.run()
+        surveyWork()
+    }
+
+    private func surveyWork() {
+        guard !isSurveying else { return }
+        isSurveying = true
+        shard.askAll({ shard, reply in reply(WorkSurvey(checking: shard)) }) { [weak self] (shards: [WorkSurvey]) in
+            self?.isSurveying = false
+            self?.work = WorkSurvey(combining: shards)
+        }
     }
 
     private func setIsolated(_ isIsolated: Bool) {

@@ -8,6 +8,9 @@ internal import Transport
 package import WireProtocol
 
 /// Probes the RPC port and the listeners of a few other brokers.
+///
+/// A path with a wrong MTU carries small probes, but no records. So a broker that is new or suspected gets padded
+/// probes until it answers one. The other probes stay small, because traffic between zones costs money.
 package final class PeerProbes {
     /// The latest results for one registration of another broker.
     private struct Results {
@@ -15,6 +18,7 @@ package final class PeerProbes {
         /// The round of `answers`. A lost probe times out after the next one has been answered, and must not count.
         var round: Int
         var answers = true
+        var hasAnsweredPadding = false
         var saysFenced = false
         /// The latest result for each listener, by name.
         var listeners: [String: (round: Int, isReached: Bool)] = [:]
@@ -24,6 +28,8 @@ package final class PeerProbes {
     private static let targetCountMax = 4
     /// This leaves time for one retransmission of a lost SYN.
     private static let answerMilliseconds: Int64 = 1_500
+    /// More than a jumbo frame holds.
+    private static let padding = SharedBytes([UInt8](repeating: 0, count: 10 << 10))
 
     private unowned let shard: BrokerShard
     private var results: [NodeID: Results] = [:]
@@ -52,11 +58,15 @@ package final class PeerProbes {
 
     /// Probes a broker that has not answered another call, so that the controller learns of a broken path to it.
     func suspect(_ broker: NodeID) {
+        guard broker != shard.node.id else { return }
+        results[broker]?.hasAnsweredPadding = false
         if suspects.count < Self.targetCountMax { suspects.insert(broker) }
     }
 
-    func run() {
+    /// - Parameter silentFollowers: The brokers that do not answer this one's records.
+    func run(silentFollowers: Set<NodeID>) {
         round += 1
+        for follower in silentFollowers.sorted() { suspect(follower) }
         suspects = suspects.filter { shard.image.broker($0)?.isActive == true }
         let usual = targets()
         let targets = usual + suspects.subtracting(usual.map(\.id)).sorted().compactMap { shard.image.broker($0) }
@@ -64,6 +74,9 @@ package final class PeerProbes {
         var request = Replicas.ProbeRequest()
         request.broker = shard.node.id
         request.metadataOffset = shard.imageOffset
+        // Only what this broker has seen itself is passed on, or a suspicion would circulate forever.
+        let unanswering = silentFollowers.union(results.filter { !$0.value.answers }.keys)
+        request.suspects = Array(unanswering.sorted().prefix(Self.targetCountMax))
         switch shard.duties?.clientNetwork?.survey(among: nil) {
         case .silent(let hosts)?: request.silentHosts = hosts
         case .heard?, nil: isCutOffFromClients = false
@@ -83,6 +96,10 @@ package final class PeerProbes {
     private func probe(_ target: BrokerRecord, with request: Replicas.ProbeRequest) {
         guard let endpoint = target.rpc else { return }
         if results[target.id] == nil { results[target.id] = Results(epoch: target.epoch, round: round) }
+        // The fault may be at this end of a path, which only the other paths can show.
+        let isPadded = !request.suspects.isEmpty || results[target.id]?.hasAnsweredPadding == false
+        var request = request
+        if isPadded { request.padding = Self.padding }
         shard.peerCalls?.call(
             target.id, at: endpoint, Replicas.probe, request, withinMilliseconds: Self.answerMilliseconds
         ) { [weak self, round] result in
@@ -90,7 +107,10 @@ package final class PeerProbes {
             let response = try? result.get()
             results[target.id]?.round = round
             results[target.id]?.answers = response != nil
-            if response != nil { suspects.remove(target.id) }
+            if isPadded {
+                results[target.id]?.hasAnsweredPadding = response != nil
+                if response != nil { suspects.remove(target.id) }
+            }
             results[target.id]?.saysFenced = response?.isCallerFenced == true
             if response?.hearsSilentHost == true { isCutOffFromClients = true }
         }
@@ -110,6 +130,7 @@ package final class PeerProbes {
         shard.ask(
             BrokerShard.controllerShard,
             { shard, reply in
+                for broker in request.suspects { shard.duties?.membership?.fitness.peers.suspect(broker) }
                 var response = Replicas.ProbeResponse()
                 response.isCallerFenced =
                     shard.imageOffset > request.metadataOffset && shard.image.broker(request.broker)?.isFenced == true

@@ -38,6 +38,7 @@ extension Replicator {
                 return
             }
             guard !frame.isEmpty, let links else { continue }
+            broker.silence.frameSent()
             let takesMore = links.send(frame.payload, to: broker.id)
             if case .open = broker.link { broker.link = .open(isWritable: takesMore) }
         }
@@ -236,6 +237,9 @@ extension Replicator {
             let proposal = partition.withLeader { $0.nextProposal(at: now) }
             guard let proposal = proposal ?? nil else { continue }
             asked.append((partition, proposal))
+            for member in partition.leadership?.replica.assignment.inSync ?? [] where !proposal.nodes.contains(member) {
+                brokers[member]?.silence.dropped()
+            }
             // From now on the high watermark also waits for the proposed replicas.
             becomeDue(partition)
         }

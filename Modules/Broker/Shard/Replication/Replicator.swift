@@ -51,6 +51,7 @@ final class FollowingBroker {
     var pauseMilliseconds = Replicator.pauseMillisecondsMin
     /// The timer for the next attempt to connect.
     var connectTimer: TimerID?
+    var silence = FollowerSilence()
 
     init(id: NodeID) { self.id = id }
 
@@ -317,10 +318,12 @@ package final class Replicator {
         case .lost(let id):
             guard let broker = brokers[id] else { return }
             broker.link = .down
+            broker.silence.linkLost()
             for partition in broker.followed.values { _ = partition.withLeader { $0.linkLost(to: id) } }
             connectLater(broker)
         case .answered(let id, let reply):
             guard let broker = brokers[id] else { return }
+            broker.silence.answered()
             handleReply(reply, from: broker)
         }
     }

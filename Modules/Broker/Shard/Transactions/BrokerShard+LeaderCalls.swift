@@ -31,7 +31,7 @@ extension BrokerShard {
     }
 
     private func isReplaced(_ leader: NodeID, in partitions: [PartitionID]) -> Bool {
-        (image.broker(leader)?.isFenced != false || image.demotion(of: leader) != nil)
+        (image.broker(leader)?.isFenced != false || image.isFaulty(leader))
             && partitions.allSatisfy { image.partition($0)?.leader != leader }
     }
 }

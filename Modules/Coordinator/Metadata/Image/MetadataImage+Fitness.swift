@@ -10,8 +10,12 @@ extension MetadataImage {
 
     /// Whether the broker has a fault at this moment.
     @inlinable
-    package func isFaulty(_ broker: NodeID) -> Bool {
-        brokersByID[broker]?.unfitness.map { $0.stage != .recovering } ?? false
+    package func isFaulty(_ broker: NodeID) -> Bool { fault(of: broker) != nil }
+
+    /// The fault that the broker has at this moment, whether it is demoted or tolerated.
+    @inlinable
+    package func fault(of broker: NodeID) -> Unfitness.Reason? {
+        brokersByID[broker]?.unfitness.flatMap { $0.stage == .recovering ? nil : $0.reason }
     }
 
     /// Why the broker is demoted; nil if it is not.

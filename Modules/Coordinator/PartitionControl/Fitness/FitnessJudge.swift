@@ -9,6 +9,8 @@ package import Settings
 package struct FitnessJudge {
     package struct Verdict {
         package let unfitness: Unfitness?
+        /// Other brokers whose fitness changes together with this one's.
+        package let companions: [(BrokerRecord, Unfitness)]
         package let needsFence: Bool
         package let history: FitnessHistory
     }
@@ -44,7 +46,7 @@ package struct FitnessJudge {
         for reason in Unfitness.Reason.allCases where suspects(reason, by: symptoms) {
             let since = before?.suspicions[reason] ?? now
             history.suspicions[reason] = since
-            let isKnown = image.isFaulty(broker.id) && broker.unfitness?.reason == reason
+            let isKnown = image.fault(of: broker.id) == reason
             let hasLasted = now.milliseconds(since: since) >= reason.confirmationMilliseconds
             if isKnown || hasLasted || wantsFence && reason == symptoms.faults.first { confirmed.append(reason) }
         }
@@ -58,7 +60,9 @@ package struct FitnessJudge {
         let isSharedStall = symptoms.faults.contains(.diskFrozen) && !isSlowerThanOthers(symptoms) && !broker.isFenced
         // A broker that gets no metadata would never learn of its demotion.
         let isDeaf = confirmed.contains(.cutOffFromController) && !isCommon(.cutOffFromController)
-        return Verdict(unfitness: unfitness, needsFence: wantsFence && !isSharedStall || isDeaf, history: history)
+        return Verdict(
+            unfitness: unfitness, companions: companions(in: unfitness),
+            needsFence: wantsFence && !isSharedStall || isDeaf, history: history)
     }
 
     // MARK: Evidence
@@ -68,12 +72,12 @@ package struct FitnessJudge {
         case .diskFull, .diskFailed, .outOfDescriptors, .cutOffFromController, .wrongClock, .unresponsive:
             symptoms.faults.contains(reason)
         case .diskFrozen: symptoms.faults.contains(reason) && isSlowerThanOthers(symptoms)
-        case .diskSlow: symptoms.diskMilliseconds > settings[.slowDiskMilliseconds] && isSlowerThanOthers(symptoms)
+        case .diskSlow: isSlow(symptoms) && isSlowerThanOthers(symptoms)
         // A thread that waits for the disk answers no probe, although the network works.
         case _ where symptoms.faults.contains(.diskFrozen): false
         case .cutOffFromBrokers:
             mostFail(symptoms.peers.filter { image.isActive($0.broker) }, \.answers) || mostFail(testimonies, \.answers)
-                || yieldsToLostPeer(symptoms)
+                || yieldsToLostPeer(symptoms) || failsToReplicate(symptoms)
         case .cutOffFromClients: symptoms.faults.contains(reason) || mostFail(testimonies, \.acceptsClients)
         }
     }
@@ -89,27 +93,38 @@ package struct FitnessJudge {
         return failedCount >= 2 && 2 * failedCount > probes.count
     }
 
-    /// Whether this broker is the end of a broken path that has to give way. If both ends kept leading, a transaction
-    /// coordinator on one could never reach the partitions on the other.
-    ///
-    /// That end is the one that has lost more peers, or else is demoted already, or else has the higher id.
+    /// If both ends of a broken path kept leading, a transaction coordinator on one could never reach the partitions on
+    /// the other.
     private func yieldsToLostPeer(_ symptoms: Symptoms) -> Bool {
         guard others.count >= 2 else { return false }
-        var lost: [NodeID: Set<NodeID>] = [:]
-        for (id, probes) in others.map({ ($0.key, $0.value.symptoms.peers) }) + [(broker.id, symptoms.peers)] {
-            for probe in probes where !probe.answers && image.isActive(id) && image.isActive(probe.broker) {
-                lost[id, default: []].insert(probe.broker)
-                lost[probe.broker, default: []].insert(id)
-            }
-        }
-        func blame(_ id: NodeID) -> (Int, Int, NodeID) {
-            (lost[id]?.count ?? 0, image.demotion(of: id) == nil ? 0 : 1, id)
-        }
-        return lost[broker.id, default: []].contains { blame(broker.id) > blame($0) }
+        let reports = reports(with: symptoms).mapValues { $0.peers.filter { !$0.answers }.map(\.broker) }
+        return BrokenPaths(reports, on: image).blames(broker.id)
     }
 
+    /// Whether this broker has dropped two silent followers, or two leaders have dropped it. That shows a fault which
+    /// lets probes pass. A drop does not count if a disk or another broker's known fault explains it.
+    private func failsToReplicate(_ symptoms: Symptoms) -> Bool {
+        let reports = reports(with: symptoms)
+        guard reports.values.contains(where: { $0.droppedFollowers != nil }) else { return false }
+        let sound = reports.filter { id, report in
+            !isSlow(report) && !report.faults.contains(where: \.delaysReplication)
+                && (id == broker.id || image.fault(of: id)?.delaysReplication != true)
+        }
+        let paths = BrokenPaths(sound.mapValues { ($0.droppedFollowers ?? []).filter { sound[$0] != nil } }, on: image)
+        return paths.count(at: broker.id) >= 2 && paths.blames(broker.id)
+    }
+
+    /// The latest symptoms of all brokers.
+    private func reports(with own: Symptoms) -> [NodeID: Symptoms] {
+        others.mapValues(\.symptoms).merging([broker.id: own]) { $1 }
+    }
+
+    private func isSlow(_ symptoms: Symptoms) -> Bool { symptoms.diskMilliseconds > settings[.slowDiskMilliseconds] }
+
+    /// A disk that is known to be slow is no measure, or it would hide the next one.
     private func isSlowerThanOthers(_ symptoms: Symptoms) -> Bool {
-        let times = others.values.map(\.symptoms.diskMilliseconds).sorted()
+        let times = others.filter { ![.diskSlow, .diskFrozen].contains(image.fault(of: $0.key)) }
+            .map(\.value.symptoms.diskMilliseconds).sorted()
         return !times.isEmpty && symptoms.diskMilliseconds / Self.slownessFactor >= times[times.count / 2]
     }
 
@@ -141,9 +156,27 @@ package struct FitnessJudge {
         guard let known = broker.unfitness else { return broker.isFenced ? Unfitness(.unresponsive, .recovering) : nil }
         let quietMilliseconds = now.milliseconds(since: history.quietSince)
         guard quietMilliseconds <= settings[.fitnessQuietMilliseconds] else { return nil }
-        let staysDemoted = known.stage == .demoted && quietMilliseconds < Self.rejoinMilliseconds
-        guard !staysDemoted else { return known }
+        let staysFaulty = known.stage != .recovering && quietMilliseconds < Self.rejoinMilliseconds
+        guard !staysFaulty else { return known }
         return history.hadNothingToMove ? nil : Unfitness(known.reason, .recovering)
+    }
+
+    /// A fault that brokers share begins and ends for all of them in one step. Otherwise all leaderships would gather on
+    /// the broker whose heartbeat is the last to confirm the fault, or the first to end it.
+    private func companions(in unfitness: Unfitness?) -> [(BrokerRecord, Unfitness)] {
+        guard unfitness != broker.unfitness else { return [] }
+        let fault = unfitness.flatMap { $0.stage == .recovering ? nil : $0.reason }
+        return image.brokers().compactMap { other in
+            guard let suspicions = others[other.id]?.suspicions else { return nil }
+            if let fault {
+                let isAffected = suspicions[fault] != nil && !image.isFaulty(other.id) && isCommon(fault)
+                return isAffected ? (other, Unfitness(fault, .tolerated)) : nil
+            }
+            guard let ended = image.fault(of: broker.id), other.unfitness == Unfitness(ended, .tolerated) else {
+                return nil
+            }
+            return suspicions.isEmpty ? (other, Unfitness(ended, .recovering)) : nil
+        }
     }
 }
 

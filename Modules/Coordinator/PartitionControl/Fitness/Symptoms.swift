@@ -22,14 +22,21 @@ public struct Symptoms: Hashable, Sendable, Codable {
 
     /// The faults that the broker has found by itself.
     public var faults: [Unfitness.Reason]
-    /// How long a small durable write takes.
+    /// How long a small durable write takes, in the data folder or in the journal.
     public var diskMilliseconds: Int64
     public var peers: [Peer]
+    /// The followers that the broker has dropped from an in-sync set, and that have not answered it since. nil if there
+    /// are none, and from an earlier version.
+    public var droppedFollowers: [NodeID]?
 
-    public init(faults: [Unfitness.Reason] = [], diskMilliseconds: Int64 = 0, peers: [Peer] = []) {
+    public init(
+        faults: [Unfitness.Reason] = [], diskMilliseconds: Int64 = 0, peers: [Peer] = [],
+        droppedFollowers: [NodeID]? = nil
+    ) {
         self.faults = faults
         self.diskMilliseconds = diskMilliseconds
         self.peers = peers
+        self.droppedFollowers = droppedFollowers
     }
 }
 

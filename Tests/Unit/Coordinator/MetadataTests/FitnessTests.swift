@@ -146,6 +146,101 @@ struct FitnessTests {
         #expect(ward.leader == 3)
     }
 
+    @Test("a leader that has dropped two silent followers gives way, although all probes pass")
+    func droppedFollowers() throws {
+        var ward = try Ward()
+        try ward.deciding.propose([1, 3], for: ward.orders)
+        ward.symptoms[1] = Symptoms(droppedFollowers: [NodeID(2)])
+        try ward.pass(seconds: 20)
+        #expect(ward.stages == [nil, nil, nil], "one drop does not show which end is at fault")
+        try ward.deciding.propose([1], for: ward.orders)
+        ward.symptoms[1] = Symptoms(droppedFollowers: [NodeID(2), NodeID(3)])
+        try ward.pass(seconds: 3)
+        #expect(ward.first == Unfitness(.cutOffFromBrokers, .demoted))
+        #expect(ward.stages == [.demoted, nil, nil])
+        #expect(ward.leader == 3, "broker 2 left while records were still acknowledged")
+    }
+
+    @Test("a leader that has acknowledged records alone keeps its partition")
+    func onlyCopy() throws {
+        var ward = try Ward()
+        let lenient = try ward.deciding.partition([1, 2, 3], inSyncMin: 1)
+        try ward.deciding.propose([1], for: lenient)
+        ward.cut(1, from: 2, 3)
+        try ward.pass(seconds: 5)
+        #expect(ward.first == Unfitness(.cutOffFromBrokers, .demoted))
+        #expect(ward.deciding[lenient].leader == NodeID(1))
+    }
+
+    @Test("a silent follower that two leaders have dropped is unfit, and the leaders are not")
+    func droppedByLeaders() throws {
+        var ward = try Ward()
+        for id: Int32 in [2, 3] { ward.symptoms[id] = Symptoms(droppedFollowers: [NodeID(1)]) }
+        try ward.pass(seconds: 20)
+        #expect(ward.stages == [.demoted, nil, nil])
+    }
+
+    @Test("a leader is not blamed for followers whose disks are slow")
+    func explainedDrops() throws {
+        var ward = try Ward()
+        ward.symptoms[1] = Symptoms(droppedFollowers: [NodeID(2), NodeID(3)])
+        for id: Int32 in [2, 3] { ward.symptoms[id] = Symptoms(diskMilliseconds: 4_000) }
+        try ward.pass(seconds: 20)
+        #expect(ward.first == nil)
+    }
+
+    @Test("a tolerated broker hands over its leaderships for good, and stays in sync")
+    func secondFault() throws {
+        var ward = try Ward(racks: ["a", "b", "c", "a", "b", "c"])
+        ward.symptoms[5] = Symptoms(faults: [.diskFull])
+        try ward.pass(seconds: 5)
+        ward.symptoms[1] = Symptoms(faults: [.diskFull])
+        try ward.pass(seconds: 3)
+        #expect(ward.first == Unfitness(.diskFull, .tolerated))
+        #expect(ward.leader == 2)
+        #expect(ward.inSync == [1, 2, 3])
+        let election = try ward.deciding.run(ElectLeaders(.preferred, partitions: nil))
+        #expect(election.map(\.leader) == [.failure(.preferredNotAvailable(NodeID(1)))])
+        try ward.pass(seconds: 700)
+        #expect(ward.deciding[ward.orders].leaderEpoch == LeaderEpoch(1))
+    }
+
+    @Test("a tolerated leader that has dropped its followers gives way to an eligible replica")
+    func secondFaultAfterShrinking() throws {
+        var ward = try Ward(racks: ["a", "b", "c", "a", "b", "c"])
+        ward.symptoms[5] = Symptoms(faults: [.diskFull])
+        try ward.pass(seconds: 5)
+        try ward.deciding.propose([1], for: ward.orders)
+        ward.cut(1, from: 2, 3)
+        try ward.pass(seconds: 3)
+        #expect(ward.first == Unfitness(.cutOffFromBrokers, .tolerated))
+        #expect(ward.leader == 2)
+    }
+
+    @Test("a fault that all brokers share moves no leader, neither as it begins nor as it ends")
+    func sharedFault() throws {
+        var ward = try Ward()
+        let second = try ward.deciding.partition([2, 3, 1])
+        for id: Int32 in 1...3 { ward.symptoms[id] = Symptoms(faults: [.diskFull]) }
+        try ward.pass(seconds: 5)
+        #expect(ward.stages == [.tolerated, .tolerated, .tolerated])
+        ward.symptoms = [:]
+        try ward.pass(seconds: 15)
+        #expect(!ward.stages.contains(.tolerated))
+        #expect([ward.orders, second].map { ward.deciding[$0].leaderEpoch } == [.zero, .zero])
+    }
+
+    @Test("a slow disk does not hide a second one")
+    func secondSlowDisk() throws {
+        var ward = try Ward()
+        for id: Int32 in [1, 2] {
+            ward.symptoms[id] = Symptoms(diskMilliseconds: 500)
+            try ward.pass(seconds: 11)
+        }
+        #expect(ward.stages == [.demoted, .tolerated, nil])
+        #expect(ward.leader == 3)
+    }
+
     @Test("only one rack is demoted at a time")
     func racks() throws {
         var ward = try Ward(racks: ["a", "b", "c", "a", "b", "c"])
