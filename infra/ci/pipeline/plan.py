@@ -52,7 +52,7 @@ def simulation(run: StageRun) -> None:
     seeds = os.environ.get("MYELIN_SIMULATION_SEEDS", "1..10")
     run.check(".build/release/simulator", "--regressions", "Tests/Simulator/Seeds/found.txt", "--seeds", seeds)
     # One seed for each story.
-    run.check(".build/release/simulator", "--scene", "liveness", "--seeds", "1..34")
+    run.check(".build/release/simulator", "--scene", "liveness", "--seeds", "1..40")
     run.check(".build/release/simulator", "--scene", "zones", "--seeds", "1..8")
 
 

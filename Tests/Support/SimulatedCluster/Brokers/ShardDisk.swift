@@ -10,6 +10,9 @@ final class SharedDisk {
     fileprivate let disk: SimulatedDisk
     fileprivate let shardCount: Int
     private(set) var views: [ShardDisk] = []
+    /// Runs each submission for the journals' volume, at once or later.
+    var submitToJournalVolume: (@escaping () -> Void) -> Void = { $0() }
+    fileprivate var journalVolumeFiles: Set<FileID> = []
 
     init(_ disk: SimulatedDisk, shardCount: Int) {
         self.disk = disk
@@ -55,8 +58,15 @@ final class ShardDisk: Disk {
     func synchronizeDirectory(_ path: String) throws(DiskFault) { try disk.synchronizeDirectory(path) }
     func freeByteCount() throws(DiskFault) -> Int64 { try disk.freeByteCount() }
 
-    func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID { try disk.open(path, mode) }
-    func close(_ file: FileID) { disk.close(file) }
+    func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID {
+        let file = try disk.open(path, mode)
+        if path.hasPrefix(JournalVolume.folder) { shared.journalVolumeFiles.insert(file) }
+        return file
+    }
+    func close(_ file: FileID) {
+        shared.journalVolumeFiles.remove(file)
+        disk.close(file)
+    }
     func size(of file: FileID) throws(DiskFault) -> Int64 { try disk.size(of: file) }
     func allocate(_ file: FileID, size: Int64) throws(DiskFault) { try disk.allocate(file, size: size) }
     func truncate(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.truncate(file, to: size) }
@@ -72,7 +82,8 @@ final class ShardDisk: Disk {
     func synchronize(_ file: FileID) throws(DiskFault) { try disk.synchronize(file) }
 
     func submitSynchronize(_ file: FileID, ticket: DiskTicket) {
-        disk.submitSynchronize(file, ticket: outer(ticket))
+        let submit = { [disk, ticket = outer(ticket)] in disk.submitSynchronize(file, ticket: ticket) }
+        shared.journalVolumeFiles.contains(file) ? shared.submitToJournalVolume(submit) : submit()
     }
     func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
         disk.submitSynchronize(file, range: range, ticket: outer(ticket))

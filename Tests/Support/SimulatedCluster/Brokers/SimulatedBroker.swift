@@ -107,6 +107,10 @@ final class SimulatedBroker {
                 Controller.ControllerEndpoint(.none, host: "controller", port: $0.rawValue)
             }, clusterID: folder.clusterID, link: controllerConnection, entropy: entropy.split(), report: { _ in })
         controllerConnection.client = client
+        shared.submitToJournalVolume = { [unowned self] submit in
+            guard let latency = self.scene.machine(of: self).journalLatency else { return submit() }
+            self.process.after(latency, submit)
+        }
         // Shards and their drivers hold each other.
         process.ended = { [weak self] in self?.letGo() }
     }

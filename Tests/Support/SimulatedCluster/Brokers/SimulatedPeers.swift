@@ -61,9 +61,11 @@ final class SimulatedPeers: ReplicaReader, PeerCalls, ForwardCalls {
             default: preconditionFailure("simulated brokers do not serve a \(Request.name)")
             }
         }
+        let path = Network.Path(source: broker.process.address, target: broker.scene.address(id))
+        let isLost = broker.scene.network.losesCall(of: Payload(request).byteCount, on: path)
         ask(
-            id, withinMilliseconds: milliseconds, carrying: request as? TransactionPeers.WriteMarkersRequest, serve,
-            then: reply)
+            id, withinMilliseconds: milliseconds, carrying: request as? TransactionPeers.WriteMarkersRequest,
+            isLost ? { _, _ in } : serve, then: reply)
     }
 
     func forward(

@@ -65,7 +65,9 @@ final class SimulatedReplicaLinks: ReplicaLinks {
 
     private func transmit(_ frame: Payload, on link: Link) {
         let received = frame.asReceived
-        link.connection?.send(from: broker.process) { link.received?(received, frame.byteCount) }
+        link.connection?.send(from: broker.process, byteCount: frame.byteCount) {
+            link.received?(received, frame.byteCount)
+        }
     }
 
     func close(_ id: NodeID) {

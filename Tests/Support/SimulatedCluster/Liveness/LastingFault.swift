@@ -26,22 +26,42 @@ enum LastingFault: String, CaseIterable, Sendable {
     case clientPortClosed = "client port closed"
     /// The clients of a controller are the brokers.
     case cutOffFromClients = "cut off from clients"
+    /// Its journals have a volume of their own, and only that is slow.
+    case journalSlow = "journal slow"
+    /// The paths to its peers lose large packets, in one direction or in both.
+    case wrongMTU = "wrong MTU"
+    /// The paths to its peers lose records, but carry every probe.
+    case recordsLost = "records lost"
 
-    static let ofControllers = allCases.filter { $0 != .deafToControllers && $0 != .clientPortClosed }
+    /// The faults that small probes do not show.
+    static let ofRealWork: [LastingFault] = [.journalSlow, .wrongMTU, .recordsLost]
+    static let ofProbes = allCases.filter { !ofRealWork.contains($0) }
+    static let ofControllers = ofProbes.filter { $0 != .deafToControllers && $0 != .clientPortClosed }
+    /// A slow broker that is tolerated stays in sync, and delays producers. A bridge has two ends.
+    static let ofPairs = allCases.filter { ![.diskSlow, .journalSlow, .bridge].contains($0) }
 
     /// Clients must be served again within this time.
-    var patience: Nanoseconds { .seconds(self == .diskSlow ? 30 : 10) }
+    var patience: Nanoseconds {
+        switch self {
+        case .diskSlow, .journalSlow: .seconds(30)
+        // The evidence begins only when the leader has dropped its followers.
+        case .recordsLost: .seconds(15)
+        default: .seconds(10)
+        }
+    }
 
     /// Whether the metadata says what is wrong with a broker that has this fault.
-    func isNamed(by broker: BrokerRecord) -> Bool {
-        let reason = broker.unfitness.flatMap { $0.stage == .demoted ? $0.reason : nil }
+    func isNamed(by broker: BrokerRecord, as stages: [Unfitness.Stage]) -> Bool {
+        let reason = broker.unfitness.flatMap { stages.contains($0.stage) ? $0.reason : nil }
         return switch self {
         case .diskFull: reason == .diskFull
         case .diskReadOnly: reason == .diskFailed
         case .diskFrozen: reason == .diskFrozen
-        case .diskSlow: reason == .diskSlow
+        case .diskSlow, .journalSlow: reason == .diskSlow
         case .noDescriptors: reason == .outOfDescriptors
-        case .cutOffFromPeers, .deafToPeers, .unheardByPeers, .bridge: reason == .cutOffFromBrokers
+        case .cutOffFromPeers, .deafToPeers, .unheardByPeers, .bridge, .wrongMTU: reason == .cutOffFromBrokers
+        // Without leaderships, the broker has no symptoms.
+        case .recordsLost: broker.unfitness?.reason == .cutOffFromBrokers
         case .deafToEveryone: reason == .cutOffFromBrokers || reason == .cutOffFromController || broker.isFenced
         case .deafToControllers: reason == .cutOffFromController || broker.isFenced
         case .clientPortClosed, .cutOffFromClients: reason == .cutOffFromClients
@@ -63,6 +83,14 @@ enum LastingFault: String, CaseIterable, Sendable {
         case .diskReadOnly: machine.disk.refusal = .readOnly
         case .diskFrozen: machine.isDiskFrozen = true
         case .diskSlow: machine.diskLatency = world.streams.disk.span(.milliseconds(350), .milliseconds(800))
+        case .journalSlow: machine.journalLatency = world.streams.disk.span(.milliseconds(350), .milliseconds(800))
+        case .wrongMTU:
+            let direction = world.streams.network.index(below: 3)
+            if direction != 0 { network.narrow(own, peers) }
+            if direction != 1 { network.narrow(peers, own) }
+        case .recordsLost:
+            network.narrow(own, peers, sparingCalls: true)
+            network.narrow(peers, own, sparingCalls: true)
         case .noDescriptors: machine.disk.refusal = .noDescriptors
         case .cutOffFromPeers: network.separate(own, peers)
         case .deafToPeers: network.cut(peers, own)

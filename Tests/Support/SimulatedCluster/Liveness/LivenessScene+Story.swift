@@ -11,11 +11,12 @@ extension LivenessScene {
         addHealing()
         switch story {
         case .broker(let fault):
-            addLastingFault(fault) { [self] in anyLeader() }
+            addStrike(fault) { [self] in LastingFault.ofRealWork.contains(fault) ? anyBusyLeader() : anyLeader() }
+            addProgress(within: fault.patience)
         case .activeController(let fault):
-            addLastingFault(fault) { [self] in
-                quorum.machines.first { $0.process === quorum.leader?.process }
-            }
+            addStrike(fault) { [self] in quorum.machines.first { $0.process === quorum.leader?.process } }
+            addProgress(within: fault.patience)
+        case .twoBrokers: addTwoFaults()
         case .allDisksSlow: addEqualSlowness()
         case .flapping: addFlapping()
         }
@@ -23,6 +24,13 @@ extension LivenessScene {
     }
 
     private func anyLeader() -> Machine { brokerMachines[Int(world.streams.workload.pick(leaders).rawValue) - 1] }
+
+    /// A broker without a lasting fault that leads a partition of the writers.
+    private func anyBusyLeader() -> Machine? {
+        let busy = partitions.compactMap { id(of: $0).flatMap(image.partition)?.leader }.map(address)
+        let healthy = brokerMachines.filter { busy.contains($0.address) && suspects?.contains($0.address) != true }
+        return healthy.isEmpty ? nil : world.streams.workload.pick(healthy)
+    }
 
     /// Waits until the cluster is whole, and has served each client since. A broker may still be in its quiet period.
     private func addHealing() {
@@ -32,7 +40,7 @@ extension LivenessScene {
             let isWhole =
                 !world.isDisturbed && machines.allSatisfy(\.isUp) && running.allSatisfy(\.isServing)
                 && quorum.hasPublished(upTo: imageEnd) && ids.allSatisfy(isTrusted) && areControllersFit
-                && partitionIDs.allSatisfy { image.partition($0)?.inSyncReplicas.count == 3 }
+                && partitionIDs.allSatisfy { image.partition($0)?.inSyncReplicas.count == story.replicaCount }
             if !isWhole { lastTrouble = world.now }
             // A heartbeat that was lost is repeated after a second, and shortens its session until then.
             return world.now > lastTrouble + .milliseconds(1_500)
@@ -71,33 +79,47 @@ extension LivenessScene {
             guard let machine = victim() else { return false }
             world.tell("\(machine.address): \(fault.rawValue)")
             struckAt = world.now
-            suspects = fault.strike(machine, among: machines.map(\.address) + clients.map(\.process.address))
+            let blamable = fault.strike(machine, among: machines.map(\.address) + clients.map(\.process.address))
+            strikes.append((fault, blamable))
+            suspects = strikes.flatMap(\.suspects)
             return true
         }
     }
 
+    /// The second broker may be tolerated. Producers then wait until its new leaders have dropped it.
+    private func addTwoFaults() {
+        let faults = (0..<2).map { _ in world.streams.workload.pick(LastingFault.ofPairs) }
+        let pause = world.streams.workload.chance(1, in: 3) ? 0 : world.streams.workload.span(0, .seconds(12))
+        addStrike(faults[0], at: anyBusyLeader)
+        watch("waits for the second fault", for: pause) { _ in }
+        addStrike(faults[1], at: anyBusyLeader)
+        addProgress(within: max(faults[0].patience, faults[1].patience) + .seconds(5))
+    }
+
     /// Most runs end soon after the cluster has coped. Some last long enough for a wrong recovery of the faulty node.
-    private func addLastingFault(_ fault: LastingFault, at victim: @escaping () -> Machine?) {
+    private func addProgress(within patience: Nanoseconds) {
         let calm = Nanoseconds.seconds(world.streams.workload.chance(1, in: 8) ? 25 : 3)
         var lastTrouble: Nanoseconds = 0
-        addStrike(fault, at: victim)
         script.step("demands progress") { [self] in
-            demandService(within: fault.patience, of: struckAt)
-            if let promise = unkeptPromise(under: fault) {
+            demandService(within: patience, of: struckAt)
+            for (fault, suspects) in strikes {
+                guard let promise = unkeptPromise(under: fault, of: suspects) else { continue }
                 lastTrouble = world.now
-                if world.now > struckAt + fault.patience { fail(promise, fault.rawValue) }
+                if world.now > struckAt + patience { fail(promise, fault.rawValue) }
             }
             return clients.allSatisfy { world.now > max(struckAt, lastTrouble, $0.lastWait) + calm }
         }
     }
 
-    private func unkeptPromise(under fault: LastingFault) -> String? {
+    private func unkeptPromise(under fault: LastingFault, of suspects: [NodeAddress]) -> String? {
         guard !story.strikesController else {
             // Either end of a bridge still has a majority.
             let isGood = quorum.leader.map { fault == .bridge || suspects != [$0.process.address] } ?? false
             return isGood ? nil : "a healthy controller is active"
         }
-        guard let named = image.brokers().first(where: fault.isNamed) else {
+        let stages: [Unfitness.Stage] = story == .twoBrokers ? [.demoted, .tolerated] : [.demoted]
+        let candidates = image.brokers().filter { suspects.contains(address($0.id)) }
+        guard let named = candidates.first(where: { fault.isNamed(by: $0, as: stages) }) else {
             return "the metadata names the broker and the reason"
         }
         return leaders.contains(named.id) ? "an unfit broker leads nothing" : nil
@@ -177,7 +199,9 @@ extension LivenessScene {
     }
 
     private func healthyReplicas(of partition: TopicPartition) -> [NodeID] {
-        (id(of: partition).flatMap(image.partition)?.replicas ?? []).filter(isTrusted)
+        let unreached = strikes.filter { $0.fault == .recordsLost }.flatMap(\.suspects)
+        let replicas = id(of: partition).flatMap(image.partition)?.replicas ?? []
+        return replicas.filter { isTrusted($0) && !unreached.contains(address($0)) }
     }
 
     /// The end of a partition whose healthy replicas let `read_committed` consumers read all that the leader has.

@@ -9,7 +9,7 @@ import Shard
 import StorageEngine
 import Transactions
 
-/// A cluster that must serve its clients while one node stays faulty, and while no operator helps.
+/// A cluster that must serve its clients while one or two nodes stay faulty, and while no operator helps.
 ///
 /// The other scenes end every fault, so a cluster that only waits would pass them. Timeouts have their defaults here.
 final class LivenessScene: Scene, BrokerHost {
@@ -37,6 +37,9 @@ final class LivenessScene: Scene, BrokerHost {
     var wantsMore = true
     /// The nodes outside the healthy core; nil until the story's fault has struck.
     var suspects: [NodeAddress]?
+    /// The story's faults, each with the nodes that may be blamed for it.
+    var strikes: [(fault: LastingFault, suspects: [NodeAddress])] = []
+    /// When the latest of them has struck.
     var struckAt: Nanoseconds = 0
     /// When each partition has changed its leader since the first fault.
     private var moves: [PartitionID: [Nanoseconds]] = [:]
@@ -59,18 +62,26 @@ final class LivenessScene: Scene, BrokerHost {
         ids = (1...Int32(world.options.brokerCount)).map { NodeID($0) }
         partitions = (0..<Int32(3)).map { TopicPartition(topic: LivenessScene.topic, partition: PartitionIndex($0)) }
         shardCount = world.streams.workload.pick([1, 1, 1, 2])
+        let journalByteCount = world.streams.workload.pick([0, 64 << 10])
+        let storyFlags =
+            switch story {
+            case .broker(.journalSlow): ["myelin.journal.dir": "/journal", "myelin.journal.bytes": "\(64 << 10)"]
+            case .twoBrokers:
+                ["offsets.topic.replication.factor": "4", "transaction.state.log.replication.factor": "4"]
+            default: [String: String]()
+            }
         quorum = ControllerQuorum(
             world: world, network: network, voterCount: world.options.voterCount, spareCount: 0,
             flags: [
                 "min.insync.replicas": "2",
-                "myelin.journal.bytes": "\(world.streams.workload.pick([0, 64 << 10]))",
+                "myelin.journal.bytes": "\(journalByteCount)",
                 "offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1",
                 // Everything that deletes by age runs while a clock is wrong.
                 "log.retention.check.interval.ms": "3000", "offsets.retention.check.interval.ms": "3000",
                 "transaction.remove.expired.transaction.cleanup.interval.ms": "3000",
                 "myelin.fitness.quiet.ms": story == .flapping ? "\(Self.quietPeriod / 1_000_000)" : "600000",
                 "leader.imbalance.check.interval.seconds": story == .flapping ? "1" : "300",
-            ], limits: RaftLimits())
+            ].merging(storyFlags) { $1 }, limits: RaftLimits())
         quorum.host = self
         brokerMachines = ids.map(makeMachine)
     }
@@ -95,7 +106,8 @@ final class LivenessScene: Scene, BrokerHost {
         }
         guard let suspects else { return }
         let blamed = ids.filter { !isTrusted($0) }
-        if blamed.count > 1 || blamed.contains(where: { !suspects.contains(address($0)) }) {
+        if blamed.count > (story == .twoBrokers ? 2 : 1) || blamed.contains(where: { !suspects.contains(address($0)) })
+        {
             fail("no healthy broker is demoted or fenced", "brokers \(blamed)")
         }
         for id in partitionIDs where image.partition(id)?.leader != before.partition(id)?.leader { moved(id) }
@@ -148,8 +160,9 @@ final class LivenessScene: Scene, BrokerHost {
             .init(name: "message.timestamp.type", value: world.streams.workload.pick(["CreateTime", "LogAppendTime"])),
         ]
         let count = Int32(partitions.count)
-        _ = submit(
-            CreateTopics([NewTopic(name: Self.topic, partitionCount: count, replicationFactor: 3, configs: configs)]))
+        let factor = Int16(story.replicaCount)
+        let topic = NewTopic(name: Self.topic, partitionCount: count, replicationFactor: factor, configs: configs)
+        _ = submit(CreateTopics([topic]))
     }
 
     private func startClients() {

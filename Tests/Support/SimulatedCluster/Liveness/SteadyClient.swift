@@ -98,9 +98,7 @@ final class SteadyWriter: SteadyClient {
     init(number: Int64, to partition: TopicPartition, as id: TransactionalID? = nil, in scene: LivenessScene) {
         self.partition = partition
         transactionalID = id
-        // A full disk still takes what fits into the last block of a file.
-        let needsBlocks = scene.story == .broker(.diskFull) || scene.story == .flapping
-        key = SharedBytes([UInt8](repeating: UInt8(number), count: needsBlocks ? 4_096 : 1))
+        key = SharedBytes([UInt8](repeating: UInt8(number), count: scene.story.needsLargeRecords ? 4_096 : 1))
         super.init("\(id == nil ? "writes" : "transactions") to \(partition)", number: number, in: scene)
     }
 

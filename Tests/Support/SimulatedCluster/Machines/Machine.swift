@@ -18,6 +18,8 @@ package final class Machine {
     var isDiskFrozen = false
     /// If set, each submitted operation takes about this long, however many are in flight.
     var diskLatency: Nanoseconds?
+    /// If set, each durable write to a broker's journal volume takes this much longer.
+    var journalLatency: Nanoseconds?
     /// How many operations wait for `diskLatency` to pass.
     private var delayedCount = 0
     private var counted = FaultCounts()
@@ -107,6 +109,7 @@ package final class Machine {
         slowDisk(0, for: 0)
         isDiskFrozen = false
         diskLatency = nil
+        journalLatency = nil
         process?.goOn()
         boot()
     }

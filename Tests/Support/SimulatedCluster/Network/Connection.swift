@@ -15,7 +15,7 @@ package final class Connection {
     private var lossHandlers: [(() -> Void)?] = [nil, nil]
 
     private struct Lane {
-        var frames: [(arrival: Nanoseconds, deliver: () -> Void)] = []
+        var frames: [(arrival: Nanoseconds, byteCount: Int, deliver: () -> Void)] = []
         var start = 0
         var lastArrival: Nanoseconds = 0
         /// A frame was lost: what is sent after it does not arrive either.
@@ -46,7 +46,9 @@ package final class Connection {
     }
 
     /// Sends one frame; `deliver` runs at the other end, in order, unless the connection breaks first.
-    package func send(from process: SimulatedProcess, _ deliver: @escaping () -> Void) {
+    ///
+    /// - Parameter byteCount: Matters only on a path that loses large packets.
+    package func send(from process: SimulatedProcess, byteCount: Int = 0, _ deliver: @escaping () -> Void) {
         guard let source = end(process), isOpen[source], !lanes[source].isBroken else { return }
         let world = network.world
         if world.has(.loss), world.streams.network.chance(world.options.lostOf1000, in: 20_000) {
@@ -57,7 +59,7 @@ package final class Connection {
         let arrival = max(
             lanes[source].lastArrival + 1, world.now + world.streams.network.tailed(world.options.latency))
         lanes[source].lastArrival = arrival
-        lanes[source].frames.append((arrival, deliver))
+        lanes[source].frames.append((arrival, byteCount, deliver))
         world.after(arrival - world.now) { [weak self] in self?.pump(source) }
     }
 
@@ -127,7 +129,9 @@ package final class Connection {
         while lanes[source].start < lanes[source].frames.count {
             let frame = lanes[source].frames[lanes[source].start]
             guard isOpen[1 - source], frame.arrival <= world.now else { return }
-            if network.isCut(path.source, path.target) { return wait(source) }
+            if network.isCut(path.source, path.target) || network.losesFrame(of: frame.byteCount, on: path) {
+                return wait(source)
+            }
             if let end = network.clogEnd(path) {
                 return world.after(end - world.now) { [weak self] in self?.pump(source) }
             }

@@ -5,12 +5,17 @@ import Primitives
 /// Messages between the processes of a run: datagrams, which may be lost, doubled and out of order, and
 /// connections, which deliver in order or break.
 package final class Network {
+    private static let packetByteCount = 1_500
+
     let world: World
     /// Who lives at an address now.
     private var processes: [NodeAddress: SimulatedProcess] = [:]
     /// Directed pairs between which nothing passes, and since when.
     private var cuts: [Path: Nanoseconds] = [:]
     private var clogs: [Path: Nanoseconds] = [:]
+    /// Paths that lose large packets: those of replication's streams, and those of the calls between brokers.
+    private var narrowStreams: Set<Path> = []
+    private var narrowCalls: Set<Path> = []
     /// Brokers whose Kafka port does not answer the probes of other brokers.
     var closedClientPorts: Set<NodeAddress> = []
     /// In the order in which they were made.
@@ -70,7 +75,24 @@ package final class Network {
         cut(right, left)
     }
 
+    /// Lets no more than one packet's bytes pass at once from any of `sources` to any of `targets`, until `heal`.
+    func narrow(_ sources: [NodeAddress], _ targets: [NodeAddress], sparingCalls: Bool = false) {
+        let paths = sources.flatMap { source in targets.map { Path(source: source, target: $0) } }
+        narrowStreams.formUnion(paths)
+        if !sparingCalls { narrowCalls.formUnion(paths) }
+    }
+
+    func losesFrame(of byteCount: Int, on path: Path) -> Bool {
+        byteCount > Self.packetByteCount && narrowStreams.contains(path)
+    }
+
+    func losesCall(of byteCount: @autoclosure () -> Int, on path: Path) -> Bool {
+        narrowCalls.contains(path) && byteCount() > Self.packetByteCount
+    }
+
     package func heal() {
+        narrowStreams = []
+        narrowCalls = []
         closedClientPorts = []
         cuts = [:]
         clogs = [:]

@@ -126,7 +126,7 @@ package struct SwarmOptions: Sendable {
     /// The ordinary faults only vary the state in which the lasting one finds the cluster.
     private mutating func shorten(for story: LivenessStory, using entropy: inout Entropy) {
         voterCount = story.strikesController ? 3 : entropy.pick([1, 1, 1, 3])
-        brokerCount = entropy.pick([3, 3, 3, 4])
+        brokerCount = story == .twoBrokers ? 5 : entropy.pick([3, 3, 3, 4])
         // This story counts moves, so no other broker's quiet period may end during it.
         disturbed = story == .flapping ? 0 : entropy.span(0, .seconds(2))
         faultInterval = .seconds(3)
