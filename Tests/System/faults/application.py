@@ -14,7 +14,6 @@ from harness.cluster import Cluster
 from harness.waiting import PATIENCE, turns_until
 
 TIMEOUTS = {"default": {}, "short": SHORT_TIMEOUTS}
-PARTITIONS = 3
 # Few records cost little CPU time, and large ones soon use up the space that a broker has preallocated.
 RATE = 12
 RECORD_BYTES = 16_000
@@ -26,7 +25,9 @@ class Application(clients.Clients):
     """A producer, a group's member and a transactional producer, whose coordinator is the broker `victim`."""
 
     def __init__(self, folder: Path, cluster: Cluster, timeouts: str, victim: int, debug: str) -> None:
-        super().__init__(folder / timeouts, cluster.bootstrap, timeouts, PARTITIONS, RATE, RECORD_BYTES, producers=1)
+        # Every broker leads one partition of each topic, and has a replica of all.
+        broker_count = len(cluster.nodes("broker"))
+        super().__init__(folder / timeouts, cluster.bootstrap, timeouts, broker_count, RATE, RECORD_BYTES, producers=1)
         self.cluster = cluster
         self.topics = [self.topic, f"{self.topic}-transactions"]
 
@@ -42,7 +43,7 @@ class Application(clients.Clients):
 
     def start(self) -> "Application":
         for topic in self.topics:
-            self.cluster.create(topic, PARTITIONS, **{"min.insync.replicas": "2"})
+            self.cluster.create(topic, self.partitions, replicas=self.partitions, **{"min.insync.replicas": "2"})
         super().start()
         with closing(self._consumer()) as consumer:
             consumer.commit(offsets=[TopicPartition(self.topic, 0, IDLE_OFFSET)], asynchronous=False)
@@ -53,7 +54,7 @@ class Application(clients.Clients):
         by_kind = checker.History(history.load(self.folder)).by_kind
         sent = {checker.who(event) for event in by_kind[history.Sent] if event.time > since}
         missing = []
-        for partition in range(PARTITIONS):
+        for partition in range(self.partitions):
             written = [event.offset for event in by_kind[history.Acknowledged]
                        if event.partition == partition and checker.who(event) in sent and event.offset != history.UNKNOWN]
             if not written:
@@ -69,7 +70,7 @@ class Application(clients.Clients):
         """Stops the clients, reads what the cluster has, and returns a sentence for each kind of violation."""
         wrong = self._end(list(self.processes))
         with closing(clients.recorder(self.folder, "log")) as recorder:
-            clients.read_log(self.cluster, self.topic, PARTITIONS, recorder)
+            clients.read_log(self.cluster, self.topic, self.partitions, recorder)
         events = history.load(self.folder)
         with closing(self._consumer()) as consumer:
             anomalies = checker.check(events) + checker.transactions(events, self._read_transactions(consumer))
@@ -83,10 +84,10 @@ class Application(clients.Clients):
         return wrong
 
     def _read_transactions(self, consumer: Consumer) -> dict[int, list[int]]:
-        read: dict[int, list[int]] = {partition: [] for partition in range(PARTITIONS)}
+        read: dict[int, list[int]] = {partition: [] for partition in range(self.partitions)}
         ended: set[int] = set()
         consumer.assign([TopicPartition(self.topics[1], partition, OFFSET_BEGINNING) for partition in read])
-        for _ in turns_until(lambda: len(ended) == PARTITIONS, "every transaction has ended and is read"):
+        for _ in turns_until(lambda: len(ended) == self.partitions, "every transaction has ended and is read"):
             if (message := consumer.poll(0.1)) is None:
                 continue
             if message.error() is None:

@@ -4,6 +4,7 @@
 import errno
 import os
 import resource
+import shutil
 import signal
 import threading
 from collections.abc import Callable, Iterator
@@ -19,6 +20,7 @@ Node = dict[str, Any]
 Fault = Callable[[Cluster, Node], AbstractContextManager[None]]
 
 SLOW_WRITES_PER_SECOND = 8
+JOURNAL_FOLDER = "myelin.journal.dir"
 
 
 # MARK: Disks
@@ -42,7 +44,7 @@ def disk_full(_: Cluster, node: Node) -> Iterator[None]:
 def disk_read_only(_: Cluster, node: Node) -> Iterator[None]:
     """ext4 meets an error and refuses all writes. A plain remount would fail because of the open files."""
     faults.command("mount", "-o", "remount,errors=remount-ro", node["disk"])
-    name = Path("/sys/dev/block", device(node)).resolve().name
+    name = Path("/sys/dev/block", device(node["disk"])).resolve().name
     Path("/sys/fs/ext4", name, "trigger_fs_error").write_text("torture")
     yield
 
@@ -56,16 +58,40 @@ def disk_frozen(_: Cluster, node: Node) -> Iterator[None]:
         faults.command("fsfreeze", "-u", node["disk"])
 
 
+def disk_slow(_: Cluster, node: Node) -> AbstractContextManager[None]:
+    return throttled(node, node["disk"])
+
+
+def journal_slow(cluster: Cluster, node: Node) -> AbstractContextManager[None]:
+    return throttled(node, cluster.settings[JOURNAL_FOLDER].format(**node))
+
+
 @contextmanager
-def disk_slow(_: Cluster, node: Node) -> Iterator[None]:
+def journal_volume(cluster: Cluster, broker: int, folder: Path) -> Iterator[None]:
+    """Puts the journals of a cluster that has not started into `folder`, and those of one broker on their own device."""
+    cluster.settings[JOURNAL_FOLDER] = f"{folder}/{{role}}-{{id}}"
+    volume, image = folder / f"broker-{broker}", folder / "volume.img"
+    volume.mkdir(parents=True)
+    faults.command("truncate", "-s", "400M", image)
+    faults.command("mkfs.ext4", "-q", image)
+    faults.command("mount", "-o", "loop", image, volume)
+    try:
+        yield
+    finally:
+        faults.command("umount", "-l", volume)
+        shutil.rmtree(folder)
+
+
+@contextmanager
+def throttled(node: Node, volume: str) -> Iterator[None]:
     """The limit binds only this process on this device, so a later user of the loop device does not inherit it."""
     group = needs.disk_throttle() / f"myelin-torture-{node['pid']}"
     group.mkdir()
     try:
         if (group / "io.max").exists():
-            (group / "io.max").write_text(f"{device(node)} wiops={SLOW_WRITES_PER_SECOND}")
+            (group / "io.max").write_text(f"{device(volume)} wiops={SLOW_WRITES_PER_SECOND}")
         else:
-            (group / "blkio.throttle.write_iops_device").write_text(f"{device(node)} {SLOW_WRITES_PER_SECOND}")
+            (group / "blkio.throttle.write_iops_device").write_text(f"{device(volume)} {SLOW_WRITES_PER_SECOND}")
         (group / "cgroup.procs").write_text(str(node["pid"]))
         yield
     finally:
@@ -82,9 +108,9 @@ def all_disks_slow(cluster: Cluster, _: Node) -> Iterator[None]:
         yield
 
 
-def device(node: Node) -> str:
-    assert os.path.ismount(node["disk"]), "the fault would hit the machine's own disk"
-    number = os.stat(node["disk"]).st_dev
+def device(volume: str) -> str:
+    assert os.path.ismount(volume), "the fault would hit the machine's own disk"
+    number = os.stat(volume).st_dev
     return f"{os.major(number)}:{os.minor(number)}"
 
 
@@ -124,6 +150,14 @@ def cut_off(*roles: str, still_sends: bool = False) -> Fault:
         outgoing = [] if still_sends else hosts
         return filtered(node, faults.chain("input", "saddr", hosts), faults.chain("output", "daddr", outgoing))
     return fault
+
+
+def wrong_mtu(cluster: Cluster, node: Node) -> AbstractContextManager[None]:
+    """The paths between the node and the other brokers carry smaller packets than their interfaces send."""
+    hosts = ", ".join(other["host"] for other in cluster.nodes("broker") if other["host"] != node["host"])
+    return filtered(node, *(
+        f"chain {hook} {{ type filter hook {hook} priority 0;\nip {field} {{ {hosts} }} meta length gt 1000 drop\n}}"
+        for hook, field in (("input", "saddr"), ("output", "daddr"))))
 
 
 def client_port(verdict: str) -> Fault:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The rows of Tests/System/faults/lasting: one fault each, and what the cluster must do about it."""
+"""The rows of Tests/System/faults/lasting: one kind of fault each, and what the cluster must do about it."""
 
 from dataclasses import dataclass
 from enum import Enum, auto
@@ -11,6 +11,8 @@ class Course(Enum):
     BROKER_HANDS_OVER = auto()
     # The fault hits the active controller. Clients need one only for an election, so a broker is killed as well.
     CONTROLLER_HANDS_OVER = auto()
+    # Another broker has had the same fault before. Every partition has four replicas, so two healthy ones remain.
+    SECOND_BROKER_HANDS_OVER = auto()
     NOTHING_MOVES = auto()
     COMES_AND_GOES = auto()
 
@@ -29,6 +31,7 @@ class Row:
     disks: bool = False
     namespaces: bool = False
     clocks: bool = False
+    journal_volume: bool = False
 
 
 ROWS = [
@@ -36,9 +39,12 @@ ROWS = [
     Row("disk-read-only", faults.disk_read_only, "disk_failed", disks=True),
     Row("disk-frozen", faults.disk_frozen, "disk_frozen", disks=True),
     Row("disk-slow", faults.disk_slow, "disk_slow", gap_max=30, disks=True),
+    Row("journal-slow", faults.journal_slow, "disk_slow", gap_max=30, disks=True, journal_volume=True),
+    Row("two-disks-full", faults.disk_full, "disk_full", Course.SECOND_BROKER_HANDS_OVER, gap_max=15, disks=True),
     Row("no-descriptors", faults.no_descriptors, "out_of_descriptors"),
     Row("wrong-clock", faults.wrong_clock, "wrong_clock", clocks=True),
     Row("cut-from-brokers", faults.cut_off("broker"), "cut_off_from_brokers", namespaces=True),
+    Row("wrong-mtu", faults.wrong_mtu, "cut_off_from_brokers", namespaces=True),
     Row("cut-from-controllers", faults.cut_off("controller"), namespaces=True),
     Row("cut-from-nodes", faults.cut_off("broker", "controller"), namespaces=True),
     Row("sends-only", faults.cut_off("broker", "controller", still_sends=True), namespaces=True),
