@@ -121,10 +121,14 @@ package struct FitnessJudge {
 
     private func isSlow(_ symptoms: Symptoms) -> Bool { symptoms.diskMilliseconds > settings[.slowDiskMilliseconds] }
 
-    /// A disk that is known to be slow is no measure, or it would hide the next one.
+    /// A disk that is known to be slow is no measure, or it would hide the next one. Nor does the next one clear it.
     private func isSlowerThanOthers(_ symptoms: Symptoms) -> Bool {
-        let times = others.filter { ![.diskSlow, .diskFrozen].contains(image.fault(of: $0.key)) }
-            .map(\.value.symptoms.diskMilliseconds).sorted()
+        let slowness: [Unfitness.Reason] = [.diskSlow, .diskFrozen]
+        func isKnownSlow(_ id: NodeID) -> Bool { image.fault(of: id).map(slowness.contains) ?? false }
+        let measures = others.filter { id, history in
+            !isKnownSlow(id) && !(isKnownSlow(broker.id) && history.suspicions.keys.contains(where: slowness.contains))
+        }
+        let times = measures.values.map(\.symptoms.diskMilliseconds).sorted()
         return !times.isEmpty && symptoms.diskMilliseconds / Self.slownessFactor >= times[times.count / 2]
     }
 
@@ -161,8 +165,8 @@ package struct FitnessJudge {
         return history.hadNothingToMove ? nil : Unfitness(known.reason, .recovering)
     }
 
-    /// A fault that brokers share begins and ends for all of them in one step. Otherwise all leaderships would gather on
-    /// the broker whose heartbeat is the last to confirm the fault, or the first to end it.
+    /// A fault that brokers share begins and ends for all of them in one step. Otherwise all leaderships would gather
+    /// on the broker whose heartbeat is the last to confirm the fault, or the first to end it.
     private func companions(in unfitness: Unfitness?) -> [(BrokerRecord, Unfitness)] {
         guard unfitness != broker.unfitness else { return [] }
         let fault = unfitness.flatMap { $0.stage == .recovering ? nil : $0.reason }
