@@ -58,15 +58,14 @@ package final class PeerProbes {
 
     /// Probes a broker that has not answered another call, so that the controller learns of a broken path to it.
     func suspect(_ broker: NodeID) {
-        guard broker != shard.node.id else { return }
         results[broker]?.hasAnsweredPadding = false
         if suspects.count < Self.targetCountMax { suspects.insert(broker) }
     }
 
-    /// - Parameter silentFollowers: The brokers that do not answer this one's records.
+    /// - Parameter silentFollowers: The brokers that do not answer this one's records. They make the probes larger, but
+    ///   add no targets. Otherwise one faulty rack would fail most probes of a healthy broker.
     func run(silentFollowers: Set<NodeID>) {
         round += 1
-        for follower in silentFollowers.sorted() { suspect(follower) }
         suspects = suspects.filter { shard.image.broker($0)?.isActive == true }
         let usual = targets()
         let targets = usual + suspects.subtracting(usual.map(\.id)).sorted().compactMap { shard.image.broker($0) }
@@ -130,12 +129,13 @@ package final class PeerProbes {
         shard.ask(
             BrokerShard.controllerShard,
             { shard, reply in
-                for broker in request.suspects { shard.duties?.membership?.fitness.peers.suspect(broker) }
+                let peers = shard.duties?.membership?.fitness.peers
+                for broker in request.suspects { peers?.results[broker]?.hasAnsweredPadding = false }
                 var response = Replicas.ProbeResponse()
                 response.isCallerFenced =
                     shard.imageOffset > request.metadataOffset && shard.image.broker(request.broker)?.isFenced == true
                 // A closed port explains the silence, and the probes will also show when it is open again.
-                let caller = shard.duties?.membership?.fitness.peers.report.first { $0.broker == request.broker }
+                let caller = peers?.report.first { $0.broker == request.broker }
                 response.hearsSilentHost =
                     !request.silentHosts.isEmpty && caller?.acceptsClients != false
                     && shard.duties?.clientNetwork?.survey(among: request.silentHosts) == .heard

@@ -266,6 +266,8 @@ package final class Replicator {
     private func connect(_ broker: FollowingBroker) {
         guard case .down = broker.link, broker.connectTimer == nil, let links else { return }
         guard let known = shard.image.broker(broker.id), let rpc = known.rpc, !known.isFenced else {
+            // The fence explains the silence, which must not count against the broker when it returns.
+            broker.silence = FollowerSilence()
             return connectLater(broker)
         }
         broker.link = .opening

@@ -102,13 +102,15 @@ package struct FitnessJudge {
     }
 
     /// Whether this broker has dropped two silent followers, or two leaders have dropped it. That shows a fault which
-    /// lets probes pass. A drop does not count if a disk or another broker's known fault explains it.
+    /// lets probes pass. A drop does not count if a disk, or another broker's fault or failed probes explain it.
     private func failsToReplicate(_ symptoms: Symptoms) -> Bool {
         let reports = reports(with: symptoms)
         guard reports.values.contains(where: { $0.droppedFollowers != nil }) else { return false }
+        let probes = Dictionary(grouping: reports.values.flatMap(\.peers), by: \.broker)
         let sound = reports.filter { id, report in
-            !isSlow(report) && !report.faults.contains(where: \.delaysReplication)
-                && (id == broker.id || image.fault(of: id)?.delaysReplication != true)
+            let isCutOff = mostFail(probes[id] ?? [], \.answers)
+            return !isSlow(report) && !report.faults.contains(where: \.delaysReplication)
+                && (id == broker.id || !isCutOff && image.fault(of: id)?.delaysReplication != true)
         }
         let paths = BrokenPaths(sound.mapValues { ($0.droppedFollowers ?? []).filter { sound[$0] != nil } }, on: image)
         return paths.count(at: broker.id) >= 2 && paths.blames(broker.id)
@@ -121,14 +123,15 @@ package struct FitnessJudge {
 
     private func isSlow(_ symptoms: Symptoms) -> Bool { symptoms.diskMilliseconds > settings[.slowDiskMilliseconds] }
 
-    /// A disk that is known to be slow is no measure, or it would hide the next one. Nor does the next one clear it.
+    /// A disk that is known to be slow would hide the next one, so it is a measure only if there is no other. Nor does
+    /// the next one clear it.
     private func isSlowerThanOthers(_ symptoms: Symptoms) -> Bool {
         let slowness: [Unfitness.Reason] = [.diskSlow, .diskFrozen]
         func isKnownSlow(_ id: NodeID) -> Bool { image.fault(of: id).map(slowness.contains) ?? false }
         let measures = others.filter { id, history in
             !isKnownSlow(id) && !(isKnownSlow(broker.id) && history.suspicions.keys.contains(where: slowness.contains))
         }
-        let times = measures.values.map(\.symptoms.diskMilliseconds).sorted()
+        let times = (measures.isEmpty ? others : measures).values.map(\.symptoms.diskMilliseconds).sorted()
         return !times.isEmpty && symptoms.diskMilliseconds / Self.slownessFactor >= times[times.count / 2]
     }
 

@@ -10,7 +10,7 @@ extension Replicas {
         public var metadataOffset = Offset.zero  // field 2
         /// Addresses of clients that have stopped answering the caller. Empty while any client answers.
         public var silentHosts: [String] = []  // field 3
-        /// The brokers that do not answer the caller. The receiver probes them too.
+        /// The brokers that do not answer the caller. The receiver pads its own probes of them.
         public var suspects: [NodeID] = []  // field 4
         /// Makes the request larger than a packet, as a frame of records is. The receiver ignores it.
         public var padding = SharedBytes.empty  // field 5

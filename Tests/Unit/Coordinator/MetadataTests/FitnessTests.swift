@@ -189,6 +189,17 @@ struct FitnessTests {
         #expect(ward.first == nil)
     }
 
+    @Test("a leader is not blamed for followers that fail the probes of other brokers")
+    func unreachableFollowers() throws {
+        var ward = try Ward(racks: ["a", "b", "b", "c", "c", "a", "a"])
+        let failures = [2, 3].map { Symptoms.Peer(NodeID($0), answers: false) }
+        let successes = [1, 6, 7].map { Symptoms.Peer(NodeID($0), answers: true) }
+        for id: Int32 in [4, 5] { ward.symptoms[id] = Symptoms(peers: failures + successes) }
+        ward.symptoms[1] = Symptoms(droppedFollowers: [NodeID(2), NodeID(3)])
+        try ward.pass(seconds: 20)
+        #expect(ward.first == nil)
+    }
+
     @Test("a tolerated broker hands over its leaderships for good, and stays in sync")
     func secondFault() throws {
         var ward = try Ward(racks: ["a", "b", "c", "a", "b", "c"])
@@ -239,6 +250,19 @@ struct FitnessTests {
         }
         #expect(ward.stages == [.demoted, .tolerated, nil])
         #expect(ward.leader == 3)
+    }
+
+    @Test("a disk that stalls is fenced, even if all other disks are known to be slow")
+    func stallAmongSlowDisks() throws {
+        var ward = try Ward()
+        for id: Int32 in [1, 2] {
+            ward.symptoms[id] = Symptoms(diskMilliseconds: 500)
+            try ward.pass(seconds: 11)
+        }
+        ward.symptoms[3] = Symptoms(faults: [.diskFrozen], diskMilliseconds: 5_000)
+        ward.wantingFence = [3]
+        try ward.pass(seconds: 1)
+        #expect(ward.fenced == [3])
     }
 
     @Test("only one rack is demoted at a time")
