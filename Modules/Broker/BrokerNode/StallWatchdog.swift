@@ -8,23 +8,17 @@ internal import Settings
 internal import Shard
 internal import Transport
 
-/// Sends the broker's heartbeats from a thread of its own while the shard that sends them is blocked on the disk.
+/// Sends the broker's heartbeats from a thread of its own while the shard that sends them is busy or blocked on the disk.
 ///
-/// The controller then knows why the broker is silent, and can compare it with the others. Once the broker is fenced,
-/// the watchdog disconnects its clients, which would otherwise wait for their own timeouts. It logs nothing, because
-/// the log may be on the same disk.
+/// `HeartbeatStandIn` decides what they say. Once a blocked broker is fenced, the watchdog disconnects its clients,
+/// which would otherwise wait for their own timeouts. It logs nothing, because the log may be on the same disk.
 final class StallWatchdog: @unchecked Sendable {
     // Proof of @unchecked: the variables are touched on `loop` only.
-    /// How late a heartbeat may be, and the pause between two that are sent from here.
-    private static let latenessMilliseconds: Int64 = 400
-    /// After this long the broker asks to be fenced.
-    private static let fenceMilliseconds: Int64 = 3_000
-
     private let group: ShardLoopGroup
     private let identity: BrokerIdentity
     private let sockets: ClientSockets
     private var timer: ShardTimer?
-    /// Present from the moment that the shard was seen blocked, until its next heartbeat.
+    /// Present from the moment that the shard was late, until its next heartbeat.
     private var client: ControllerClient?
 
     private var loop: ShardLoop { group.loops[0] }
@@ -54,16 +48,17 @@ final class StallWatchdog: @unchecked Sendable {
 
     private func awaitNext(after last: BrokerHeartbeat, from thread: WatchedThread) {
         standDown()
-        guard last.symptoms != nil, !last.wantsShutdown else { return }
         let due = loop.now.advanced(byMilliseconds: Int64(identity.settings[.brokerHeartbeatIntervalMilliseconds]))
-        check(thread, after: last, due: due)
+        if let standIn = HeartbeatStandIn(after: last, due: due) { check(thread, with: standIn) }
     }
 
-    private func check(_ thread: WatchedThread, after last: BrokerHeartbeat, due: Instant) {
-        timer = loop.schedule(at: max(due, loop.now).advanced(byMilliseconds: Self.latenessMilliseconds)) { [self] in
-            if client == nil, thread.waitsForDisk { connect() }
-            send(like: last, blockedMilliseconds: loop.now.milliseconds(since: due))
-            check(thread, after: last, due: due)
+    private func check(_ thread: WatchedThread, with standIn: HeartbeatStandIn) {
+        timer = loop.schedule(at: standIn.nextCheck) { [self] in
+            var standIn = standIn
+            if let heartbeat = standIn.heartbeat(at: loop.now, waitsForDisk: thread.waitsForDisk) {
+                send(heartbeat, isBlocked: standIn.isBlocked)
+            }
+            check(thread, with: standIn)
         }
     }
 
@@ -72,18 +67,13 @@ final class StallWatchdog: @unchecked Sendable {
         client = ControllerClient(
             bootstrap: servers.endpoints.map { NetworkAddress(host: $0.host, port: Int($0.port)) }, node: identity.id,
             clusterID: ClusterID(identity.clusterID), loop: loop, entropy: .fromSystem())
-        client?.start()
+        client?.startWithoutMetadata()
     }
 
-    private func send(like last: BrokerHeartbeat, blockedMilliseconds: Int64) {
-        var heartbeat = last
-        heartbeat.loads = nil
-        heartbeat.systemTime = nil
-        heartbeat.wantsFence = last.wantsFence || blockedMilliseconds >= Self.fenceMilliseconds
-        heartbeat.symptoms = Symptoms(
-            faults: [.diskFrozen], diskMilliseconds: max(blockedMilliseconds, last.symptoms?.diskMilliseconds ?? 0))
+    private func send(_ heartbeat: BrokerHeartbeat, isBlocked: Bool) {
+        if client == nil { connect() }
         client?.submit(heartbeat) { [sockets] result in
-            if case .success(.success(let status)) = result, status.isFenced { sockets.disconnectAll() }
+            if isBlocked, case .success(.success(let status)) = result, status.isFenced { sockets.disconnectAll() }
         }
     }
 }

@@ -55,7 +55,24 @@ extension LeaderReplica {
         }
     }
 
+    /// Whether the passing of time changes nothing, so that the caller needs no timer for this partition. Only an append,
+    /// an answer, a new link or a new assignment ends that. A follower that is away does not, unless it holds up the
+    /// high watermark.
+    public var isSettled: Bool {
+        guard newerEpoch == nil else { return true }
+        return proposal == nil && !assignment.awaitsConfirmation && followers.allSatisfy(isSettled)
+    }
+
     // MARK: Helpers
+
+    private func isSettled(_ follower: FollowerProgress) -> Bool {
+        if case .resting = follower.phase { return false }
+        guard !hasNext(for: follower.node) else { return false }
+        guard assignment.inSync.contains(follower.node) else {
+            return !follower.isMatched || assignment.ineligible.contains(follower.node)
+        }
+        return follower.refusesSince == nil && reached(follower) >= logEnd
+    }
 
     private func brokerEpoch(of replica: NodeID) -> Int64 { followers.first { $0.node == replica }?.brokerEpoch ?? -1 }
 

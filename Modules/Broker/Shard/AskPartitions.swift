@@ -78,7 +78,7 @@ extension BrokerShard {
         askPartitions(
             items.map { (id: $0.id, item: $0) },
             { shard, partition, asked, reply in
-                guard let partition else {
+                guard let partition = partition ?? asked.id.flatMap(shard.updates.openEarly) else {
                     return reply(.failure(asked.id == nil ? .unknownTopicOrPartition : .notLeaderOrFollower))
                 }
                 if let failure = partition.readFailure(in: asked.epoch, mustLead: mustLead) {

@@ -32,6 +32,8 @@ package struct BrokerLimits: Sendable {
     package var resumeOutputByteCount = 1 << 20
     /// The most partitions that begin a segment before the shard pauses them. Each takes as long as dozens of appends.
     package var rollCountMax = 4
+    /// The most partitions that one `SlicedWork` handles in a turn. Opening that many logs takes some ten milliseconds.
+    package var sliceStepCountMax = 128
     /// How long batches avoid the object store when a `RelayBreaker` first opens.
     package var relayRestMillisecondsMin: Int64 = 5_000
     /// The shortest request timeout with which a producer without idempotence waits for the object store. It is

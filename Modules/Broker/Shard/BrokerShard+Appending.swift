@@ -68,7 +68,7 @@ extension BrokerShard {
         case .refused(let code): return reply(.failure(.unauthorized(code)))
         }
         // The partition exists, but this broker no longer has a replica of it.
-        guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
+        guard let partition = partitions[id] ?? updates.openEarly(id) else { return reply(.failure(.notLeader)) }
         partition.preload()
         guard var acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
         var timeout = records.terms.timeoutMilliseconds

@@ -24,6 +24,7 @@ extension BrokerShard {
             }
         }
         partitions = [:]
+        updates.abandon()
         // A journal that stays is replayed at the next start, which does no harm.
         if isClean { try? synchronizer.close() }
         do throws(MetadataFault) {

@@ -28,11 +28,14 @@ extension BrokerShard {
             Self.controllerShard,
             { shard, reply in
                 guard let port = shard.duties?.controllerPort else { return reply(.failure(.unavailable(nil))) }
-                port.submit(command) { result in
-                    // Publications are ahead of this in each mailbox, so they are applied before it is answered.
-                    shard.askAll({ $1(()) }) { (_: [Void]) in reply(result) }
-                }
+                port.submit(command) { result in shard.whenAllHaveApplied { reply(result) } }
             }, then: continuation)
+    }
+
+    /// Calls `done` once every shard has applied the publications so far. Runs on the controller's shard, so that the
+    /// publications are ahead of this question in each mailbox.
+    func whenAllHaveApplied(_ done: @escaping () -> Void) {
+        askAll({ shard, reply in shard.updates.whenApplied { reply(()) } }) { (_: [Void]) in done() }
     }
 
     /// Replies once every shard has all metadata that the controller had committed at the time of the call.
@@ -45,7 +48,11 @@ extension BrokerShard {
     package func distribute(_ publication: MetadataPublication) {
         duties?.journal.note(publication.delta, upTo: publication.nextOffset)
         duties?.metadataTerm = publication.term
-        askAll({ shard, reply in reply(shard.apply(publication)) }) { [self] (_: [Void]) in
+        askAll({ shard, reply in
+            shard.apply(publication)
+            shard.updates.whenApplied { reply(()) }
+        }) { [self] (_: [Void]) in
+            duties?.appliedOffset = publication.nextOffset
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }
             duties?.followStore(publication.delta, on: self)
             if image.hasOpenErasures { duties?.erasuresAreOpen?() }
@@ -58,9 +65,9 @@ extension BrokerShard {
         return broker.isInControlledShutdown && !broker.isFenced
     }
 
-    /// Brings this shard's partitions in line with newly published metadata.
-    func apply(_ publication: MetadataPublication) {
-        let wasRegistered = isRegistered
+    /// Takes newly published metadata. The rules for clients apply at once, and the partitions follow in slices.
+    private func apply(_ publication: MetadataPublication) {
+        let (wasRegistered, topicsBefore) = (isRegistered, image.catalog)
         image = publication.image
         imageOffset = publication.nextOffset
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
@@ -79,48 +86,16 @@ extension BrokerShard {
             ClientRuleChanges(
                 hasQuotas: !publication.delta.quotas.isEmpty, hasSecurity: publication.delta.hasOtherSecurity,
                 hasMetricsSubscriptions: publication.delta.configs.contains(where: \.isOfClientMetrics)))
-        let reconfigured = partitions(configuredBy: publication.delta.configs)
-        // Update the settings before any in-sync set is evaluated. With an outdated minimum, a leader could commit
-        // records that no other replica has.
-        for partition in reconfigured {
-            let settings = PartitionSettings(configs, topic: partition.topic)
-            usage?.prepare(partition, for: settings)
-            partition.settings = settings
-            // From now on, records are acknowledged as soon as they count as written.
-            if partition.settings.writeCaching { resources.buffers.flush(partition) }
-        }
-        for partition in publication.delta.tiers.compactMap({ partitions[$0] }) {
-            roles.noteTier(of: partition)
-            mirrors.startMoved(of: partition)
-        }
-        maintenance.maintainSoon(reconfigured.map(\.id))
         groups.follow(publication.delta)
-        for topic in publication.delta.removedTopics { replicas.remove(topic) }
-        if !publication.delta.removedTopics.isEmpty { queues.forgetDeletedTopics() }
         if isFaulty != image.isFaulty(node.id) {
             isFaulty.toggle()
-            for partition in partitions.values { partition.wakeWatchers() }
+            walk(partitions.values) { $0.wakeWatchers() }
         }
-        if !publication.delta.brokers.isEmpty {
-            roles.reassignLed(with: Set(publication.delta.brokers))
-            replicator.changed(publication.delta.brokers)
-        }
-        for topic in publication.delta.topics {
-            let settings = PartitionSettings(configs, topic: topic.name)
-            for partition in topic.partitions {
-                replicas.apply(partition, of: topic, settings, hasPast: !wasRegistered)
-            }
-        }
-        for partition in reconfigured where partition.isLeader {
-            guard let image = image.partition(partition.id), image.leaderEpoch == partition.leaderEpoch else {
-                continue
-            }
-            roles.reassign(partition, image)
-        }
-        tierWriter.follow(publication.delta, reconfigured: reconfigured)
+        updates.follow(publication.delta, from: topicsBefore, wasRegistered: wasRegistered)
+        if !publication.delta.removedTopics.isEmpty { queues.forgetDeletedTopics() }
+        replicator.changed(publication.delta.brokers)
+        tierWriter.follow(publication.delta)
         mirrors.follow(publication.delta)
-        if isRegistered, !wasRegistered { replicas.deleteDepartedReplicas() }
-        replicas.removeDeleted()
     }
 
     /// Puts the rules for clients in the current image into effect.
@@ -131,11 +106,6 @@ extension BrokerShard {
         let erased = erasureFilter.follow(image, node.registry)
         if !erased.isEmpty { tierReader.forget(erased) }
         frontEnd?.metadataChanged(changes)
-    }
-
-    private func partitions(configuredBy resources: some Sequence<ConfigResource>) -> [Partition] {
-        if resources.contains(where: \.isOfBrokers) { return Array(partitions.values) }
-        return partitions(ofTopics: Set(resources.compactMap(\.topicName)))
     }
 
     /// This shard's partitions of the topics, by topic name and index.
@@ -169,10 +139,5 @@ extension ConfigResource {
     fileprivate var isOfClientMetrics: Bool {
         if case .clientMetrics = self { return true }
         return false
-    }
-
-    fileprivate var topicName: String? {
-        if case .topic(let name) = self { return name }
-        return nil
     }
 }

@@ -89,6 +89,7 @@ package final class BrokerShard {
     private(set) lazy var tierReader = TierReader(shard: self)
     package private(set) lazy var mirrors = Mirrors(shard: self)
     package private(set) lazy var replicas = LocalReplicas(shard: self)
+    private(set) lazy var updates = ReplicaUpdates(shard: self)
     package private(set) lazy var groups = Coordinators<GroupCoordinator>(shard: self)
     package private(set) lazy var transactions = Coordinators<TransactionCoordinator>(shard: self)
     package private(set) lazy var producerIDs = ProducerIDs(shard: self)
@@ -308,6 +309,7 @@ extension BrokerShard {
 
     /// Prepares to stop: ends long polls and stops the group and transaction coordinators.
     package func beginDraining() {
+        updates.finish()
         isDraining = true
         for coordinator in groups.inOrder { coordinator.stop() }
         for coordinator in transactions.inOrder { coordinator.stop() }
@@ -328,6 +330,7 @@ extension BrokerShard {
         for watch in fetchWatches.values { watch.end() }
         (partitions, groups.drivers, transactions.drivers, lossReports.ledgers) = ([:], [:], [:], [:])
         (dirty, rolls, wokenWatches, awaited) = ([], RollQueue(), [], [])
+        updates.abandon()
         synchronizer.abandon()
         checkpointer.abandon()
         queues.abandon()
@@ -391,7 +394,7 @@ extension BrokerShard {
         if mayBuffer { resources.buffers.written(partition, at: now) } else { resources.tails.written(partition) }
         partition.releaseAnswered()
         if let fault { noteFault(fault) }
-        resources.reviewSoon()
+        resources.reviewSoon(partition)
         note(diskRefuses: fault?.isRefusal == true, partition.id)
         synchronizer.consider(partition)
         watchDeadlines(of: partition)

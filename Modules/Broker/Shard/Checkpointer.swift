@@ -16,6 +16,8 @@ package final class Checkpointer {
     /// How long a job waits for its records before it looks at its log again, which may have been closed.
     private static let recheckMilliseconds: Int64 = 100
 
+    private typealias Candidate = (partition: Partition, byteCount: Int64)
+
     /// A request to move a log's start.
     private struct Move {
         let start: Offset
@@ -53,17 +55,23 @@ package final class Checkpointer {
 
     /// Begins checkpoints of the logs with the most to scan, until the rest is within the shard's limit.
     private func survey() {
-        isSurveyDue = false
-        var excess = -max(2 * Self.scanByteCountMax, Self.totalScanByteCountMax / Int64(shard.node.shardCount))
-        var candidates: [(partition: Partition, byteCount: Int64)] = []
-        for partition in shard.partitions.values where jobs[ObjectIdentifier(partition)] == nil {
-            let byteCount = partition.inspectLog { $0.byteCountBeyondCheckpoint }
-            guard byteCount >= partition.inspectLog({ $0.byteCountWorthCheckpoint }) else { continue }
-            excess += byteCount
-            candidates.append((partition, byteCount))
+        shard.collect(candidate) { [self] in
+            isSurveyDue = false
+            beginLargest(of: $0)
         }
+    }
+
+    private func candidate(_ partition: Partition) -> Candidate? {
+        let byteCount = partition.inspectLog { $0.byteCountBeyondCheckpoint }
+        let isWorthwhile = byteCount >= partition.inspectLog { $0.byteCountWorthCheckpoint }
+        return isWorthwhile && jobs[ObjectIdentifier(partition)] == nil ? (partition, byteCount) : nil
+    }
+
+    private func beginLargest(of found: [Candidate]) {
+        let limit = max(2 * Self.scanByteCountMax, Self.totalScanByteCountMax / Int64(shard.node.shardCount))
+        var excess = found.reduce(-limit) { $0 + $1.byteCount }
         guard excess > 0 else { return }
-        candidates.sort { ($0.byteCount, $0.partition.id) > ($1.byteCount, $1.partition.id) }
+        let candidates = found.sorted { ($0.byteCount, $0.partition.id) > ($1.byteCount, $1.partition.id) }
         for candidate in candidates where excess > 0 {
             _ = job(for: candidate.partition)
             excess -= candidate.byteCount

@@ -161,9 +161,8 @@ package struct DataDirectory {
         shard.ask(
             BrokerShard.controllerShard,
             { shard, reply in
-                // This follows the deletion through the mailboxes, so any shard that had the folder open has removed it
-                // by the time it answers.
-                shard.askAll({ $1(()) }) { (_: [Void]) in
+                // Any shard that had the folder open has removed it by the time it answers.
+                shard.whenAllHaveApplied {
                     reply(shard.dataDirectory.putAsideLeftoverNow(of: former, in: folder))
                 }
             }, then: { (_: Void) in })

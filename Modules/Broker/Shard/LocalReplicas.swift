@@ -22,15 +22,16 @@ package final class LocalReplicas {
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    /// - Parameter hasPast: Whether the assignment may date from before this process started.
-    func apply(_ delta: PartitionDelta, of topic: TopicDelta, _ settings: PartitionSettings, hasPast: Bool) {
-        let id = PartitionID(topic: topic.id, index: delta.index)
-        guard shard.shard(of: id) == shard.index else { return }
-        guard delta.new.replicas.contains(shard.node.id) else { return shard.isRegistered ? deleteReplica(id) : () }
-        if delta.new.leaderEpoch != delta.old?.leaderEpoch { shard.note(diskRefuses: false, id) }
+    /// Opens or deletes a replica of this shard, and gives it its role, as the present metadata says.
+    ///
+    /// - Parameter hasPast: See `open`.
+    func update(_ id: PartitionID, hasPast: Bool) {
+        guard let topic = shard.image.topic(id.topic), let known = shard.image.partition(id) else { return }
+        guard known.replicas.contains(shard.node.id) else { return deleteIfDeparted(id) }
         let partition =
-            shard.partitions[id] ?? open(id, topic: topic.name, settings, hasPast: hasPast || delta.old != nil)
-        if let partition { shard.roles.assign(delta.new, to: partition) }
+            shard.partitions[id]
+            ?? open(id, topic: topic.name, shard.updates.settings(of: topic.name), hasPast: hasPast)
+        if let partition { shard.roles.assign(known, to: partition) }
     }
 
     // MARK: Opening
@@ -155,29 +156,30 @@ package final class LocalReplicas {
 
     // MARK: Deleting
 
-    func remove(_ topic: DeletedTopic) {
+    /// Notes the deletion of a topic. Its replicas are deleted one by one.
+    func forget(_ topic: DeletedTopic) {
         shard.metrics.unopened = shard.metrics.unopened.filter { $0.key.topic != topic.id }
         shard.refusals = shard.refusals.filter { $0.key.topic != topic.id }
         if deletedNames.count >= Self.deletedNameCountMax { deletedNames.removeAll() }
         deletedNames.insert(topic.name)
-        for id in shard.partitions.keys.sorted() where id.topic == topic.id { deleteReplica(id) }
     }
 
-    /// Deletes the replicas that were reassigned while this broker was down.
+    /// Deletes a replica that was reassigned to other brokers.
     ///
     /// This must wait for the broker's registration. Until then it may be replaying old metadata, in which a partition
     /// moved away that has since moved back.
-    func deleteDepartedReplicas() {
-        for id in shard.partitions.keys.sorted() {
-            if let current = shard.image.partition(id), !current.replicas.contains(shard.node.id) { deleteReplica(id) }
+    func deleteIfDeparted(_ id: PartitionID) {
+        if shard.isRegistered, shard.image.partition(id)?.replicas.contains(shard.node.id) == false {
+            deleteReplica(id)
         }
     }
 
     /// Deletes a replica that is no longer assigned to this broker, including its records.
-    private func deleteReplica(_ id: PartitionID) {
+    func deleteReplica(_ id: PartitionID) {
         guard let partition = shard.partitions.removeValue(forKey: id) else { return }
         shard.roles.stopLeading(partition, because: shard.image.partition(id) == nil ? .partitionGone : .notLeader)
         shard.metrics.departed(partition)
+        shard.resources.reviewSoon(partition)
         do throws(LogFault) {
             markedDeleted.append(try partition.withLog { log throws(LogFault) in try log.markDeleted(on: shard.disk) })
         } catch {

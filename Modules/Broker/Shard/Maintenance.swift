@@ -21,15 +21,8 @@ package struct Maintenance {
     }
 
     /// Applies retention to these partitions soon, for example after a trim, a change of settings, or on a full disk.
-    package func maintainSoon(_ ids: some Sequence<PartitionID>) { maintainNext(ids.sorted()[...]) }
-
-    /// Maintains one partition per turn of the loop, so that ten thousand of them do not hold up the shard.
-    private func maintainNext(_ rest: ArraySlice<PartitionID>) {
-        guard let id = rest.first else { return }
-        shard.schedule(afterMilliseconds: 0) {
-            if let partition = shard.partitions[id] { maintain(partition) }
-            maintainNext(rest.dropFirst())
-        }
+    package func maintainSoon(_ ids: some Sequence<PartitionID>) {
+        shard.schedule(afterMilliseconds: 0) { shard.walk(ids.lazy.compactMap { shard.partitions[$0] }, maintain) }
     }
 
     private func maintain(_ partition: Partition) {
@@ -43,7 +36,7 @@ package struct Maintenance {
             partition.scheduled.retention = .movingAndDue
         }
         shard.checkpointer.consider(partition)
-        shard.resources.reviewSoon()
+        shard.resources.reviewSoon(partition)
     }
 
     private func applyRetention(to partition: Partition) {

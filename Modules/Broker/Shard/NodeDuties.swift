@@ -27,6 +27,8 @@ package final class NodeDuties {
     package internal(set) var journal = MetadataJournal()
     /// The term of the last record in the published metadata.
     var metadataTerm = Term.zero
+    /// The offset of the first record that not all replicas of all shards reflect yet.
+    var appliedOffset = Offset.zero
     /// The contents and health of the data folder.
     var logDirectory: LogDirectory?
     /// Removes the objects of deleted topics. Made when the first of them appears.

@@ -10,6 +10,9 @@ extension Partition {
         inspectLog { $0.checkInvariants(thoroughly: thoroughly) }
         precondition(!hasStaged, "\(folder): the round left appends staged from \(log.writtenOffset) on")
         precondition(isTiered || tier.pointer == nil, "\(folder) has a remote log pointer but is not tiered")
+        if let leadership, leadership.replicator != nil {
+            precondition(scheduled.isAwake || leadership.isSettled, "\(folder) sleeps, but has work for its followers")
+        }
         guard case .open = log.state else { return }
         if let leadership { checkInvariants(of: leadership.replica) } else { checkInvariantsOfFollower() }
     }

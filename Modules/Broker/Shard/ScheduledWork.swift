@@ -8,6 +8,10 @@ struct ScheduledWork {
 
     /// A check for requests that have timed out.
     var isWatchedForDeadlines = false
+    /// The next tick of the `Replicator`. Set for every leader with followers that is not settled.
+    var isAwake = false
+    /// A count of the log's producers.
+    var isCountDue = false
     /// A flush of the log's write buffer.
     var isFlushDue = false
     /// A lazy synchronize.

@@ -44,6 +44,8 @@ public struct BrokerSessions: Sendable, Equatable {
         var epoch: BrokerEpoch
         var lastContact: Instant
         var metadataOffset: Offset
+        /// The end of the records that the broker may be busy with.
+        var workEnd = Offset.zero
         var departureOffset: Offset?
         /// Whether the broker has started a full load report to this controller.
         var hasToldLoads = false
@@ -53,7 +55,13 @@ public struct BrokerSessions: Sendable, Equatable {
         var fitness: FitnessHistory?
     }
 
+    /// A broker that is still applying records gets one more millisecond for each, up to this limit. That is some twenty
+    /// times the CPU time of a changed partition, so it also covers a broker that gets a small share of a CPU.
+    private static let allowanceMillisecondsMax: Int64 = 8_000
+
     private var sessions: [NodeID: Session] = [:]
+    /// The end of the records that this controller has proposed.
+    private var proposedEnd = Offset.zero
     /// The last reported load of each partition. It outlives a change of leader, since the new one must measure first.
     /// Every round of decisions changes a copy of the sessions, and a tree copies only the paths that change.
     private var loads: TreeDictionary<PartitionID, PartitionLoad> = [:]
@@ -96,11 +104,24 @@ public struct BrokerSessions: Sendable, Equatable {
             for load in report.loads.prefix(LoadReport.loadCountMax) { loads[load.partition] = load }
         }
         session.departureOffset = contact.departureOffset ?? session.departureOffset
+        session.workEnd = proposedEnd
         session.isFull = contact.isFull
         session.replicaCountMax = contact.replicaCountMax
         session.fitness = contact.fitness
         sessions[contact.broker] = session
         probes[contact.broker] = nil
+    }
+
+    /// Notes records that the brokers will have to apply. Their sessions last longer until they have done so, or else
+    /// the work that one fencing causes could get the next broker fenced.
+    ///
+    /// A broker that has been silent for half of its session is not slow because of these records, and gains nothing.
+    public mutating func proposed(upTo end: Offset, at now: Instant) {
+        proposedEnd = end
+        for (broker, session) in sessions
+        where now.milliseconds(since: session.lastContact) < timeoutMilliseconds / 2 + allowance(of: session) {
+            sessions[broker]?.workEnd = end
+        }
     }
 
     /// Adopts the contact times from sessions that belong to a decision which may not be written.
@@ -227,7 +248,14 @@ public struct BrokerSessions: Sendable, Equatable {
 
     private func sessionEnd(of broker: BrokerRecord) -> Instant {
         let contact = contact(with: broker)
-        return hasEnded(broker.id, broker.epoch) ? contact : deadline(after: contact)
+        guard !hasEnded(broker.id, broker.epoch) else { return contact }
+        let allowance = sessions[broker.id].flatMap { $0.epoch == broker.epoch ? self.allowance(of: $0) : nil }
+        return deadline(after: contact).advanced(byMilliseconds: allowance ?? 0)
+    }
+
+    private func allowance(of session: Session) -> Int64 {
+        let applied = min(max(.zero, session.metadataOffset), session.workEnd)
+        return min(session.workEnd.distance(from: applied), Self.allowanceMillisecondsMax)
     }
 
     private func deadline(after contact: Instant) -> Instant {

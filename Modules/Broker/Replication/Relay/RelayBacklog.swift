@@ -44,6 +44,9 @@ public struct RelayBacklog: Sendable {
 
     public init() {}
 
+    /// Whether nothing is left to expire.
+    public var isEmpty: Bool { entries.isEmpty && offers.isEmpty }
+
     /// Holds a batch back from `readers` until `settle` or the deadline, unless it is known or the backlog is full.
     public mutating func maybeHold(_ offsets: Range<Offset>, from readers: [NodeID], until deadline: Instant) -> Bool {
         guard entries.count < Self.entryCountMax, entries.last?.offsets.upperBound ?? .zero <= offsets.lowerBound else {

@@ -16,6 +16,8 @@ public struct RelayOffers: Sendable {
 
     public init() {}
 
+    var isEmpty: Bool { offers.isEmpty }
+
     public mutating func add(_ receipt: RelayReceipt, until deadline: Instant) {
         if offers.count < Self.countMax { offers.append((receipt, deadline)) }
     }

@@ -87,21 +87,17 @@ package struct LoadReporter {
         abs(one - other) > max(floor, one / 8)
     }
 
-    /// Samples the rates of the partitions that a shard leads and returns their loads. Newly led partitions are left
-    /// out, because the controller still has the previous leader's figures.
-    static func measure(on shard: BrokerShard) -> [PartitionLoad] {
-        let now = shard.now
-        var loads: [PartitionLoad] = []
-        loads.reserveCapacity(shard.partitions.count)
-        for partition in shard.partitions.values {
-            guard partition.isLeader else { continue }
-            partition.traffic.sampleRates(at: now)
-            guard case let rates = partition.traffic.rates, rates.isKnown else { continue }
-            loads.append(
-                PartitionLoad(
+    /// Samples the rates of the partitions that a shard leads and replies with their loads. Newly led partitions are
+    /// left out, because the controller still has the previous leader's figures.
+    static func measure(on shard: BrokerShard, reply: @escaping ([PartitionLoad]) -> Void) {
+        shard.collect(
+            { partition in
+                guard partition.isLeader else { return nil }
+                partition.traffic.sampleRates(at: shard.now)
+                guard case let rates = partition.traffic.rates, rates.isKnown else { return nil }
+                return PartitionLoad(
                     partition: partition.id, bytes: partition.byteCount, bytesInPerSecond: rates.bytesInPerSecond,
-                    bytesOutPerSecond: rates.bytesOutPerSecond))
-        }
-        return loads
+                    bytesOutPerSecond: rates.bytesOutPerSecond)
+            }, reply: reply)
     }
 }

@@ -40,8 +40,9 @@ package final class Membership {
     private var leaving: [() -> Void] = []
     /// Called if the cluster refuses this broker after it has joined. The process should then stop.
     package var registrationRefused: (Refusal) -> Void = { _ in }
-    /// Called for each heartbeat, so that another thread notices when this one is blocked.
+    /// Called whenever a heartbeat is due, with the latest one, so that another thread notices when this one is late.
     package var heartbeatSent: (BrokerHeartbeat) -> Void = { _ in }
+    private var latestHeartbeat: BrokerHeartbeat?
     /// Whether a registration is in flight or waiting for a retry. There is never more than one.
     private var isRegistering = false
     private var duplicateSince: Instant?
@@ -196,16 +197,21 @@ package final class Membership {
 
     private func sendHeartbeat() {
         guard let epoch, !hasLeft else { return }
-        if let beatSince, shard.now < beatSince.advanced(byMilliseconds: Self.answerMilliseconds) { return }
+        if let beatSince, shard.now < beatSince.advanced(byMilliseconds: Self.answerMilliseconds) {
+            if let latestHeartbeat { heartbeatSent(latestHeartbeat) }
+            return
+        }
         health.look(every: Int64(shard.node.settings[.brokerHeartbeatIntervalMilliseconds]))
         let sent = shard.now
         beatSince = sent
         var heartbeat = BrokerHeartbeat(
-            broker: shard.node.id, epoch: epoch, metadataOffset: shard.imageOffset, wantsFence: !health.isGood,
-            wantsShutdown: !leaving.isEmpty, loads: loads.next, isFull: shard.directory == .full ? true : nil)
+            broker: shard.node.id, epoch: epoch, metadataOffset: shard.duties?.appliedOffset ?? .zero,
+            wantsFence: !health.isGood, wantsShutdown: !leaving.isEmpty, loads: loads.next,
+            isFull: shard.directory == .full ? true : nil)
         heartbeat.systemTime = shard.systemTime
         heartbeat.symptoms = fitness.symptoms
         heartbeat.proposals = proposals
+        latestHeartbeat = heartbeat
         heartbeatSent(heartbeat)
         shard.duties?.controllerPort?.submit(heartbeat) { [weak self] result in
             guard let self, !hasLeft else { return }
@@ -240,8 +246,7 @@ package final class Membership {
             measureLoads()
             guard !isMeasuring else { return }
             isMeasuring = true
-            shard.askAll({ shard, reply in reply(LoadReporter.measure(on: shard)) }) {
-                [weak self] (found: [[PartitionLoad]]) in
+            shard.askAll({ LoadReporter.measure(on: $0, reply: $1) }) { [weak self] (found: [[PartitionLoad]]) in
                 self?.isMeasuring = false
                 self?.loads.measured(found.flatMap { $0 })
             }
@@ -276,7 +281,8 @@ package final class Membership {
         fitness.start()
         let waiting = joining
         joining = []
-        shard.askAll({ shard, reply in reply(shard.producerIDs.prepare()) }) { (_: [Void]) in
+        shard.askAll({ shard, reply in shard.updates.whenApplied { reply(shard.producerIDs.prepare()) } }) {
+            (_: [Void]) in
             for done in waiting { done(.success(())) }
         }
     }

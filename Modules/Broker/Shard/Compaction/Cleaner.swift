@@ -51,8 +51,7 @@ package final class Cleaner {
     private func look() {
         pause = nil
         guard !shard.isDraining else { return }
-        shard.askAll({ shard, reply in reply(shard.compactor.candidates()) }) {
-            [self] (found: [[CompactionCandidate]]) in
+        shard.askAll({ $0.compactor.findCandidates(reply: $1) }) { [self] (found: [[CompactionCandidate]]) in
             guard let next = schedule.next(of: found.flatMap(\.self), at: shard.now) else { return start() }
             compact(next)
         }

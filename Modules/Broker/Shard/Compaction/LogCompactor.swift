@@ -15,16 +15,17 @@ package struct LogCompactor {
         cleaner.start()
     }
 
-    /// The partitions of this shard that are due for compaction, including those that failed before, in any order.
-    func candidates() -> [CompactionCandidate] {
-        guard shard.directory != .failed, shard.knowsTime else { return [] }
+    /// Finds this shard's partitions that are due for compaction, including those that failed before, in any order.
+    func findCandidates(reply: @escaping ([CompactionCandidate]) -> Void) {
+        guard shard.directory != .failed, shard.knowsTime else { return reply([]) }
         let wall = shard.expiryTime
-        return shard.partitions.values.compactMap { partition in
-            guard let status = compactionStatus(of: partition, at: wall), status.isDue else { return nil }
-            return CompactionCandidate(
-                partition: partition.id, topic: partition.topic, isInternal: partition.settings.isInternal,
-                isTiered: !partition.compactsLocally, status: status)
-        }
+        shard.collect(
+            { partition in
+                guard let status = compactionStatus(of: partition, at: wall), status.isDue else { return nil }
+                return CompactionCandidate(
+                    partition: partition.id, topic: partition.topic, isInternal: partition.settings.isInternal,
+                    isTiered: !partition.compactsLocally, status: status)
+            }, reply: reply)
     }
 
     /// Nil when the topic is not compacted, or when another broker compacts its tier.

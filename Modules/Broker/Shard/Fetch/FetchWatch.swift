@@ -178,7 +178,7 @@ package final class FetchWatch {
 
     /// The watcher is added before the read, because the partition can move while the device is read.
     private func watchedPartition(of entry: Entry, on shard: BrokerShard) -> Partition? {
-        let partition = entry.wanted.address.id.flatMap { shard.partitions[$0] }
+        let partition = entry.wanted.address.id.flatMap { shard.partitions[$0] ?? shard.updates.openEarly($0) }
         guard partition !== entry.watched?.partition else { return partition }
         entry.unwatch()
         guard let partition else { return nil }

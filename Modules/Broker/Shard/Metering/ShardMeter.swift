@@ -113,13 +113,19 @@ package final class ShardMeter {
         shard.ask(BrokerShard.controllerShard, { shard, done in done(shard.usage?.reporter?.reportSoon() ?? ()) }) {}
     }
 
-    /// Everything that was counted since the last call.
+    /// Replies with everything that was counted since the last reply.
     ///
     /// - Parameter isLast: Whether the broker is stopping.
-    func takeFacts(isLast: Bool) -> FactSheet {
-        for partition in shard.partitions.values where partition.traffic.meter != nil {
+    func takeFacts(isLast: Bool, reply: @escaping (FactSheet) -> Void) {
+        shard.walk(shard.partitions.values) { [self] partition in
+            guard partition.traffic.meter != nil else { return }
             if isLast { endCounting(partition) } else { sample(partition, isLast: false) }
+        } then: { [self] in
+            reply(takeSampledFacts())
         }
+    }
+
+    private func takeSampledFacts() -> FactSheet {
         reads.drain(into: &facts)
         transfers.drain(into: &facts)
         defer { (facts, hasAskedForReport) = (FactSheet(), false) }

@@ -71,7 +71,7 @@ final class UsageReporter {
     }
 
     private func collect(isLast: Bool, then next: @escaping () -> Void) {
-        shard.askAll({ shard, reply in reply(shard.usage?.takeFacts(isLast: isLast) ?? FactSheet()) }) {
+        shard.askAll({ shard, reply in shard.usage?.takeFacts(isLast: isLast, reply: reply) ?? reply(FactSheet()) }) {
             [self] (sheets: [FactSheet]) in
             let sheet = sheets.reduce(into: FactSheet()) { $0.add($1) }
             for topics in sheet.parts { enqueue(topics: topics) }

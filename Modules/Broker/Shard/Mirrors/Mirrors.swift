@@ -68,7 +68,7 @@ package final class Mirrors {
         leader.start.compareStarts()
     }
 
-    /// Takes note of changed links and mirrors, after the partitions have their roles.
+    /// Takes note of changed links and mirrors.
     func follow(_ delta: MetadataDelta) {
         var changed = Set(delta.mirrors)
         for name in delta.links where shard.image.link(named: name) == nil { totals[name] = nil }
@@ -77,6 +77,7 @@ package final class Mirrors {
             changed.formUnion(leaders.values.filter { $0.mirror.link == name }.map(\.mirror.topic))
         }
         for partition in shard.partitions(ofTopics: Set(changed.compactMap { shard.image.topic($0)?.name })) {
+            shard.roles.catchUp(partition)
             shard.roles.noteMirror(of: partition)
             follow(partition)
         }

@@ -46,7 +46,7 @@ struct QuotaRounds {
     private func scheduleQuotaRound(_ duties: NodeDuties) {
         shard.schedule(afterMilliseconds: Self.quotaRoundMilliseconds) {
             let tenants = Set(shard.node.tenants.limits.keys.filter(\.isSize).map(\.tenant))
-            shard.askAll({ shard, reply in reply(shard.quotaRounds.ledByteCounts(of: tenants)) }) {
+            shard.askAll({ $0.quotaRounds.countLedBytes(of: tenants, reply: $1) }) {
                 (counts: [[TenantQuotaID: Int64]]) in
                 endQuotaRound(stored: counts.reduce(into: [:]) { $0.merge($1, uniquingKeysWith: +) })
                 duties.runsQuotaRounds = !shard.node.tenants.limits.isEmpty
@@ -55,16 +55,18 @@ struct QuotaRounds {
         }
     }
 
-    /// The bytes of the partitions that this shard leads, on its disk and in the object store, for each of `tenants`.
-    private func ledByteCounts(of tenants: Set<String>) -> [TenantQuotaID: Int64] {
-        guard !tenants.isEmpty else { return [:] }
+    /// Counts the bytes of the partitions that this shard leads, on its disk and in the object store, for each tenant.
+    private func countLedBytes(of tenants: Set<String>, reply: @escaping ([TenantQuotaID: Int64]) -> Void) {
+        guard !tenants.isEmpty else { return reply([:]) }
         var counts: [TenantQuotaID: Int64] = [:]
-        for partition in shard.partitions.values where partition.isLeader {
-            guard let tenant = TopicNamespace.tenant(of: partition.topic), tenants.contains(tenant) else { continue }
-            counts[TenantQuotaID(.storageBytes, of: tenant), default: 0] += partition.log.byteCount
+        shard.walk(shard.partitions.values) { partition in
+            guard partition.isLeader, let tenant = TopicNamespace.tenant(of: partition.topic), tenants.contains(tenant)
+            else { return }
+            counts[TenantQuotaID(.storageBytes, of: tenant), default: 0] += partition.byteCount
             counts[TenantQuotaID(.tieredBytes, of: tenant), default: 0] += partition.tier.pointer?.byteCount ?? 0
+        } then: {
+            reply(counts)
         }
-        return counts
     }
 
     private func endQuotaRound(stored: [TenantQuotaID: Int64]) {

@@ -94,6 +94,7 @@ package final class ShardRelay {
             if let receipt {
                 let deadline = owner.now.advanced(byMilliseconds: owner.relay.timeoutMilliseconds)
                 owner.partitions[partition]?.leadership?.backlog?.offers.add(receipt, until: deadline)
+                if let expecting = owner.partitions[partition] { owner.replicator.wake(expecting) }
             } else {
                 let end = owner.now.advanced(byMilliseconds: ShardRelay.uploadPauseMilliseconds)
                 owner.partitions[partition]?.leadership?.backlog?.uploadsResumeAt = end

@@ -57,6 +57,9 @@ final class PartitionLeadership {
     @inline(__always)
     func inspect<Value>(_ read: (inout LeaderReplica) -> Value) -> Value { read(&replica) }
 
+    /// Whether the partition may sleep, because no deadline of its followers or its backlog is running.
+    var isSettled: Bool { inspect { $0.isSettled } && backlog?.isEmpty != false }
+
     func awaits(_ follower: NodeID) -> Bool { inspect { $0.awaits(follower) } }
     func hasNext(for follower: NodeID) -> Bool { inspect { $0.hasNext(for: follower) } }
 }

@@ -14,6 +14,7 @@ struct ReplicaRoles {
 
     /// Takes the role that the metadata gives to a replica of this shard.
     func assign(_ image: PartitionImage, to partition: Partition) {
+        shard.updates.refreshSettings(of: partition)
         noteTier(of: partition)
         noteMirror(of: partition)
         // A leader's frame may have brought a later epoch than the metadata has so far.
@@ -28,6 +29,15 @@ struct ReplicaRoles {
         } else if partition.isLeader || image.leaderEpoch > partition.leaderEpoch {
             follow(partition, in: image.leaderEpoch)
         }
+    }
+
+    /// Ends a leadership of an earlier epoch ahead of the replica's turn. Call this before combining the replica with
+    /// other facts of the present metadata, which may be the work of a later leader.
+    func catchUp(_ partition: Partition) {
+        guard let image = shard.image.partition(partition.id), image.leaderEpoch > partition.leaderEpoch,
+            partition.isLeader
+        else { return }
+        assign(image, to: partition)
     }
 
     /// Nil if the replica has been deleted meanwhile, or the broker is stopping.
@@ -58,6 +68,7 @@ struct ReplicaRoles {
             if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
             return writeLostMarkers(of: partition)
         }
+        shard.replicator.metrics.visitCount += 1
         stopLeading(partition, because: .notLeader)
         // After an unclean election, new records take the offsets that an unfinished copy was still waiting for.
         do throws(LogFault) {
@@ -84,7 +95,8 @@ struct ReplicaRoles {
     }
 
     /// Updates a leader whose replicas, in-sync set or settings changed within the same epoch.
-    func reassign(_ partition: Partition, _ image: PartitionImage) {
+    private func reassign(_ partition: Partition, _ image: PartitionImage) {
+        shard.replicator.metrics.visitCount += 1
         let assignment = partition.assignment(image, ineligible: ineligible(for: partition, image))
         let now = shard.now
         let before = partition.leadership?.replica.assignment.inSync.count ?? assignment.inSync.count
@@ -106,19 +118,18 @@ struct ReplicaRoles {
         }
     }
 
-    /// Re-evaluates the followers of partitions led here after these brokers joined, left or were fenced.
-    func reassignLed(with brokers: Set<NodeID>) {
-        for partition in shard.partitions.values {
-            guard let leader = partition.leadership?.replica,
-                leader.assignment.replicas.contains(where: brokers.contains),
-                let image = shard.image.partition(partition.id), image.leaderEpoch == partition.leaderEpoch
-            else { continue }
-            reassign(partition, image)
+    /// Updates a leader after its settings or the brokers of its replicas changed.
+    func review(_ partition: Partition) {
+        guard let image = shard.image.partition(partition.id), image.leaderEpoch == partition.leaderEpoch else {
+            return catchUp(partition)
         }
+        shard.updates.refreshSettings(of: partition)
+        reassign(partition, image)
     }
 
     /// Makes the partition a follower in `epoch`, even if the new leader is not known yet.
     func follow(_ partition: Partition, in epoch: LeaderEpoch) {
+        shard.replicator.metrics.visitCount += 1
         stopLeading(partition, because: .notLeader)
         shard.catchUpDriver.forget(partition.id)
         partition.follow(in: epoch)

@@ -197,32 +197,37 @@ extension Replicator {
 // MARK: In-sync sets
 
 extension Replicator {
-    /// Schedules the periodic check for followers that have fallen behind or whose backoff has ended.
-    func tick() {
-        guard !isTicking else { return }
+    /// Has the ticks check a partition for followers that have fallen behind or whose backoff has ended, until it is
+    /// settled again. Call this after everything that can end `PartitionLeadership.isSettled`.
+    func wake(_ partition: Partition) {
+        guard !partition.scheduled.isAwake else { return }
+        partition.scheduled.isAwake = true
+        awake.append(partition)
+        tickLater()
+    }
+
+    private func tickLater() {
+        guard !isTicking, !awake.isEmpty else { return }
         isTicking = true
         shard.schedule(afterMilliseconds: Self.tickMilliseconds) { [unowned self] in
-            look(at: brokers.values.flatMap { broker in broker.followed.values.map { (broker, $0) } }[...])
+            shard.walk(exchange(&awake, with: [])) { [unowned self] in
+                look(at: $0)
+            } then: { [unowned self] in
+                isTicking = false
+                tickLater()
+            }
         }
     }
 
-    /// Checks a limited number of partitions per turn of the loop, so that ten thousand do not hold up the shard.
-    private func look(at rest: ArraySlice<(FollowingBroker, Partition)>) {
+    private func look(at partition: Partition) {
+        partition.scheduled.isAwake = false
+        guard let leadership = partition.leadership, !leadership.isSettled else { return }
+        metrics.visitCount += 1
         let now = shard.now
-        for (broker, partition) in rest.prefix(Self.lookCountMax)
-        where brokers[broker.id]?.followed[partition.id] === partition {
-            _ = partition.withLeader { $0.timePassed(at: now) }
-            partition.leadership?.backlog?.expire(at: now)
-            if partition.leadership?.hasNext(for: broker.id) == true { becomeDue(partition, at: broker) }
-            consider(partition)
-        }
-        let left = rest.dropFirst(Self.lookCountMax)
-        guard left.isEmpty else {
-            shard.schedule(afterMilliseconds: 0) { [unowned self] in look(at: left) }
-            return
-        }
-        isTicking = false
-        if brokers.values.contains(where: { !$0.followed.isEmpty }) { tick() }
+        _ = partition.withLeader { $0.timePassed(at: now) }
+        leadership.backlog?.expire(at: now)
+        for broker in brokers.values where leadership.hasNext(for: broker.id) { becomeDue(partition, at: broker) }
+        consider(partition)
     }
 
     /// The most proposals in one command, which has to fit into a message.
@@ -267,6 +272,7 @@ extension Replicator {
         let now = shard.now
         let before = partition.leadership?.replica.assignment.inSync.count
         _ = partition.withLeader { $0.proposalAnswered(proposal, outcome, at: now) }
+        wake(partition)
         if case .committed(_, let inSync) = outcome {
             if let before { metrics.inSyncChanged(from: before, to: inSync.count) }
             shard.logger.notice(

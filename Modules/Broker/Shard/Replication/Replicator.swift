@@ -21,6 +21,8 @@ final class FollowingBroker {
 
     package let id: NodeID
     var link = Link.down
+    /// The work of telling the partitions that the link was opened or lost. Nothing is sent until all of them know.
+    var linkChange: SlicedWork?
     /// The partitions led here that this broker follows.
     var followed: [PartitionID: Partition] = [:]
     /// Whether an acknowledgement waits for what is to be sent.
@@ -56,7 +58,7 @@ final class FollowingBroker {
     init(id: NodeID) { self.id = id }
 
     var isWritable: Bool {
-        if case .open(let isWritable) = link { return isWritable }
+        if case .open(let isWritable) = link { return isWritable && linkChange == nil }
         return false
     }
 
@@ -89,6 +91,8 @@ package struct ReplicationCounters: Sendable {
     package var leadershipCount: UInt64 = 0
     /// The leaderships that came from an unclean election.
     package var uncleanLeadershipCount: UInt64 = 0
+    /// How often a partition was given a role or an assignment, or was checked by a tick.
+    package internal(set) var visitCount: UInt64 = 0
     /// The time that copying waited for a quota, by follower.
     package internal(set) var throttledNanoseconds: [NodeID: Int64] = [:]
     /// Record bytes copied to replicas that moves add.
@@ -125,8 +129,6 @@ package final class Replicator {
     private var newsMilliseconds: Int64 { hasFollowerReaders ? 5 : 25 }
     /// How often leaders look for followers that fell behind.
     static let tickMilliseconds: Int64 = 200
-    /// The most partitions checked in one turn of the loop, which then takes less than a millisecond.
-    static let lookCountMax = 500
 
     unowned let shard: BrokerShard
     /// Enforces `leader.replication.throttled.rate` for throttled replicas.
@@ -151,6 +153,8 @@ package final class Replicator {
     private var isNewsScheduled = false
     /// Whether this shard has ever sent a consumer to a follower, where it waits for such news.
     var hasFollowerReaders = false
+    /// The partitions that the next tick checks. All others sleep.
+    var awake: [Partition] = []
     var isTicking = false
     /// Partitions whose in-sync set may have to change; looked at when the round ends.
     var proposing: [PartitionID: Partition] = [:]
@@ -178,7 +182,7 @@ package final class Replicator {
             if broker.followed.removeValue(forKey: partition.id) != nil { disconnectIfIdle(broker) }
         }
         for follower in followers { serve(follower, with: partition) }
-        if !followers.isEmpty { tick() }
+        if !followers.isEmpty { wake(partition) }
     }
 
     private func serve(_ follower: NodeID, with partition: Partition) {
@@ -227,6 +231,7 @@ package final class Replicator {
     /// Notes that this round wrote records to `partition`. They stay in memory until the round ends.
     func written(_ partition: Partition) {
         fresh.append(partition)
+        wake(partition)
         RelayedPartition(partition, of: self)?.shipWritten()
         becomeDue(partition)
     }
@@ -278,10 +283,20 @@ package final class Replicator {
     private func opened(_ broker: FollowingBroker, brokerEpoch: Int64) {
         broker.brokerEpoch = brokerEpoch
         broker.pauseMilliseconds = Self.pauseMillisecondsMin
-        for partition in broker.followed.values {
+        tellPartitions(of: broker) { [unowned self, unowned broker] partition in
             _ = partition.withLeader { $0.linkUp(to: broker.id, brokerEpoch: brokerEpoch) }
             becomeDue(partition, at: broker)
+            wake(partition)
         }
+    }
+
+    /// Tells the partitions that a broker follows about a change of its link, which supersedes any earlier change.
+    private func tellPartitions(of broker: FollowingBroker, _ tell: @escaping (Partition) -> Void) {
+        broker.linkChange?.abandon()
+        let work = SlicedWork(shard: shard)
+        broker.linkChange = work
+        work.add(broker.followed.values) { [weak broker] in if broker?.followed[$0.id] === $0 { tell($0) } }
+        work.proceed { [weak broker] in broker?.linkChange = nil }
     }
 
     /// Reacts to metadata changes of these brokers by reconnecting at once to those that are not fenced.
@@ -321,7 +336,7 @@ package final class Replicator {
             guard let broker = brokers[id] else { return }
             broker.link = .down
             broker.silence.linkLost()
-            for partition in broker.followed.values { _ = partition.withLeader { $0.linkLost(to: id) } }
+            tellPartitions(of: broker) { partition in _ = partition.withLeader { $0.linkLost(to: id) } }
             connectLater(broker)
         case .answered(let id, let reply):
             guard let broker = brokers[id] else { return }
@@ -356,5 +371,8 @@ package final class Replicator {
     }
 
     /// Schedules a check, at the end of the round, of whether the partition's in-sync set has to change.
-    func consider(_ partition: Partition) { proposing[partition.id] = partition }
+    func consider(_ partition: Partition) {
+        proposing[partition.id] = partition
+        wake(partition)
+    }
 }

@@ -22,6 +22,11 @@ package final class ProducerBudget {
     private let countMax: Int
     private var evictions = ProducerEvictions()
     private var overrun: (partition: String, until: Instant)?
+    /// The states of each log that has any, as of its last `recount`, and their sum.
+    private var counts: [PartitionID: Int] = [:]
+    private var count = 0
+    /// The log that has evicted the most active producers since the last report.
+    private var worst = (count: 0, partition: "")
     /// The most states since memory was last returned to the system.
     private var peakCount = 0
 
@@ -36,14 +41,25 @@ package final class ProducerBudget {
 
     package var numbers: Numbers {
         Numbers(
-            count: counts.reduce(0, +), countMax: countMax, evictions: evictions,
+            count: shard.partitions.values.reduce(0) { $0 + $1.inspectLog { $0.producerCount } }, countMax: countMax,
+            evictions: evictions,
             overrun: overrun.flatMap { shard.now < $0.until ? $0.partition : nil })
     }
 
-    private var counts: [Int] { shard.partitions.values.map { $0.inspectLog { $0.producerCount } } }
+    /// Takes note of a log that has changed or was deleted, and of what it has evicted at its own limit.
+    func recount(_ partition: Partition) {
+        let present = shard.partitions[partition.id]?.inspectLog { $0.producerCount } ?? 0
+        count += present - (counts[partition.id] ?? 0)
+        counts[partition.id] = present == 0 ? nil : present
+        let taken = partition.inspectLog { $0.takeEvictions() }
+        evictions.idleCount += taken.idleCount
+        evictions.activeCount += taken.activeCount
+        if taken.activeCount > 0, (taken.activeCount, partition.folder) > worst {
+            worst = (taken.activeCount, partition.folder)
+        }
+    }
 
     func enforce() {
-        let count = counts.reduce(0, +)
         peakCount = max(peakCount, count)
         if peakCount - count >= max(count, Self.releasedCountMin) {
             peakCount = count
@@ -51,32 +67,27 @@ package final class ProducerBudget {
         }
         if count > countMax {
             // The first step spares the topics that have few producers, if it frees enough.
-            evict(downTo: ProducerEvictions.fairShare(of: countMax, among: counts), sparingActive: true)
+            evict(downTo: fairShare, sparingActive: true)
             evict(downTo: 0, sparingActive: true)
-            evict(downTo: ProducerEvictions.fairShare(of: countMax, among: counts), sparingActive: false)
+            evict(downTo: fairShare, sparingActive: false)
         }
         report()
     }
 
+    private var fairShare: Int { ProducerEvictions.fairShare(of: countMax, among: Array(counts.values)) }
+
     private func evict(downTo share: Int, sparingActive: Bool) {
-        guard counts.reduce(0, +) > countMax else { return }
+        guard count > countMax else { return }
         let wall = shard.wallClock
-        for id in shard.partitions.keys.sorted() {
-            shard.partitions[id]?.withLog { $0.evictProducers(downTo: share, sparingActive: sparingActive, at: wall) }
+        for id in counts.filter({ $0.value > share }).keys.sorted() {
+            guard let partition = shard.partitions[id] else { continue }
+            partition.withLog { $0.evictProducers(downTo: share, sparingActive: sparingActive, at: wall) }
+            recount(partition)
         }
     }
 
-    /// Also counts what the logs have evicted at their own limit.
     private func report() {
-        var worst = (count: 0, partition: "")
-        for partition in shard.partitions.values {
-            let taken = partition.inspectLog { $0.takeEvictions() }
-            evictions.idleCount += taken.idleCount
-            evictions.activeCount += taken.activeCount
-            if taken.activeCount > 0, (taken.activeCount, partition.folder) > worst {
-                worst = (taken.activeCount, partition.folder)
-            }
-        }
+        let worst = exchange(&worst, with: (0, ""))
         guard worst.count > 0 else { return }
         overrun = (worst.partition, shard.now.advanced(byMilliseconds: Self.overrunMilliseconds))
         shard.logger.warning(

@@ -10,9 +10,10 @@ package final class ShardResources {
     let buffers: WriteBuffers
     let tails: TailBudget
     let descriptors: DescriptorBudget
-    private var isReviewDue = false
+    /// The partitions that the next review looks at.
+    private var changed: [Partition] = []
 
-    /// A review looks at every partition, so it cannot follow every write.
+    /// A review measures the free space, so it cannot follow every write.
     private static let reviewMilliseconds: Int64 = 1_000
 
     init(shard: BrokerShard) {
@@ -26,15 +27,24 @@ package final class ShardResources {
 
     func opened(_ partition: Partition) {
         partition.withLog { $0.savesSpace = preallocation.isPaused }
-        reviewSoon()
+        reviewSoon(partition)
     }
 
-    /// Call this after a log has grown, or its producers may have expired.
-    func reviewSoon() {
-        guard !isReviewDue else { return }
-        isReviewDue = true
-        shard.schedule(afterMilliseconds: Self.reviewMilliseconds) { [self] in
-            isReviewDue = false
+    /// Call this after a log has grown or was deleted, or its producers may have expired.
+    func reviewSoon(_ partition: Partition) {
+        guard !partition.scheduled.isCountDue else { return }
+        partition.scheduled.isCountDue = true
+        changed.append(partition)
+        if changed.count == 1 { shard.schedule(afterMilliseconds: Self.reviewMilliseconds) { [self] in review() } }
+    }
+
+    private func review() {
+        let work = SlicedWork(shard: shard)
+        work.add(exchange(&changed, with: [])) { [self] partition in
+            partition.scheduled.isCountDue = false
+            producers.recount(partition)
+        }
+        work.proceed { [self] in
             producers.enforce()
             shard.tell(BrokerShard.controllerShard) { $0.resources.preallocation.review() }
         }

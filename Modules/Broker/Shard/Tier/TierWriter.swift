@@ -18,8 +18,6 @@ package final class TierWriter {
     private static let turnCountMax = 32
     /// Far below the size limit of a command.
     private static let commitCountMax = 1_000
-    /// How many partitions are looked at in one turn of the loop.
-    private static let visitCountMax = 256
 
     /// The simulator lowers this, so that its short runs have pages.
     package var pagePieceCountMax = ManifestPage.pieceCountMax
@@ -49,18 +47,17 @@ package final class TierWriter {
     /// Nil unless the partition is tiered and this shard leads it.
     package subscript(id: PartitionID) -> TierLeader? { leaders[id] }
 
-    /// Takes note of new folders, pointers, settings and partition counts, after the partitions have their roles.
-    func follow(_ delta: MetadataDelta, reconfigured: [Partition]) {
-        for partition in delta.tiers.compactMap({ shard.partitions[$0] }) { follow(partition) }
+    /// Takes note of a new claim to the store and of new partition counts.
+    func follow(_ delta: MetadataDelta) {
         if claim != shard.image.storeClaim {
             claim = shard.image.storeClaim
-            for partition in leaders.keys.sorted().compactMap({ shard.partitions[$0] }) { follow(partition) }
+            for partition in leaders.keys.sorted().compactMap({ shard.partitions[$0] }) {
+                shard.updates.followTier(of: partition)
+            }
         }
         guard !leaders.isEmpty else { return }
         let grown = delta.topics.filter { $0.partitions.contains { $0.old == nil } }.map(\.name)
-        for partition in reconfigured + shard.partitions(ofTopics: Set(grown)) {
-            leaders[partition.id]?.isOutlineCurrent = false
-        }
+        for partition in shard.partitions(ofTopics: Set(grown)) { leaders[partition.id]?.isOutlineCurrent = false }
     }
 
     /// Begins, updates or ends the work for a partition whose role, folder or pointer may have changed.
@@ -117,15 +114,16 @@ extension TierWriter {
     private func tickLater() {
         guard !isTicking, !leaders.isEmpty else { return }
         isTicking = true
-        shard.schedule(afterMilliseconds: intervalMilliseconds) { [self] in visit(leaders.keys.sorted()[...]) }
+        shard.schedule(afterMilliseconds: intervalMilliseconds) { [self] in
+            shard.walk(leaders.values.lazy.map(\.partition)) { [self] in
+                leaders[$0.id]?.tick()
+            } then: { [self] in
+                endTick()
+            }
+        }
     }
 
-    private func visit(_ ids: ArraySlice<PartitionID>) {
-        for id in ids.prefix(Self.visitCountMax) { leaders[id]?.tick() }
-        guard ids.count <= Self.visitCountMax else {
-            shard.schedule(afterMilliseconds: 0) { [self] in visit(ids.dropFirst(Self.visitCountMax)) }
-            return
-        }
+    private func endTick() {
         if isStoreFailing { _ = maybeStartTurn() }
         startSoon()
         isTicking = false

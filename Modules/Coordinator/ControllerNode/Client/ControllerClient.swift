@@ -79,6 +79,12 @@ public final class ControllerClient: ControllerPort {
         handle(.timePassed)
     }
 
+    /// Starts looking for a controller, for an owner that only submits commands. Nothing is ever published.
+    public func startWithoutMetadata() {
+        core.skipMetadata()
+        start()
+    }
+
     public func subscribe(_ body: @escaping (MetadataPublication) -> Void) {
         link.preconditionCurrent()
         subscribers.append(body)

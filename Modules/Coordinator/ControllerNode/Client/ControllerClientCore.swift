@@ -18,6 +18,10 @@ public struct ControllerClientLimits: Equatable, Sendable {
     /// First pause after a failure; doubles up to `pauseMillisecondsMax`.
     public var pauseMilliseconds: Int64 = 50
     public var pauseMillisecondsMax: Int64 = 1_000
+    /// Records that are replayed in one step, which then takes a few milliseconds.
+    public var sliceRecordCountMax = 1_000
+    /// Records that may wait for their slice. Beyond that, all are replayed at once, and the stream has to wait.
+    public var waitingRecordCountMax = 500_000
 
     public init() {}
 }
@@ -28,7 +32,7 @@ public struct ControllerClientLimits: Equatable, Sendable {
 /// It follows one controller at a time, preferably the active one. It learns the voters' current addresses from the
 /// controllers, and falls back to the bootstrap list if none of them answers. A request waits until an active
 /// controller is known. It is resent only if it certainly was not carried out, and otherwise ends as `.outcomeUnknown`.
-/// A command is answered once the local image includes its records.
+/// A command is answered once the local image includes its records, and a heartbeat once they have been received.
 public struct ControllerClientCore: Sendable {
     public enum Event: Sendable {
         case timePassed
@@ -111,6 +115,9 @@ public struct ControllerClientCore: Sendable {
     /// controller that only this broker cannot reach would keep it from following any other.
     private var avoided: (endpoint: Controller.ControllerEndpoint, until: Instant)?
     private var snapshot: SnapshotAssembly?
+    private var replay = MetadataReplay()
+    /// When the next slice is replayed, if records wait.
+    private var replayAt: Instant?
     private var waiting: [Waiting] = []
     /// After a failed attempt, the earliest time for the next call.
     private var callAt: Instant?
@@ -142,7 +149,7 @@ public struct ControllerClientCore: Sendable {
 
     /// When `.timePassed` is due.
     public var nextDeadline: Instant {
-        var deadline = min(followAt ?? followedUntil, copies.due)
+        var deadline = min(followAt ?? followedUntil, copies.due, replayAt ?? .distantFuture)
         if isClosed { return .distantFuture }
         if let callAt, leader != nil, !waiting.isEmpty { deadline = min(deadline, callAt) }
         for waiting in waiting { deadline = min(deadline, waiting.deadline) }
@@ -157,10 +164,16 @@ public struct ControllerClientCore: Sendable {
         followed != nil && lastContact.map { now < $0.advanced(byMilliseconds: limits.silenceMilliseconds) } ?? false
     }
 
+    /// Asks the controllers only who is active, and for no metadata. Call this before the first step.
+    mutating func skipMetadata() { nextOffset = Offset(.max) }
+
+    /// Offset of the first record that has not been received.
+    private var receivedEnd: Offset { replay.end ?? nextOffset }
+
     public mutating func step(_ event: Event, at now: Instant, into effects: inout [Effect]) {
         guard !isClosed else { return refuseLate(event, &effects) }
         switch event {
-        case .timePassed: break
+        case .timePassed: if let replayAt, now >= replayAt { replaySlice(at: now, &effects) }
         case .itemReceived(let item, let attachment, let stream):
             if stream == streamNumber, followed != nil { handleItem(item, attachment, at: now, &effects) }
         case .followEnded(let stream, let error):
@@ -229,7 +242,7 @@ public struct ControllerClientCore: Sendable {
         heard = now
         leaderlessSince = nil
         snapshot = nil
-        effects.append(.follow(target, fromOffset: nextOffset, stream: streamNumber))
+        effects.append(.follow(target, fromOffset: receivedEnd, stream: streamNumber))
     }
 
     /// The next candidate in rotation, skipping the one that was abandoned last.
@@ -289,14 +302,19 @@ public struct ControllerClientCore: Sendable {
                 leaderlessSince = item.leader == nil ? leaderlessSince ?? now : nil
                 learn(item.leader, term: item.term, at: now, &effects)
             case .snapshotPiece: try receive(piece: item, attachment, &effects)
-            case .records: try receive(records: attachment, item, &effects)
+            case .records:
+                try replay.add(attachment, from: receivedEnd, in: item.term)
+                if replayAt == nil || isFarBehind { replaySlice(at: now, &effects) }
             }
-        } catch {
-            effects.append(.report("controller \(followed?.place ?? "") sent data that cannot be decoded: \(error)"))
-            effects.append(.unfollow)
-            loseFollowed(at: now)
-        }
+        } catch { reject(error, at: now, &effects) }
         answerLanded(&effects)
+    }
+
+    private mutating func reject(_ error: MetadataOpenError, at now: Instant, _ effects: inout [Effect]) {
+        effects.append(.report("controller \(followed?.place ?? "") sent data that cannot be decoded: \(error)"))
+        effects.append(.unfollow)
+        replay = MetadataReplay()
+        loseFollowed(at: now)
     }
 
     /// Whether `text` names this broker's cluster. Without a configured id, the first one seen is adopted.
@@ -335,29 +353,27 @@ public struct ControllerClientCore: Sendable {
             throw .undecodable(at: item.nextOffset, error)
         }
         guard loaded.metadata.nextOffset > nextOffset || image == nil else { return }
+        replay = MetadataReplay()
         let delta = MetadataDelta(from: image ?? MetadataImage(), to: loaded.metadata.image)
         image = loaded.metadata.image
         nextOffset = loaded.metadata.nextOffset
         publish(delta, term: loaded.metadata.term, &effects)
     }
 
-    private mutating func receive(
-        records bytes: SharedBytes, _ item: Controller.MetadataItem, _ effects: inout [Effect]
-    ) throws(MetadataOpenError) {
-        var recorder = MetadataDeltaRecorder(from: image ?? MetadataImage())
-        var end = nextOffset
-        for entry in try LogEntries.entries(in: bytes, from: nextOffset) {
-            for record in try LogEntries.records(of: entry) {
-                do throws(ReplayError) { try recorder.replay(record) } catch {
-                    throw .contradiction(at: entry.base, error)
-                }
+    private var isFarBehind: Bool { replay.recordCount > limits.waitingRecordCountMax }
+
+    private mutating func replaySlice(at now: Instant, _ effects: inout [Effect]) {
+        var budget = isFarBehind ? .max : limits.sliceRecordCountMax
+        do throws(MetadataOpenError) {
+            while let publication = try replay.advance(from: image ?? MetadataImage(), budget: &budget) {
+                image = publication.image
+                nextOffset = publication.nextOffset
+                effects.append(.publish(publication))
             }
-            end = entry.end
-        }
-        guard end > nextOffset else { return }
-        image = recorder.image
-        nextOffset = end
-        publish(recorder.delta(), term: item.term, &effects)
+        } catch { reject(error, at: now, &effects) }
+        // SwiftNIO polls its sockets only when no timer is due.
+        replayAt = replay.end == nil ? nil : now.advanced(byMilliseconds: 1)
+        answerLanded(&effects)
     }
 
     private func publish(_ delta: MetadataDelta, term: Term, _ effects: inout [Effect]) {
@@ -449,10 +465,14 @@ public struct ControllerClientCore: Sendable {
     }
 
     private mutating func answerLanded(_ effects: inout [Effect]) {
-        for done in landed where done.nextOffset <= nextOffset {
+        // A heartbeat does not wait for the replay, or a broker that is busy with it would think itself cut off.
+        let isDue = { [nextOffset, receivedEnd] (done: Landed) in
+            done.nextOffset <= (done.waiting.request.isHeartbeat ? receivedEnd : nextOffset)
+        }
+        for done in landed where isDue(done) {
             effects.append(.answer(.success(done.response), ticket: done.waiting.ticket))
         }
-        landed.removeAll { $0.nextOffset <= nextOffset }
+        landed.removeAll(where: isDue)
     }
 
     private mutating func forget(_ callee: Controller.ControllerEndpoint) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Primitives
 public import WireProtocol
 
@@ -14,6 +15,10 @@ public enum LeaderRequest: Equatable, Sendable {
 }
 
 extension LeaderRequest {
+    var isHeartbeat: Bool {
+        if case .submit(let message) = self { message.command == BrokerHeartbeat.name } else { false }
+    }
+
     /// The response that refuses this request.
     func refused(_ refusal: Controller.Refusal) -> LeaderResponse {
         switch self {

@@ -106,11 +106,21 @@ enum LogEntries {
 
     /// The metadata records of an entry; none in a control batch.
     static func records(of entry: RaftEntry) throws(MetadataOpenError) -> [MetadataRecord] {
+        try values(of: entry).map { value throws(MetadataOpenError) in
+            try record(decoding: value, ofEntryAt: entry.base)
+        }
+    }
+
+    /// The metadata records of an entry, still encoded.
+    static func values(of entry: RaftEntry) throws(MetadataOpenError) -> [SharedBytes] {
         guard case .records(let payload) = entry.kind else { return [] }
-        return try records(of: parsed(payload)).map { record throws(MetadataOpenError) in
-            do throws(DecodeError) {
-                return try MetadataRecord(decoding: record.value ?? .empty)
-            } catch { throw .undecodable(at: entry.base, error) }
+        return try records(of: parsed(payload)).map { $0.value ?? .empty }
+    }
+
+    static func record(decoding value: SharedBytes, ofEntryAt base: Offset) throws(MetadataOpenError) -> MetadataRecord
+    {
+        do throws(DecodeError) { return try MetadataRecord(decoding: value) } catch {
+            throw .undecodable(at: base, error)
         }
     }
 

@@ -90,6 +90,7 @@ extension QuorumController {
             flights.append(Flight(awaited: .proposal(proposal), answers: draft.answers))
             counters.proposalCount += 1
             speculation = Speculation(image: draft.image, sessions: draft.sessions)
+            speculation?.sessions.proposed(upTo: end, at: time.now)
         case .failure(.tooLarge(let limit))?:
             refuse(draft.answers, .tooLarge(byteCount: batch.bytes.count, limit: Int64(limit.rawValue)))
         case .failure(let refusal)?: refuse(draft.answers, SubmitRefusal(refusal))

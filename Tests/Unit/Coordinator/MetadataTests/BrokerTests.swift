@@ -257,6 +257,30 @@ struct SessionTests {
         #expect(sessions.expired(on: image, at: at(120)) == [NodeID(3), NodeID(1)])
     }
 
+    @Test("a broker that is slow with the records of a fencing gets more time, unless it was silent before them")
+    func allowance() throws {
+        var image = MetadataImage()
+        for id in Int32(1)...4 { try image.replay(record(id, rpc: RPCEndpoint(host: "b", port: 1))) }
+        var sessions = BrokerSessions(start: at(0), timeoutMilliseconds: 2_000)
+        func expired(_ milliseconds: Int64) -> [Int32] {
+            sessions.expired(on: image, at: at(milliseconds)).map(\.rawValue)
+        }
+        sessions.note(contact(1), at: at(0))
+        for id in Int32(2)...4 { sessions.note(contact(id), at: at(1_000)) }
+        sessions.proposed(upTo: Offset(3_000), at: at(1_500))
+        #expect(expired(2_000) == [1])
+        #expect(expired(5_999) == [1])
+        var done = contact(2)
+        done.metadataOffset = Offset(3_000)
+        sessions.note(done, at: at(2_500))
+        #expect(expired(4_500) == [1, 2], "2 has applied them")
+        sessions.lookedFor(try #require(image.broker(NodeID(3))), at: at(2_500))
+        sessions.processEnded(NodeID(3), BrokerEpoch(3))
+        #expect(expired(2_500) == [1, 3], "a process that has ended gets no time")
+        sessions.proposed(upTo: Offset(1_000_000), at: at(2_600))
+        #expect(!expired(10_999).contains(4) && expired(11_000).contains(4), "the time has a limit")
+    }
+
     @Test("a broker is looked for when a heartbeat is missing, and its session ends with its process")
     func endedProcesses() throws {
         var image = MetadataImage()

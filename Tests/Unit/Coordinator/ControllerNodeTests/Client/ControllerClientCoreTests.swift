@@ -119,6 +119,31 @@ struct ControllerClientCoreTests {
         #expect(calls.isEmpty)
     }
 
+    @Test("a large entry is replayed in slices and published whole; only a heartbeat is answered before that")
+    mutating func slices() {
+        connect()
+        let count = 2 * core.limits.sliceRecordCountMax + 1
+        let records = (1...count).map {
+            MetadataRecord.topicCreated(TopicRecord(name: "t\($0)", id: TopicID(high: 1, low: UInt64($0))))
+        }
+        let item = Controller.MetadataItem.with { ($0.kind, $0.term) = (.records, Term(1)) }
+        let bytes = LogBytes.batch(records, from: .zero, term: Term(1))
+        step(.itemReceived(item, attachment: bytes, stream: core.streamNumber), 10)
+        let response = LeaderResponse.submit(.with { $0.nextOffset = Offset(Int64(count)) })
+        step(.requested(.submit(.with { $0.command = "BrokerHeartbeat" }), ticket: 1, deadline: at(9_000)), 10)
+        ask(2, deadline: 9_000, at: 10)
+        step(.answered(.success(response), call: 2), 10)
+        step(.answered(.success(response), call: 1), 10)
+        #expect(answers == [1: nil])
+        #expect(core.nextDeadline == at(11))
+        step(.timePassed, 11)
+        #expect(core.image == nil && answers.isEmpty)
+        step(.timePassed, 12)
+        let deltas = effects.compactMap { if case .publish(let publication) = $0 { publication.delta } else { nil } }
+        #expect(deltas.map(\.topics.count) == [count])
+        #expect(answers == [2: nil])
+    }
+
     @Test("what a controller with a failed disk refuses is asked of the next active one")
     mutating func failedDisk() throws {
         connect()
