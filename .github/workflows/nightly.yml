@@ -42,7 +42,7 @@ jobs:
           - simulator-quorum simulator-controllers simulator-replicas simulator-transactions
           - simulator-groups simulator-brokers simulator-links fixed-seeds
           - simulator-recovery
-          - simulator-liveness
+          - simulator-liveness simulator-storm
           - simulator-tables
           - simulator-derived
           - simulator-zones simulator-sweep

@@ -53,6 +53,7 @@ def simulation(run: StageRun) -> None:
     run.check(".build/release/simulator", "--regressions", "Tests/Simulator/Seeds/found.txt", "--seeds", seeds)
     # One seed for each story.
     run.check(".build/release/simulator", "--scene", "liveness", "--seeds", "1..40")
+    run.check(".build/release/simulator", "--scene", "storm", "--seeds", "1..3")
     run.check(".build/release/simulator", "--scene", "zones", "--seeds", "1..8")
 
 

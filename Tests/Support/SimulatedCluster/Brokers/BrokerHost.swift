@@ -25,6 +25,8 @@ protocol BrokerHost: ControllerHost {
     var brokers: [NodeID: SimulatedBroker] { get set }
     var shardCount: Int { get }
     var inFlightByteCountMax: Int { get }
+    /// See `SwarmOptions.visitTime`.
+    var visitTime: Nanoseconds { get }
     var store: SimulatedStore? { get }
     /// That of every broker's folder; nil in a scene that copies none.
     var folderMark: FolderMark? { get }
@@ -42,6 +44,7 @@ protocol BrokerHost: ControllerHost {
 
 extension BrokerHost {
     var settings: BrokerSettings { quorum.settings }
+    var visitTime: Nanoseconds { world.options.visitTime }
     var folderMark: FolderMark? { nil }
     var zones: ZonesWorkload? { nil }
 

@@ -78,6 +78,7 @@ final class SimulatedBroker {
         // Every other broker buffers its writes from the start.
         if id.rawValue.isMultiple(of: 2) { limits.busyWriteCount = 0 }
         limits.guardsLoop = true
+        limits.sliceStepCountMax = process.world.options.sliceStepCountMax
         // Breakers should open and close several times within a short run.
         if scene.zones != nil { limits.relayRestMillisecondsMin = 300 }
         // Requests that wait for the store should also expire within a short run.
@@ -102,10 +103,13 @@ final class SimulatedBroker {
             [unowned self] body in
             round(on: BrokerShard.controllerShard) { _ in body() }
         }
+        var clientLimits = ControllerClientLimits()
+        clientLimits.sliceRecordCountMax = 4 * limits.sliceStepCountMax
         client = ControllerClient(
             bootstrap: scene.quorum.ids.prefix(world.options.voterCount).map {
                 Controller.ControllerEndpoint(.none, host: "controller", port: $0.rawValue)
-            }, clusterID: folder.clusterID, link: controllerConnection, entropy: entropy.split(), report: { _ in })
+            }, clusterID: folder.clusterID, link: controllerConnection, limits: clientLimits,
+            entropy: entropy.split(), report: { _ in })
         controllerConnection.client = client
         shared.submitToJournalVolume = { [unowned self] submit in
             guard let latency = self.scene.machine(of: self).journalLatency else { return submit() }
@@ -158,10 +162,13 @@ final class SimulatedBroker {
         guard current != index else { return body(shard) }
         let outer = current
         current = index
+        let visitCount = shard.replicator.metrics.visitCount
         body(shard)
         // The process may have ended in the middle of it.
         if process.isAlive { shard.endRound() }
         current = outer
+        // All shards share one CPU.
+        process.work(for: Int64(shard.replicator.metrics.visitCount - visitCount) * scene.visitTime)
         scene.observe(self, shard)
     }
 
@@ -215,6 +222,7 @@ final class SimulatedBroker {
         let membership = Membership(shard: shard, registration: registration)
         self.membership = membership
         shard.duties?.membership = membership
+        membership.heartbeatSent = SimulatedWatchdog(of: process, in: scene).awaitNext
         membership.registrationRefused = { [unowned self] refusal in scene.refused(self, refusal.description) }
         membership.join(rpc: RPCEndpoint(host: "broker", port: UInt16(id.rawValue))) { [unowned self] result in
             switch result {

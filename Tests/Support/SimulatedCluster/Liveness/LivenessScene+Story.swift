@@ -19,6 +19,7 @@ extension LivenessScene {
         case .twoBrokers: addTwoFaults()
         case .allDisksSlow: addEqualSlowness()
         case .flapping: addFlapping()
+        case .overload(let overload): add(overload)
         }
         addAudit()
     }
@@ -33,7 +34,7 @@ extension LivenessScene {
     }
 
     /// Waits until the cluster is whole, and has served each client since. A broker may still be in its quiet period.
-    private func addHealing() {
+    func addHealing() {
         var lastTrouble: Nanoseconds = 0
         script.step("heals") { [self] in
             restartBrokers()

@@ -27,6 +27,7 @@ final class LivenessScene: Scene, BrokerHost {
     private(set) var imageEnd = Offset.zero
     let shardCount: Int
     let inFlightByteCountMax = 1 << 20
+    var visitTime: Nanoseconds
     private let metadata: MetadataChecker
 
     let story: LivenessStory
@@ -56,7 +57,8 @@ final class LivenessScene: Scene, BrokerHost {
     init(world: World, network: Network) {
         self.world = world
         self.network = network
-        story = LivenessStory(seed: world.seed)
+        story = world.options.scene == .storm ? .overload(Overload(seed: world.seed)) : LivenessStory(seed: world.seed)
+        visitTime = world.options.visitTime
         script = Script(world: world)
         metadata = MetadataChecker(world: world)
         ids = (1...Int32(world.options.brokerCount)).map { NodeID($0) }

@@ -9,6 +9,8 @@ enum LivenessStory: Equatable, CustomStringConvertible {
     case flapping
     /// Two of five brokers have a fault each. Every partition has four replicas, so two healthy ones remain.
     case twoBrokers
+    /// The stories of the scene `storm`.
+    case overload(Overload)
 
     private static let all: [LivenessStory] =
         LastingFault.ofProbes.map(broker) + LastingFault.ofControllers.map(activeController)
@@ -33,6 +35,7 @@ enum LivenessStory: Equatable, CustomStringConvertible {
         case .allDisksSlow: "all disks slow"
         case .flapping: "a fault that comes and goes"
         case .twoBrokers: "two faulty brokers"
+        case .overload(let overload): overload.rawValue
         }
     }
 }

@@ -64,12 +64,12 @@ package struct Run: Sendable {
     private static func disturb(_ scene: any Scene) {
         let (world, nemesis) = (scene.world, Nemesis(scene))
         // A short run would spend most of its faults on a cluster that has no topics yet.
-        if world.options.scene.isFocused || world.options.scene == .liveness { world.run(until: .seconds(2)) }
+        if world.options.scene.isFocused || world.options.scene.hasLivenessStory { world.run(until: .seconds(2)) }
         nemesis.begin()
         world.run(until: world.now + world.options.disturbed)
         nemesis.end()
         scene.faultsEnded()
-        if world.options.scene == .liveness { return follow(scene, until: .minutes(3)) }
+        if world.options.scene.hasLivenessStory { return follow(scene, until: .minutes(3)) }
         let end = world.now + patience
         while world.violation == nil, world.now < end, !scene.hasRecovered {
             world.run(until: world.now + .milliseconds(200))

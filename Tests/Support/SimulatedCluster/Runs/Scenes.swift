@@ -8,7 +8,7 @@ extension SwarmOptions.Scene {
         case .brokers, .replicas, .transactions, .groups, .zones: BrokersScene(world: world, network: network)
         case .recovery, .erasure, .tables, .derived, .sweep:
             preconditionFailure("this scene has a module of its own, and the caller of a run makes it")
-        case .liveness: LivenessScene(world: world, network: network)
+        case .liveness, .storm: LivenessScene(world: world, network: network)
         case .links: LinksScene(world: world, network: network)
         }
     }

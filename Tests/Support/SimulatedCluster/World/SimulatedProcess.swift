@@ -38,7 +38,8 @@ package struct NodeClock {
     }
 }
 
-/// One life of a node, from start to crash. What is scheduled for it dies with it and waits while it is paused.
+/// One life of a node, from start to crash. What is scheduled for it dies with it and waits while it is paused or
+/// busy.
 package final class SimulatedProcess {
     package let world: World
     package let address: NodeAddress
@@ -48,6 +49,8 @@ package final class SimulatedProcess {
     package private(set) var isAlive = true
     package private(set) var isPaused = false
     private var pauseCount = 0
+    /// When the work that the process has done will have taken its time.
+    private var busyUntil: Nanoseconds?
     private var held: [() -> Void] = []
     private lazy var alarm = Alarm(of: self)
     /// Called when the process has ended, before anything else happens.
@@ -72,7 +75,7 @@ package final class SimulatedProcess {
     /// Runs `body` now, or when the process goes on; never when it has ended.
     package func run(_ body: @escaping () -> Void) {
         guard isAlive else { return }
-        guard !isPaused else { return held.append(body) }
+        guard !isPaused, busyUntil == nil else { return held.append(body) }
         body()
         if isAlive { settled?() }
     }
@@ -101,15 +104,31 @@ package final class SimulatedProcess {
         world.after(span) { [weak self, number = pauseCount] in if self?.pauseCount == number { self?.goOn() } }
     }
 
+    /// Lets nothing else run for `span`, as a long turn of a loop does. Unlike a pause, it stops no other thread.
+    package func work(for span: Nanoseconds) {
+        guard isAlive, span > 0 else { return }
+        let end = (busyUntil ?? world.now) + span
+        busyUntil = end
+        world.after(end - world.now) { [weak self] in
+            guard let self, busyUntil == end else { return }
+            busyUntil = nil
+            runHeld()
+        }
+    }
+
     package func goOn() {
         guard isPaused else { return }
         isPaused = false
+        runHeld()
+    }
+
+    private func runHeld() {
         let waiting = held
         held = []
         for (number, body) in waiting.enumerated() {
             guard isAlive else { return }
-            // One of them may have paused the process again.
-            guard !isPaused else { return held.append(contentsOf: waiting[number...]) }
+            // One of them may have paused the process again, or made it busy.
+            guard !isPaused, busyUntil == nil else { return held.insert(contentsOf: waiting[number...], at: 0) }
             run(body)
         }
     }

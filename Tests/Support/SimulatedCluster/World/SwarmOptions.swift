@@ -26,6 +26,8 @@ package struct SwarmOptions: Sendable {
         case erasure
         /// Brokers and controllers that must serve their clients while one of them stays faulty.
         case liveness
+        /// The cluster of `liveness` with many partitions, on machines that are short of CPU time.
+        case storm
         /// Lake workers on a model of their cluster, with an operator who masks, erases and restores.
         case tables
         /// Workers that commit a derived topic to real brokers, and a team that edits and replays it.
@@ -37,6 +39,9 @@ package struct SwarmOptions: Sendable {
 
         /// Whether an operator's story drives it, in place of a nemesis.
         package var hasOperator: Bool { [.recovery, .erasure, .tables, .derived, .sweep].contains(self) }
+
+        /// Whether a `LivenessStory` follows the ordinary faults.
+        var hasLivenessStory: Bool { self == .liveness || self == .storm }
 
         /// Whether it is a short run of `brokers` with one workload, in which a `ReplicaWatcher` checks every log.
         package var isFocused: Bool { self == .replicas || self == .transactions || self == .groups || self == .zones }
@@ -54,6 +59,10 @@ package struct SwarmOptions: Sendable {
     package var latency: Nanoseconds
     /// Middle of the time that a synchronize takes.
     package var synchronizeTime: Nanoseconds
+    /// How long a shard takes to give one partition its role, or to check its followers.
+    package var visitTime: Nanoseconds
+    /// How many partitions a shard handles in one turn. A scene has few, so only a small number makes slices.
+    package var sliceStepCountMax: Int
     /// Lost messages of 1000, where `loss` is on.
     package var lostOf1000: Int
     /// Not used by the scenes `quorum` and `controllers`.
@@ -65,7 +74,7 @@ package struct SwarmOptions: Sendable {
     package init(seed: UInt64, scene: Scene? = nil, without excluded: Set<Fault> = []) {
         var entropy = Entropy(seed: seed ^ 0x6f70_7469_6f6e_73)
         let drawn = entropy.pick(
-            Scene.allCases.filter { ![.links, .liveness, .zones].contains($0) && !$0.hasOperator })
+            Scene.allCases.filter { ![.links, .liveness, .storm, .zones].contains($0) && !$0.hasOperator })
         self.scene = scene ?? drawn
         // Each is off in a third of the runs, except in one run of eight that has them all.
         let hasAll = entropy.chance(1, in: 8)
@@ -80,6 +89,9 @@ package struct SwarmOptions: Sendable {
         synchronizeTime = .microseconds(Int64(entropy.pick([100, 1000, 10_000])))
         lostOf1000 = entropy.pick([1, 10, 50])
         workloads = Set(Workload.allCases.filter { $0 == .tier ? !entropy.chance(1, in: 2) : entropy.chance(2, in: 5) })
+        var work = Entropy(seed: seed ^ 0x776f_726b)
+        visitTime = .microseconds(Int64(work.pick([0, 20, 500])))
+        sliceStepCountMax = work.pick(self.scene == .storm ? [1, 2] : [1, 2, 128])
         // Logs are damaged only in runs that remove no records, and few runs can shorten a file: those are kept for it.
         if on.contains(.shortenedFile), !on.contains(.reassignment) {
             workloads.subtract([.compaction, .trimming, .tier])
@@ -91,6 +103,10 @@ package struct SwarmOptions: Sendable {
             spareMachines(in: seed)
         }
         if self.scene == .liveness { shorten(for: LivenessStory(seed: seed), using: &entropy) }
+        if self.scene == .storm {
+            (voterCount, brokerCount, disturbed, faults, workloads) = (work.pick([1, 3]), 3, 0, [], [])
+            (latency, synchronizeTime) = (min(latency, .microseconds(500)), min(synchronizeTime, .milliseconds(1)))
+        }
         if self.scene.hasOperator {
             (voterCount, brokerCount, workloads) = (1, entropy.chance(1, in: 8) ? 3 : 1, [.compaction, .tier])
             (latency, synchronizeTime) = (min(latency, .microseconds(500)), min(synchronizeTime, .milliseconds(1)))
