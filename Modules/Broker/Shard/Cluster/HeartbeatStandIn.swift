@@ -43,6 +43,7 @@ package struct HeartbeatStandIn {
             // A late shard misses answers that have arrived, so repeating this evidence would confirm a false suspicion.
             heartbeat.symptoms?.faults.removeAll { $0 == .cutOffFromController }
             heartbeat.symptoms?.peers = []
+            heartbeat.symptoms?.droppedFollowers = nil
             return lateMilliseconds < DiskHealth.stallMilliseconds ? heartbeat : nil
         }
         guard let symptoms = last.symptoms else { return nil }
