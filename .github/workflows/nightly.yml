@@ -33,7 +33,7 @@ jobs:
         # Tests/System/ci checks that each part is here once, and that the deadlines of a line fit into one job.
         parts:
           - long
-          - metering durability partitions lake-kills lake-columns registry-kills masks
+          - metering durability lake-kills lake-columns registry-kills masks
           - portal-kills api-fuzz
           - extreme-values ownership-model simulator-erasure
           - torture-kill torture-kill-all torture-pause torture-network torture-clients-cut-off torture-clock torture-canary
@@ -43,7 +43,7 @@ jobs:
           - simulator-groups simulator-brokers simulator-links fixed-seeds
           - simulator-recovery
           - simulator-liveness simulator-storm
-          - simulator-tables
+          - simulator-tables partitions
           - simulator-derived
           - simulator-zones simulator-sweep
           - derived-kills flink
