@@ -8,7 +8,7 @@ internal import Settings
 internal import Shard
 internal import Transport
 
-/// Sends the broker's heartbeats from a thread of its own while the shard that sends them is busy or blocked on the disk.
+/// Sends the broker's heartbeats from a thread of its own while their shard is busy or blocked on the disk.
 ///
 /// `HeartbeatStandIn` decides what they say. Once a blocked broker is fenced, the watchdog disconnects its clients,
 /// which would otherwise wait for their own timeouts. It logs nothing, because the log may be on the same disk.

@@ -55,9 +55,9 @@ extension LeaderReplica {
         }
     }
 
-    /// Whether the passing of time changes nothing, so that the caller needs no timer for this partition. Only an append,
-    /// an answer, a new link or a new assignment ends that. A follower that is away does not, unless it holds up the
-    /// high watermark.
+    /// Whether the passing of time changes nothing, so that the caller needs no timer for this partition. Only an
+    /// append, an answer, a new link or a new assignment ends that. A follower that is away does not, unless it holds
+    /// up the high watermark.
     public var isSettled: Bool {
         guard newerEpoch == nil else { return true }
         return proposal == nil && !assignment.awaitsConfirmation && followers.allSatisfy(isSettled)

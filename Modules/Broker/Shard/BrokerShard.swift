@@ -222,13 +222,15 @@ extension BrokerShard {
     }
 
     /// Has every shard do work that blocks its loop. Unlike with `askAll`, the others do not wait for this one's part.
-    func runOnAllAtOnce(_ work: @escaping @Sendable (BrokerShard) -> Void, then done: @escaping () -> Void) {
+    func runOnAllAtOnce(
+        _ work: @escaping @Sendable (BrokerShard, @escaping (()) -> Void) -> Void, then done: @escaping () -> Void
+    ) {
         let gathered = Gathering<Void>(count: node.shardCount) { _ in done() }
         for target in 0..<node.shardCount where target != index {
-            ask(target, { shard, reply in reply(work(shard)) }) { gathered.set((), at: target) }
+            ask(target, work) { gathered.set((), at: target) }
         }
         postOutboxes()
-        gathered.set(work(self), at: index)
+        work(self) { [index] in gathered.set((), at: index) }
     }
 
     private func postOutboxes() {

@@ -40,34 +40,39 @@ package final class LocalReplicas {
     ///
     /// The request goes through the same mailboxes as the metadata image, so it arrives after the image.
     package func openOnAllShards(then done: @escaping () -> Void) {
-        shard.runOnAllAtOnce({ shard in
-            shard.replicas.openAssignedPartitions()
+        shard.runOnAllAtOnce({ shard, reply in shard.replicas.start { reply(()) } }) { done() }
+    }
+
+    private func start(then done: @escaping () -> Void) {
+        let start = shard.now
+        // A standalone node has received only the current image and no deltas, so apply it here.
+        shard.follow(.all)
+        let own = shard.image.topicsByName().flatMap(\.partitionIDs).filter { shard.shard(of: $0) == shard.index }
+        openAssigned(own[...]) { [unowned shard] in
+            shard.metrics.recoveryNanoseconds = shard.now.nanoseconds - start.nanoseconds
             shard.synchronizer.createJournal()
             // Purge the segments that the previous process removed. A full disk also needs retention now.
             for partition in shard.partitions.values { shard.maintenance.purge(partition) }
             if shard.directory == .full { shard.maintenance.maintainSoon(shard.partitions.keys) }
             shard.maintenance.start()
-        }) { done() }
+            done()
+        }
     }
 
-    /// Opens the partitions that belong to this shard.
-    private func openAssignedPartitions() {
-        let start = shard.now
-        defer { shard.metrics.recoveryNanoseconds = shard.now.nanoseconds - start.nanoseconds }
-        // A standalone node has received only the current image and no deltas, so apply it here.
-        shard.follow(.all)
-        for topic in shard.image.topicsByName() {
-            let settings = PartitionSettings(shard.configs, topic: topic.name)
-            for (position, partition) in topic.partitions.enumerated() {
-                let id = PartitionID(topic: topic.id, index: PartitionIndex(Int32(position)))
-                guard shard.shard(of: id) == shard.index, partition.replicas.contains(shard.node.id),
-                    shard.partitions[id] == nil
-                else { continue }
-                if let opened = open(id, topic: topic.name, settings, hasPast: true) {
-                    shard.roles.assign(partition, to: opened)
-                }
+    /// After a crash, each log keeps a descriptor until it has been synchronized. When none is left, this lets the loop
+    /// run, which synchronizes many logs at the same time.
+    private func openAssigned(_ ids: ArraySlice<PartitionID>, then done: @escaping () -> Void) {
+        var rest = ids
+        while let id = rest.first {
+            guard !shard.resources.descriptors.mustPauseOpening() else {
+                return shard.schedule(afterMilliseconds: 5) { [self, rest] in openAssigned(rest, then: done) }
+            }
+            rest.removeFirst()
+            if shard.partitions[id] == nil, shard.image.partition(id)?.replicas.contains(shard.node.id) == true {
+                update(id, hasPast: true)
             }
         }
+        done()
     }
 
     /// Retries the partitions that could not be opened, after a pause that doubles while any of them still fails.

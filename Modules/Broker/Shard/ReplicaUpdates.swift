@@ -7,9 +7,9 @@ internal import StorageEngine
 
 /// Brings a shard's replicas in line with its metadata image, in slices.
 ///
-/// The shard takes each new image at once, and its replicas follow in the order of the publications. A replica that waits
-/// for its turn acts like one on a broker that has not received the publication yet. Its step uses the newest image, so
-/// it acts like several publications that were merged into one.
+/// The shard takes each new image at once, and its replicas follow in the order of the publications. A replica that
+/// waits for its turn acts like one on a broker that has not received the publication yet. Its step uses the newest
+/// image, so it acts like several publications that were merged into one.
 /// - SeeAlso: docs/contributing/internals/replication.md
 final class ReplicaUpdates {
     private unowned let shard: BrokerShard

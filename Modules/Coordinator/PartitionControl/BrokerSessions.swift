@@ -55,8 +55,8 @@ public struct BrokerSessions: Sendable, Equatable {
         var fitness: FitnessHistory?
     }
 
-    /// A broker that is still applying records gets one more millisecond for each, up to this limit. That is some twenty
-    /// times the CPU time of a changed partition, so it also covers a broker that gets a small share of a CPU.
+    /// A broker that is still applying records gets one more millisecond for each, up to this limit. That is some
+    /// twenty times the CPU time of a changed partition, so it also covers a broker that gets a small share of a CPU.
     private static let allowanceMillisecondsMax: Int64 = 8_000
 
     private var sessions: [NodeID: Session] = [:]

@@ -40,7 +40,7 @@ package struct HeartbeatStandIn {
         heartbeat.loads = nil
         heartbeat.systemTime = nil
         guard isBlocked else {
-            // A late shard misses answers that have arrived, so repeating this evidence would confirm a false suspicion.
+            // A late shard misses answers that have arrived, so repeating these would confirm a false suspicion.
             heartbeat.symptoms?.faults.removeAll { $0 == .cutOffFromController }
             heartbeat.symptoms?.peers = []
             heartbeat.symptoms?.droppedFollowers = nil

@@ -36,6 +36,17 @@ final class DescriptorBudget {
         return start.advanced(byMilliseconds: Self.pauseMillisecondsMax)
     }
 
+    /// Whether a start has to wait before it opens another log, which it would otherwise synchronize all alone.
+    func mustPauseOpening() -> Bool {
+        guard shard.disk.descriptorPressure != .low else {
+            pauseStart = nil
+            return false
+        }
+        let start = pauseStart ?? shard.now
+        pauseStart = start
+        return shard.now.milliseconds(since: start) < Self.pauseMillisecondsMax
+    }
+
     func fileSynchronized() { pauseStart = nil }
 
     /// Frees the descriptors of the logs that have not been used since the previous call.

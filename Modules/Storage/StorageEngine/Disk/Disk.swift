@@ -164,6 +164,10 @@ public protocol Disk: AnyObject {
     func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes?
     /// Blocks until all written data is on stable storage. For control files; the data path uses `submitSynchronize`.
     func synchronize(_ file: FileID) throws(DiskFault)
+    /// Like `synchronize` for each file, but at the same time, so that many files share one flush of the device.
+    ///
+    /// - Precondition: no synchronize of these files is in flight.
+    func synchronize(all files: [FileID]) throws(DiskFault)
 
     // Submitted operations.
     /// - Precondition: at most one synchronize of a file is in flight.
@@ -229,6 +233,7 @@ enum DiskBlock {
 extension Disk {
     public func allowParking(_ file: FileID, at path: String, as role: SegmentRole) {}
     public func assumeDirty(_ file: FileID) {}
+    public func synchronize(all files: [FileID]) throws(DiskFault) { for file in files { try synchronize(file) } }
     public func parkIdleFiles() -> Bool { true }
     public var descriptorPressure: DescriptorPressure { .low }
     public func removeLarge(_ path: String) throws(DiskFault) { try remove(path) }

@@ -46,6 +46,9 @@ public final class FileDisk: Disk {
     /// This many reads may be in flight although the descriptors are exhausted, so that writes cannot starve them.
     private static let readCountMin = 8
 
+    /// The threads of `synchronize(all:)`, which only wait for the device.
+    private static let bulkThreadCountMax = 32
+
     /// Freeing less is not worth a thread.
     private static let largeByteCount = 64 << 20
 
@@ -243,6 +246,22 @@ public final class FileDisk: Disk {
         if files[file].isSynchronizing { try awaitSynchronize(of: file) }
         try SystemCalls.synchronize(trimmed(file))
         files.setDirty(files[file], false)
+    }
+
+    public func synchronize(all ids: [FileID]) throws(DiskFault) {
+        let opened = try ids.map { id throws(DiskFault) in try trimmed(id) }
+        let workers = WorkerPool(threadCountMax: Self.bulkThreadCountMax, signal: engine.signal)
+        for file in opened { workers.submit(Submission(ticket: DiskTicket(0), work: .synchronize(file))) }
+        var done: [Finished] = []
+        while done.count < opened.count {
+            engine.signal.wait()
+            engine.signal.clear()
+            workers.takeFinished(into: &done)
+        }
+        // The disk's owner may have completions to collect.
+        engine.signal.set()
+        for one in done { if case .failed(let fault) = one.outcome { throw fault } }
+        for id in ids { files.setDirty(files[id], false) }
     }
 
     /// Waits for the synchronize in flight. The kernel reports a failed write-back only once, so a second, concurrent

@@ -51,10 +51,9 @@ struct JournalReplay {
 
     /// Makes the open segments durable, and closes them.
     mutating func finishFiles() throws(DiskFault) {
-        for segment in segments.values.sorted(by: { $0.file < $1.file }) {
-            try mark(segment)
-            try disk.synchronize(segment.file)
-        }
+        let open = segments.values.sorted { $0.file < $1.file }
+        for segment in open { try mark(segment) }
+        try disk.synchronize(all: open.map(\.file))
         closeFiles()
     }
 
