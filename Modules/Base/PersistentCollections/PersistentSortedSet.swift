@@ -8,6 +8,7 @@ public struct PersistentSortedSet<Element: Comparable> {
 
     /// The elements in ascending order. No run is empty.
     private var runs: [[Element]] = []
+    private var count = 0
 
     public init() {}
 
@@ -16,6 +17,7 @@ public struct PersistentSortedSet<Element: Comparable> {
         var (run, index) = position { $0 < element }
         let wasMember = run < runs.count && runs[run][index] == element
         guard isMember != wasMember else { return }
+        count += isMember ? 1 : -1
         guard isMember else {
             runs[run].remove(at: index)
             if runs[run].isEmpty { runs.remove(at: run) }
@@ -84,7 +86,8 @@ public struct PersistentSortedSet<Element: Comparable> {
 extension PersistentSortedSet: Equatable {
     /// The runs depend on the order of the changes, so they may differ between equal sets.
     public static func == (left: Self, right: Self) -> Bool {
-        left.runs == right.runs || left.runs.joined().elementsEqual(right.runs.joined())
+        guard left.count == right.count else { return false }
+        return left.runs == right.runs || left.runs.joined().elementsEqual(right.runs.joined())
     }
 }
 

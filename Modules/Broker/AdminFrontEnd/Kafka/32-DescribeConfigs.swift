@@ -27,8 +27,7 @@ struct DescribeConfigsHandler {
                 }
                 let wanted = resource.configurationKeys.map(Set.init)
                 result.errorMessage = nil
-                result.configs = try resource.target.entries(on: shard).filter { wanted?.contains($0.name) ?? true }.map
-                {
+                result.configs = try resource.target.entries(named: wanted, on: shard).map {
                     DescribeConfigsResponse.DescribeConfigsResourceResult($0, request, version: context.version)
                 }
             } catch {

@@ -8,7 +8,18 @@ internal import Shard
 
 extension ConfigTarget {
     /// The settings of a resource, as every interface shows them.
-    func entries(on shard: BrokerShard) throws(DescribeConfigRefusal) -> [ConfigEntry] {
+    ///
+    /// - Parameter names: Nil for all settings.
+    func entries(named names: Set<String>?, on shard: BrokerShard) throws(DescribeConfigRefusal) -> [ConfigEntry] {
+        // Deriving all settings of a topic takes long, and the portal asks thousands of topics for one.
+        if kind == .topic, let names, shard.image.topic(named: name) != nil {
+            let wanted = SettingsTable.topic.definitions.lazy.map(\.name).filter(names.contains)
+            return wanted.compactMap { shard.configs.topicEntry($0, of: name) }
+        }
+        return try entries(on: shard).filter { names?.contains($0.name) ?? true }
+    }
+
+    private func entries(on shard: BrokerShard) throws(DescribeConfigRefusal) -> [ConfigEntry] {
         switch kind {
         case .topic:
             if let problem = TopicName.problem(of: name) { throw .illegalTopicName(problem) }

@@ -163,11 +163,13 @@ struct ConfigService: RPCSubject {
         for name in names where target.kind != .broker || KafkaSettings.dynamicDefinition(of: name) == nil {
             do throws(SettingError) { _ = try table.definition(of: name) } catch { throw RPCError(error) }
         }
+        let wanted = names.isEmpty ? nil : Set(names)
         let (result, image): (Result<[ConfigEntry], DescribeConfigRefusal>, MetadataImage) = await node.ask {
             shard, reply in
-            reply((Result { () throws(DescribeConfigRefusal) in try target.entries(on: shard) }, shard.image))
+            let result = Result { () throws(DescribeConfigRefusal) in try target.entries(named: wanted, on: shard) }
+            reply((result, shard.image))
         }
-        return try result.mapError { RPCError($0, in: image) }.get().filter { names.isEmpty || names.contains($0.name) }
+        return try result.mapError { RPCError($0, in: image) }.get()
     }
 }
 
