@@ -55,10 +55,6 @@ public struct BrokerSessions: Sendable, Equatable {
         var fitness: FitnessHistory?
     }
 
-    /// A broker that is still applying records gets one more millisecond for each, up to this limit. That is some
-    /// twenty times the CPU time of a changed partition, so it also covers a broker that gets a small share of a CPU.
-    private static let allowanceMillisecondsMax: Int64 = 8_000
-
     private var sessions: [NodeID: Session] = [:]
     /// The end of the records that this controller has proposed.
     private var proposedEnd = Offset.zero
@@ -255,8 +251,12 @@ public struct BrokerSessions: Sendable, Equatable {
 
     private func allowance(of session: Session) -> Int64 {
         let applied = min(max(.zero, session.metadataOffset), session.workEnd)
-        return min(session.workEnd.distance(from: applied), Self.allowanceMillisecondsMax)
+        return Self.allowance(forRecords: session.workEnd.distance(from: applied))
     }
+
+    /// The milliseconds that a broker may take to apply records: one for each, up to a limit. That is some twenty times
+    /// the CPU time of a changed partition, so it also covers a broker that gets a small share of a CPU.
+    package static func allowance(forRecords count: Int64) -> Int64 { min(count, 8_000) }
 
     private func deadline(after contact: Instant) -> Instant {
         contact.advanced(byMilliseconds: timeoutMilliseconds)

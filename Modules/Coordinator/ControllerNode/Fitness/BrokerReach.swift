@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Metadata
 internal import Primitives
 
@@ -25,6 +26,7 @@ struct BrokerReach {
     /// On the active controller, the stranded brokers while they outnumber the other active brokers.
     private var suspicion: (brokers: Set<NodeID>, since: Instant)?
     private var awaitedCommit: (end: Offset, since: Instant)?
+    private var seenEnd: Offset?
     private var lateUntil = Instant(nanoseconds: 0)
 
     init(term: Term, sessionMilliseconds: Int64) {
@@ -57,10 +59,20 @@ struct BrokerReach {
         suspicion = stranded.map { (Set($0), since) }
     }
 
+    /// Notes a late commit, or a change so large that this controller or the brokers will be late with it.
     mutating func noteCommitted(_ end: Offset, of logEnd: Offset, at now: Instant) {
+        let busyMilliseconds = BrokerSessions.allowance(
+            forRecords: logEnd.distance(from: min(seenEnd ?? logEnd, logEnd)))
+        seenEnd = logEnd
+        if busyMilliseconds >= Self.lateMilliseconds {
+            expectLateness(until: now.advanced(byMilliseconds: busyMilliseconds))
+        }
         guard let awaited = awaitedCommit, end < awaited.end else { return awaitedCommit = (logEnd, now) }
-        guard now.milliseconds(since: awaited.since) >= Self.lateMilliseconds else { return }
-        lateUntil = now.advanced(byMilliseconds: Self.settleMilliseconds)
+        if now.milliseconds(since: awaited.since) >= Self.lateMilliseconds { expectLateness(until: now) }
+    }
+
+    private mutating func expectLateness(until end: Instant) {
+        lateUntil = max(lateUntil, end.advanced(byMilliseconds: Self.settleMilliseconds))
     }
 
     /// - Parameter isHeard: Whether a broker's heartbeats arrive. While the quorum is slow, such a broker merely waits.

@@ -127,6 +127,21 @@ struct UnfitControllerTests {
         expectHandOver(for: .cutOffFromBrokers)
     }
 
+    @Test("stays while the brokers are late with a large change, but not for ever")
+    func largeChange() {
+        func sendHeartbeatsAndCopies(seconds: Int) {
+            for _ in 0..<seconds * 2 {
+                for node in world.nodes { node.controller?.submit(heartbeat, validateOnly: node !== first) { _, _ in } }
+                world.run(milliseconds: 500)
+            }
+        }
+        _ = world.run(CreateTopics([NewTopic(name: "orders", partitionCount: 2_000, replicationFactor: 1)]))
+        sendHeartbeatsAndCopies(seconds: 3)
+        #expect(electionCount == 0)
+        sendHeartbeatsAndCopies(seconds: 3)
+        #expect(electionCount == 1)
+    }
+
     @Test("fences no broker while it hears no voter either")
     func deaf() {
         // The session ends 700 ms after the cut, before the controller steps down.
