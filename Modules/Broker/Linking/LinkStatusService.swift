@@ -7,10 +7,14 @@ internal import Primitives
 
 /// Tells the state of links.
 package struct LinkStatusService: Sendable {
+    /// The leaders are asked about this many topics for a page after the first.
+    private static let topicCountMax = 4_000
+
     private let host: LinkHost
 
     package init(_ host: LinkHost) { self.host = host }
 
+    /// Without a cursor the answer is whole, because the verdict is about all mirrors. The caller cuts it to a page.
     package func status(_ request: Admin.LinkStatusRequest) async throws -> Admin.LinkStatusResponse {
         let image = await host.cluster.image()
         let links =
@@ -29,13 +33,18 @@ package struct LinkStatusService: Sendable {
         of links: [Link], in image: MetadataImage, _ request: Admin.LinkStatusRequest
     ) async -> Admin.LinkStatusResponse {
         var response = Admin.LinkStatusResponse(to: request, of: links, in: image, at: host.broker)
+        if let after = request.after {
+            let rest = response.rows.drop { $0.cursor <= after }
+            response.rows = Array(rest.prefix(Self.topicCountMax))
+            response.hasMore = rest.count > Self.topicCountMax
+        }
         guard !request.skipsProgress else { return response }
 
         let followers = response.links.flatMap(\.mirrors).filter(\.followsSource).map(\.topic)
-        async let duties = dutyReports(ofEach: links)
+        async let duties = dutyReports(ofEach: request.after == nil ? links : [])
         let progress = await host.mirrors.progress(of: followers)
         response.add(progress, await duties, includesPartitions: request.includesPartitions)
-        response.judge(progress, in: image, at: host.runtime.wallClock)
+        if request.after == nil { response.judge(progress, in: image, at: host.runtime.wallClock) }
         return response
     }
 

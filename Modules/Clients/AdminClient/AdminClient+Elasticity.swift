@@ -75,6 +75,6 @@ extension AdminClient {
             $0.type = type
             $0.validateOnly = validateOnly
         }
-        return try await call(Admin.leaderElect, request).partitions
+        return try await allPages(of: Admin.leaderElect, request).partitions
     }
 }

@@ -11,7 +11,7 @@ extension AdminClient {
     public func linkStatus(
         _ request: Admin.LinkStatusRequest = .init()
     ) async throws(RPCError) -> Admin.LinkStatusResponse {
-        try await call(Admin.linkStatus, request)
+        try await allPages(of: Admin.linkStatus, request)
     }
 
     /// Tells the keeper of a link whether the standby's portal could go on with the mirrored rows.
@@ -57,7 +57,7 @@ extension AdminClient {
     }
 
     /// Has this cluster forget the copies of a target that is gone for good, and returns them.
-    public func forgetCopies(_ request: Admin.LinkForgetRequest) async throws(RPCError) -> [Admin.TopicCopyInfo] {
-        try await call(Admin.linkForget, request).copies
+    public func forgetCopies(_ request: Admin.LinkForgetRequest) async throws(RPCError) -> Admin.LinkForgetResponse {
+        try await call(Admin.linkForget, request)
     }
 }

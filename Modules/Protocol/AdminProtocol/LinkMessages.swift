@@ -60,6 +60,10 @@ extension Admin {
         public var topics: [LinkedTopic] = []  // field 2
         /// Why selected topics have no mirror, and what else the operator should know.
         public var findings: [LinkFinding] = []  // field 3
+        /// The new mirrors that are not listed. See `AbridgedResponse`.
+        public var omittedCount: Int64 = 0  // field 4
+        /// Their partitions.
+        public var omittedPartitionCount: Int64 = 0  // field 5
         public init() {}
     }
 
@@ -87,6 +91,8 @@ extension Admin {
         public var warnings: [String] = []  // field 2
         /// What the mirrors lack, as after a failover. Empty if none was copying.
         public var verdict = Verdict()  // field 3
+        /// The released mirrors that are not listed. See `AbridgedResponse`.
+        public var omittedCount: Int64 = 0  // field 4
         public init() {}
     }
 
@@ -108,6 +114,8 @@ extension Admin {
     public struct LinkForgetResponse: Message {
         /// Ascending by topic.
         public var copies: [TopicCopyInfo] = []  // field 1
+        /// The copies that are not listed. See `AbridgedResponse`.
+        public var omittedCount: Int64 = 0  // field 2
         public init() {}
     }
 }

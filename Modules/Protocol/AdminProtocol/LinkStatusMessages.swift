@@ -13,6 +13,10 @@ extension Admin {
         public var includesPartitions = false  // field 3
         /// Answers from the metadata alone: without lag, troubles and what the standby lacks.
         public var skipsProgress = false  // field 4
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 5
+        /// The last topic of the previous page.
+        public var after: String?  // field 6
         public init() {}
     }
 
@@ -29,6 +33,8 @@ extension Admin {
         public var formerCopies: [FormerCopy] = []  // field 5
         /// False if there may be others: the broker is of an earlier build, or its metadata level keeps none.
         public var knowsFormerCopies = false  // field 6
+        /// Whether another page follows. Only the first page has the links' `duties` and `verdict`.
+        public var hasMore = false  // field 7
         public init() {}
     }
 
@@ -187,12 +193,17 @@ extension Admin {
     public struct MirrorProgressRequest: Message {
         /// Empty means all mirrors.
         public var topics: [String] = []  // field 1
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 2
+        public var after: PartitionCursor?  // field 3
         public init() {}
     }
 
-    /// The mirror partitions that one broker leads, in no order.
+    /// The mirror partitions that one broker leads, ascending by topic and index. An older broker does not sort them.
     public struct MirrorProgressResponse: Message {
         public var partitions: [MirrorPartition] = []  // field 1
+        /// Whether another page follows.
+        public var hasMore = false  // field 2
         public init() {}
     }
 }

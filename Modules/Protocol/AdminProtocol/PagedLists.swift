@@ -44,6 +44,12 @@ extension PartitionRow {
     public var cursor: Admin.PartitionCursor { .with { ($0.topic, $0.partition) = (topic, partition) } }
 }
 
+extension Admin.PartitionCursor {
+    public func precedes(_ topic: String, _ partition: PartitionIndex) -> Bool {
+        (self.topic, self.partition) < (topic, partition)
+    }
+}
+
 extension Admin.PartitionListRequest: PagedRequest {
     public typealias Row = Admin.PartitionInfo
 }
@@ -68,6 +74,94 @@ extension Admin.PartitionMoveListResponse: ClusterPage {
 
 extension Admin.PartitionMoveProgress: PartitionRow {
     public var estimatedByteCount: Int { 50 + topic.utf8.count + 8 * replicas.count }
+}
+
+/// A page holds the elections of its own partitions, so each request is one batch of the action.
+extension Admin.LeaderElectRequest: PagedRequest {
+    public typealias Row = Admin.LeaderElectOutcome
+}
+
+extension Admin.LeaderElectResponse: PagedResponse {
+    public static var rowsPath: WritableKeyPath<Self, [Admin.LeaderElectOutcome]> { \.partitions }
+}
+
+extension Admin.LeaderElectOutcome: PartitionRow {
+    public var estimatedByteCount: Int { 30 + topic.utf8.count + error.estimatedByteCount }
+}
+
+// MARK: Links
+
+/// All that the status of links says about one topic.
+public struct LinkStatusRow: PagedRow {
+    /// The topic's name.
+    public let cursor: String
+    /// By the name of the link.
+    fileprivate var mirrors: [String: Admin.MirrorStatus] = [:]
+    fileprivate var copies: [Admin.TopicCopyInfo] = []
+    fileprivate var formerCopies: [Admin.FormerCopy] = []
+
+    public var estimatedByteCount: Int {
+        let listed = copies + formerCopies.flatMap { [$0.copy] + $0.furtherMirrors }
+        return mirrors.values.reduce(listed.reduce(0) { $0 + $1.estimatedByteCount }) { $0 + $1.estimatedByteCount }
+    }
+}
+
+extension Admin.LinkStatusRequest: PagedRequest {
+    public typealias Row = LinkStatusRow
+}
+
+extension Admin.LinkStatusResponse: PagedResponse {
+    public static var rowsPath: WritableKeyPath<Self, [LinkStatusRow]> { \.rowsByTopic }
+
+    /// The mirrors of all links, the copies and the former copies as one list, so that one cursor pages them all.
+    private var rowsByTopic: [LinkStatusRow] {
+        get {
+            var rows: [String: LinkStatusRow] = [:]
+            func change(_ topic: String, _ body: (inout LinkStatusRow) -> Void) {
+                body(&rows[topic, default: LinkStatusRow(cursor: topic)])
+            }
+            for link in links {
+                for mirror in link.mirrors { change(mirror.topic) { $0.mirrors[link.name] = mirror } }
+            }
+            for copy in copies { change(copy.topic) { $0.copies.append(copy) } }
+            for former in formerCopies { change(former.copy.topic) { $0.formerCopies.append(former) } }
+            return rows.values.sorted { $0.cursor < $1.cursor }
+        }
+        set {
+            let mirrors = Dictionary(grouping: newValue.flatMap(\.mirrors), by: \.key)
+            for (place, link) in links.enumerated() { links[place].mirrors = mirrors[link.name]?.map(\.value) ?? [] }
+            (copies, formerCopies) = (newValue.flatMap(\.copies), newValue.flatMap(\.formerCopies))
+        }
+    }
+}
+
+extension Admin.MirrorStatus {
+    fileprivate var estimatedByteCount: Int {
+        let count = 80 + topic.utf8.count + link.utf8.count + sourceTopic.utf8.count + trouble.estimatedByteCount
+        return partitions.reduce(count) { $0 + $1.estimatedByteCount }
+    }
+}
+
+extension Admin.TopicCopyInfo {
+    fileprivate var estimatedByteCount: Int {
+        [topic, clusterID, link, region, mirrorName, problem].reduce(30) { $0 + $1.utf8.count }
+    }
+}
+
+extension Admin.MirrorTrouble? {
+    fileprivate var estimatedByteCount: Int { map { 30 + $0.message.utf8.count + $0.remedy.utf8.count } ?? 0 }
+}
+
+extension Admin.MirrorProgressRequest: PagedRequest {
+    public typealias Row = Admin.MirrorPartition
+}
+
+extension Admin.MirrorProgressResponse: PagedResponse {
+    public static var rowsPath: WritableKeyPath<Self, [Admin.MirrorPartition]> { \.partitions }
+}
+
+extension Admin.MirrorPartition: PartitionRow {
+    public var estimatedByteCount: Int { 70 + topic.utf8.count + trouble.estimatedByteCount }
 }
 
 // MARK: Tiered storage

@@ -3,7 +3,7 @@
 public import WireProtocol
 
 /// One item of a list that is answered in pages.
-public protocol PagedRow: Message {
+public protocol PagedRow: Sendable {
     associatedtype Cursor: Equatable, Sendable
 
     /// The row's place in the order of its list. It stays valid after the row has been removed.

@@ -92,6 +92,9 @@ extension Admin {
         public var type = LeaderElectionType.unspecified  // field 2
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 3
+        /// Whether the caller asks for the next page while the response has `hasMore`.
+        public var isPaged = false  // field 4
+        public var after: PartitionCursor?  // field 5
         public init() {}
     }
 
@@ -109,6 +112,8 @@ extension Admin {
     public struct LeaderElectResponse: Message {
         /// Ascending by topic name, then index. Partitions that were not named appear only if they changed or failed.
         public var partitions: [LeaderElectOutcome] = []  // field 1
+        /// Whether another page follows.
+        public var hasMore = false  // field 2
         public init() {}
     }
 

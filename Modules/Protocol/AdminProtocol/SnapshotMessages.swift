@@ -60,6 +60,10 @@ extension Admin {
         public var sourceLife = ""  // field 6
         /// An earlier call has finished the restore. This one has changed nothing, and names only the source.
         public var wasRestored = false  // field 7
+        /// The topics that are not listed. See `AbridgedResponse`.
+        public var omittedCount: Int64 = 0  // field 8
+        /// The size of their records.
+        public var omittedByteCount: Int64 = 0  // field 9
         public init() {}
     }
 

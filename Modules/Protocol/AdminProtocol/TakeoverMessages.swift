@@ -63,6 +63,10 @@ extension Admin {
         public var acceptingCommand = ""  // field 5
         /// A failover: the mirrors have all records that the source had committed by this time. None if it is unknown.
         public var completeTime = Timestamp.none  // field 6
+        /// The topics that are not listed. See `AbridgedResponse`.
+        public var omittedCount: Int64 = 0  // field 7
+        /// The sum of their `unmirroredCount`.
+        public var omittedUnmirroredCount: Int64 = 0  // field 8
         public init() {}
     }
 

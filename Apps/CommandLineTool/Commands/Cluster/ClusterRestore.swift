@@ -72,19 +72,21 @@ private struct ClusterRestoreReport: Report {
     var source: String { restore.sourceLife.isEmpty ? restore.sourceClusterID : restore.sourceLife }
 
     var document: JSONValue {
-        [
+        let document: JSONValue = [
             "sourceClusterId": .string(restore.sourceClusterID), "sourceLife": .string(source),
             "restored": .boolean(isDone && !restore.wasRestored),
             "parts": .fields(of: restore.parts), "topics": .fields(of: restore.topics),
             "verdict": restore.verdict.document, "unaccepted": .strings(restore.unaccepted),
         ]
+        return document.noting(omittedCount: restore.omittedCount)
     }
 
     func sentence(_ verb: String) -> String {
-        let size = Units.bytes(restore.topics.clampedSum(\.byteCount))
+        let size = Units.bytes(restore.topics.clampedSum(\.byteCount).clampedPlus(restore.omittedByteCount))
+        let count = Units.count(Int64(restore.topics.count) + restore.omittedCount, "topic")
         let time = restore.parts.map(\.time).min().map { "its snapshot of \(TimeText.format($0))" } ?? "no snapshot"
         return
-            "\(verb) cluster \(source.printable) with \(Units.count(Int64(restore.topics.count), "topic")), "
+            "\(verb) cluster \(source.printable) with \(count), "
             + "\(size) of records and \(time)."
     }
 

@@ -27,7 +27,7 @@ struct TableForget: ParsableCommand, NodeCommand {
         var request = Admin.LinkForgetRequest(table: name)
         request.areDeleted = true
         request.validateOnly = true
-        let topic = try await node.client.forgetCopies(request).first?.topic ?? ""
+        let topic = try await node.client.forgetCopies(request).copies.first?.topic ?? ""
         let table = "table \(name) of topic \(topic)"
         if !confirmation.validateOnly {
             try context.confirm(

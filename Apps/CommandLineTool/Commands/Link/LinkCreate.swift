@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Primitives
 import Text
 import WireProtocol
 
@@ -80,20 +81,22 @@ struct LinkChangeReport: Report {
     let validateOnly: Bool
 
     var document: JSONValue {
-        .object(
+        JSONValue.object(
             change.link.definition + [
                 .init("changed", .boolean(!validateOnly)), .init("newMirrors", .fields(of: change.topics)),
                 .init("findings", .fields(of: change.findings)),
-            ])
+            ]
+        ).noting(omittedCount: change.omittedCount)
     }
 
     func lines(on terminal: Terminal) -> [String] {
         let deed = validateOnly ? "would \(verb.planned)" : verb.done
         var lines = ["\(deed) link \(change.link.name) from \(change.link.source.joined(separator: ","))"]
         if !change.topics.isEmpty {
-            let partitions = Units.count(change.topics.reduce(0) { $0 + Int64($1.partitionCount) }, "partition")
-            let count = Units.count(Int64(change.topics.count), "new mirror")
-            lines.append("\(count) with \(partitions): \(change.topics.map(\.topic).abridged)")
+            let partitionCount = change.topics.reduce(change.omittedPartitionCount) { $0 + Int64($1.partitionCount) }
+            let count = Units.count(Int64(change.topics.count) + change.omittedCount, "new mirror")
+            let names = change.topics.map(\.topic).abridged(besides: change.omittedCount)
+            lines.append("\(count) with \(Units.count(partitionCount, "partition")): \(names)")
         }
         return lines.map(\.printable) + change.findings.lines(on: terminal)
     }
@@ -114,9 +117,20 @@ extension [String] {
     private static let namedCountMax = 10
 
     /// `a, b, c and 990 more`.
-    var abridged: String {
+    var abridged: String { abridged(besides: 0) }
+
+    /// - Parameter omittedCount: The names that the broker has left out.
+    func abridged(besides omittedCount: Int64) -> String {
         let named = prefix(Self.namedCountMax).joined(separator: ", ")
-        return count > Self.namedCountMax
-            ? "\(named) and \(Units.count(Int64(count - Self.namedCountMax))) more" : named
+        let more = Int64(dropFirst(Self.namedCountMax).count).clampedPlus(omittedCount)
+        return more > 0 ? "\(named) and \(Units.count(more)) more" : named
+    }
+}
+
+extension JSONValue {
+    /// Adds to a document how many topics an `AbridgedResponse` does not list, if there are any.
+    func noting(omittedCount: Int64) -> JSONValue {
+        guard omittedCount > 0, case .object(let members) = self else { return self }
+        return .object(members + [.init("omittedTopicCount", .integer(omittedCount))])
     }
 }

@@ -48,12 +48,15 @@ struct LinkDelete: ParsableCommand, NodeCommand {
             "verdict": deletion.verdict.checks.isEmpty ? .null : deletion.verdict.document,
         ]
         let lines = deletion.losses(on: context.terminal) + [text.printable]
-        try context.show(DeletionReport(document: document, text: lines), as: common.output)
+        try context.show(
+            DeletionReport(document: document.noting(omittedCount: deletion.omittedCount), text: lines),
+            as: common.output)
         for warning in deletion.warnings { context.console.tell(warning) }
     }
 
     private func mirrors(_ deletion: Admin.LinkDeleteResponse) -> String {
-        "\(Units.count(Int64(deletion.releasedTopics.count), "mirror")): \(deletion.releasedTopics.abridged)"
+        let count = Units.count(Int64(deletion.releasedTopics.count) + deletion.omittedCount, "mirror")
+        return "\(count): \(deletion.releasedTopics.abridged(besides: deletion.omittedCount))"
     }
 }
 
@@ -107,26 +110,29 @@ struct LinkForget: ParsableCommand, NodeCommand {
             ($0.name, $0.clusterID, $0.validateOnly) = (name, target ?? "", true)
             ($0.areDeleted, $0.topics) = (deleted, topics.items)
         }
-        var copies = try await node.client.forgetCopies(request)
-        guard topics.isEmpty || Set(request.topics).isSuperset(of: copies.map(\.topic)) else {
+        var answer = try await node.client.forgetCopies(request)
+        guard topics.isEmpty || Set(request.topics).isSuperset(of: answer.copies.map(\.topic)) else {
             throw Failure("the broker is too old for --topics, and would forget other copies too")
         }
         if !confirmation.validateOnly {
             try context.confirm(
-                ["This forgets \(phrase(copies)). Erasures will neither reach them nor wait for them."],
+                ["This forgets \(phrase(answer)). Erasures will neither reach them nor wait for them."],
                 deleted ? "Are their records destroyed?" : "Is that cluster permanently gone?", unless: confirmation.yes
             )
             request.validateOnly = false
-            copies = try await node.client.forgetCopies(request)
+            answer = try await node.client.forgetCopies(request)
         }
         let document: JSONValue = [
-            "copies": .array(copies.map(\.document)), "forgotten": .boolean(!confirmation.validateOnly),
+            "copies": .array(answer.copies.map(\.document)), "forgotten": .boolean(!confirmation.validateOnly),
         ]
         let verb = confirmation.validateOnly ? "would forget" : "forgot"
-        try context.show(Sentence("\(verb) \(phrase(copies))", document), as: common.output)
+        try context.show(
+            Sentence("\(verb) \(phrase(answer))", document.noting(omittedCount: answer.omittedCount)), as: common.output
+        )
     }
 
-    private func phrase(_ copies: [Admin.TopicCopyInfo]) -> String {
-        "the copies of \(copies.map(\.topic).abridged) in \(copies.first?.place ?? "link \(name)")"
+    private func phrase(_ answer: Admin.LinkForgetResponse) -> String {
+        let topics = answer.copies.map(\.topic).abridged(besides: answer.omittedCount)
+        return "the copies of \(topics) in \(answer.copies.first?.place ?? "link \(name)")"
     }
 }

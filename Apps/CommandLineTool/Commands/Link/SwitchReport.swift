@@ -8,13 +8,15 @@ import Text
 struct SwitchReport: Report {
     enum Kind { case promotion, failover, failback }
 
-    /// The rows that fit on a screen. The document has all.
+    /// The rows that fit on a screen. The document has all that the broker lists.
     private static let rowCountMax = 20
 
     let kind: Kind
     let link: String
     let outcome: Admin.LinkSwitchResponse
     let isDone: Bool
+
+    private var topicCount: Int64 { Int64(outcome.topics.count) + outcome.omittedCount }
 
     var document: JSONValue {
         let topics = outcome.topics.map { topic -> JSONValue in
@@ -26,11 +28,12 @@ struct SwitchReport: Report {
                 "isCopiedAnew": .boolean(topic.isCopiedAnew),
             ]
         }
-        return [
+        let document: JSONValue = [
             "name": .string(link), "changed": .boolean(isDone), "topics": .array(topics),
             "warnings": .strings(outcome.warnings), "verdict": outcome.verdict.document,
             "unaccepted": .strings(outcome.unaccepted), "completeTime": .time(outcome.completeTime),
         ]
+        return document.noting(omittedCount: outcome.omittedCount)
     }
 
     func lines(on terminal: Terminal) -> [String] { details(on: terminal) + [summary.printable] }
@@ -49,7 +52,7 @@ struct SwitchReport: Report {
                 kind == .failback ? Cell(saving) : "\(topic.abortedTransactionCount)",
             ])
         }
-        let more = Int64(outcome.topics.count - shown.count)
+        let more = topicCount - Int64(shown.count)
         let rows = table.lines(on: terminal) + (more > 0 ? ["and \(Units.count(more)) more"] : []) + [""]
         let plan = kind == .failover ? outcome.verdict.losses(on: terminal) : outcome.verdict.lines(on: terminal)
         let lead = kind == .failover ? [completeness, ""] : []
@@ -82,8 +85,8 @@ struct SwitchReport: Report {
     private static func sentence(_ clause: String) -> String { "Warning: \(clause)\(clause.hasSuffix(".") ? "" : ".")" }
 
     var summary: String {
-        let topics = "\(Units.count(Int64(outcome.topics.count), "topic")) of link \(link)"
-        let count = outcome.topics.reduce(0) { $0 + $1.unmirroredCount }
+        let topics = "\(Units.count(topicCount, "topic")) of link \(link)"
+        let count = outcome.topics.reduce(outcome.omittedUnmirroredCount) { $0 + $1.unmirroredCount }
         let records = Units.count(count, "record")
         switch (kind, isDone) {
         case (_, false) where !outcome.unaccepted.isEmpty:

@@ -14,12 +14,13 @@ extension BrokerAdapter: LocalMirrors {
         let image = await self.image()
         let mirrors = Set(topics).sorted().compactMap(image.topic(named:)).filter { image.mirror($0.id) != nil }
         guard !mirrors.isEmpty else { return [] }
-        let request = Admin.MirrorProgressRequest.with { $0.topics = mirrors.map(\.name) }
+        // With more names than a page holds, the request asks for all mirrors.
+        let names = Pager.take(mirrors.map(\.name)) { $0.utf8.count }
+        let request = Admin.MirrorProgressRequest.with { $0.topics = names.hasMore ? [] : names.items }
         let leaders = Set(mirrors.lazy.flatMap(\.partitions).map(\.leader))
         async let own = ownMirrorProgress(request)
-        var answers = await node.peers.askEach(
-            image.peers(of: broker.id).filter(leaders.contains), in: image, Admin.mirrorProgress
-        ) { _ in request }
+        var answers = await node.peers.allPages(
+            ofEach: image.peers(of: broker.id).filter(leaders.contains), in: image, Admin.mirrorProgress, request)
         answers[broker.id] = .success(await own)
 
         var reported: [PartitionID: Admin.MirrorPartition] = [:]

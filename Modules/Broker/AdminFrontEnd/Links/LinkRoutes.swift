@@ -48,26 +48,32 @@ struct LinkRoutes: RPCSubject {
         let (links, standby) = (LinkService(host), StandbyService(host))
         let (takeovers, succession) = (TakeoverService(host), SuccessionService(host))
         methods.on(Admin.linkStatus, .cluster(.describe)) { request, _ in
-            try await LinkStatusService(host).status(request)
+            try await Pager.answer(request) { next in
+                var page = try await LinkStatusService(host).status(next)
+                page.fill(from: page.rows, hasMore: page.hasMore)
+                return page
+            }
         }
         methods.on(Admin.linkCreate, .cluster(.alter)) { request, _ in
             try RequestLimits.requireSome(request.topics, "topic")
-            return try await links.create(request)
+            return try await links.create(request).fittingMessage()
         }
-        methods.on(Admin.linkAlter, .cluster(.alter)) { request, _ in try await links.alter(request) }
+        methods.on(Admin.linkAlter, .cluster(.alter)) { request, _ in try await links.alter(request).fittingMessage() }
         let reservation = FailoverReservation(adapter.restores)
         methods.on(Admin.linkDelete, .cluster(.alter)) { request, _ in
             try await reservation.reservingIDs(of: request.name, \.warnings) { try await links.delete(request) }
+                .fittingMessage()
         }
-        methods.on(Admin.linkForget, .cluster(.alter)) { request, _ in try await links.forget(request) }
+        methods.on(Admin.linkForget, .cluster(.alter)) { request, _ in try await links.forget(request).fittingMessage()
+        }
         methods.on(Admin.linkDrill, .cluster(.alter)) { request, _ in try await DrillService(host).drill(request) }
         methods.on(Admin.linkTakeOver, .cluster(.alter)) { request, _ in
             try await reservation.reservingIDs(of: request.link, isPlanned: request.isPlanned, \.warnings) {
                 try await takeovers.takeOver(request)
-            }
+            }.fittingMessage()
         }
         methods.on(Admin.linkFailback, .cluster(.alter)) { request, _ in
-            try await FailbackService(host).failBack(request)
+            try await FailbackService(host).failBack(request).fittingMessage()
         }
         methods.on(Admin.portalReport, .cluster(.alter)) { try await standby.portalReport($0, from: $1.client) }
 
@@ -95,7 +101,12 @@ struct LinkRoutes: RPCSubject {
             return .with { $0.vouches = asker?.incarnation.description == request.incarnation }
         }
         methods.on(Admin.mirrorProgress, .cluster(.clusterAction)) { request, _ in
-            await adapter.ownMirrorProgress(request)
+            let rows = await adapter.ownMirrorProgress(request).partitions.sorted {
+                ($0.topic, $0.partition) < ($1.topic, $1.partition)
+            }
+            return try await Pager.answer(request) { next in
+                .with { $0.fill(from: rows.drop { next.after?.precedes($0.topic, $0.partition) == false }) }
+            }
         }
         methods.on(Admin.linkDuties, .cluster(.clusterAction)) { request, _ in
             try await DutyService(host).answer(request)

@@ -10,6 +10,9 @@ internal import WireProtocol
 
 /// Runs leader elections.
 struct LeaderService: RPCSubject {
+    /// The size of an outcome with an error, without the topic's name in both.
+    private static let outcomeByteCount = 150
+
     let node: NodeHandle
 
     func register(in methods: inout GuardedMethods) {
@@ -26,15 +29,22 @@ struct LeaderService: RPCSubject {
                 .invalidRequest, "the request has no election type", remedy: "Use preferred or unclean.")
         }
         let before = await node.image()
-        let partitions = request.partitions.isEmpty ? nil : try references(request.partitions, in: before)
-        let elections =
-            request.validateOnly
-            ? await node.validate(ElectLeaders(kind, partitions: partitions))
-            : try await node.decided { $0.elect(kind, partitions, then: $1) }
-        return .with {
-            $0.partitions = elections.map { outcome($0, before) }.sorted {
-                ($0.topic, $0.partition) < ($1.topic, $1.partition)
-            }
+        let isOfAll = request.partitions.isEmpty
+        let partitions = (isOfAll ? kind.wanting(on: before) : try references(request.partitions, in: before))
+            .sorted { ($0.topic, $0.index) < ($1.topic, $1.index) }
+        // A partition that the caller did not name may have got its leader in the meantime.
+        func hideSettled(_ rows: inout [Admin.LeaderElectOutcome]) {
+            let settled = RPCError(kafka: ElectLeaderRefusal.notNeeded.kafkaCode, "").reason
+            rows.removeAll { isOfAll && $0.error?.reason == settled }
+        }
+        return try await Pager.answer(request, hide: hideSettled) { next in
+            let rest = partitions.drop { next.after?.precedes($0.topic, $0.index) == false }
+            let (batch, hasMore) = Pager.take(rest) { Self.outcomeByteCount + 2 * $0.topic.utf8.count }
+            let elections =
+                request.validateOnly
+                ? await node.validate(ElectLeaders(kind, partitions: batch))
+                : try await node.decided { $0.elect(kind, batch, then: $1) }
+            return .with { ($0.partitions, $0.hasMore) = (elections.map { outcome($0, before) }, hasMore) }
         }
     }
 

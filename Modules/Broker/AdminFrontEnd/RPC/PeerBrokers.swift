@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import Metadata
 internal import Primitives
 internal import Settings
@@ -83,17 +84,30 @@ final class PeerBrokers: Sendable {
         withinMilliseconds milliseconds: Int64 = answerMilliseconds,
         _ request: @escaping @Sendable (NodeID) -> Request
     ) async -> [NodeID: Result<Response, RPCError>] {
+        await answers(of: ids) { [self] id in
+            try await ask(id, in: image, method, request(id), withinMilliseconds: milliseconds)
+        }
+    }
+
+    /// Asks several brokers concurrently for a whole list. The timeout applies to each page.
+    func allPages<Request: PagedRequest, Response: PagedResponse>(
+        ofEach ids: [NodeID], in image: MetadataImage, _ method: UnaryMethod<Request, Response>, _ request: Request
+    ) async -> [NodeID: Result<Response, RPCError>] where Request.Row == Response.Row {
+        await answers(of: ids) { [self] id in
+            try await Pager.answer(request) {
+                try await ask(id, in: image, method, $0, withinMilliseconds: Self.answerMilliseconds)
+            }
+        }
+    }
+
+    private func answers<Response: Sendable>(
+        of ids: [NodeID], _ answer: @escaping @Sendable (NodeID) async throws -> Response
+    ) async -> [NodeID: Result<Response, RPCError>] {
         await withTaskGroup(of: (NodeID, Result<Response, RPCError>).self) { group in
             for id in ids {
-                group.addTask { [self] in
-                    do throws(RPCError) {
-                        return (
-                            id,
-                            .success(
-                                try await ask(id, in: image, method, request(id), withinMilliseconds: milliseconds))
-                        )
-                    } catch {
-                        return (id, .failure(error))
+                group.addTask {
+                    do { return (id, .success(try await answer(id))) } catch {
+                        return (id, .failure(error as? RPCError ?? RPCError(.cancelled, "the call was cancelled")))
                     }
                 }
             }

@@ -27,7 +27,7 @@ struct RestoreRoutes: RPCSubject {
         }
         // A caller with this right could give itself any ACL anyway.
         methods.on(Admin.clusterRestore, .cluster(.alter)) { request, _ in
-            try await Self.explaining { try await ClusterRestoreService(host).restore(request) }
+            try await Self.explaining { try await ClusterRestoreService(host).restore(request) }.fittingMessage()
         }
         methods.on(Admin.clusterLives, .cluster(.alter)) { request, _ in
             try await Self.explaining { try await StoredLives(host).answer(request) }

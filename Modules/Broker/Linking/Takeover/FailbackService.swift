@@ -50,6 +50,8 @@ package struct FailbackService: Sendable {
                 done.append(try await passOn(request, for: plan.predecessors, of: link, to: source))
             }
             response.topics = done.flatMap(\.topics)
+            response.omittedCount = done.clampedSum(\.omittedCount)
+            response.omittedUnmirroredCount = done.clampedSum(\.omittedUnmirroredCount)
             response.warnings = (response.warnings + done.flatMap(\.warnings)).distinct
             return response
         }
@@ -91,6 +93,9 @@ package struct FailbackService: Sendable {
             inquiry.validateOnly = true
             let there = try await passOn(inquiry, for: plan.predecessors, of: link, to: source)
             response.topics += there.topics
+            (response.omittedCount, response.omittedUnmirroredCount) = (
+                there.omittedCount, there.omittedUnmirroredCount
+            )
             (response.verdict, response.unaccepted) = (there.verdict, there.unaccepted)
             response.warnings += there.warnings
             // An older version makes no plan.

@@ -101,7 +101,7 @@ package struct ConnectedCluster: SourceBrokers {
     }
 
     package func forgetCopies(_ request: Admin.LinkForgetRequest) async throws(RPCError) -> [Admin.TopicCopyInfo] {
-        try await admin.forgetCopies(request)
+        try await admin.forgetCopies(request).copies
     }
 
     package func erasureOrders(_ request: Admin.ErasureOrdersRequest) async throws(RPCError)

@@ -11,7 +11,7 @@ import WireProtocol
 /// Gives every list one element. Every other field gets its name or its number, or else stays zero or nil.
 private struct Filler: FieldVisitor {
     /// Values in these would end a command early, or keep it asking.
-    private static let skipped: Set = ["error", "nextOffset", "unreachable"]
+    private static let skipped: Set = ["error", "hasMore", "nextOffset", "unreachable"]
 
     let leavesZeros: Bool
 

@@ -43,10 +43,15 @@ struct ListTests {
         "the request says where to continue in a log, a folder or an export": [
             "TierVerify", "UserExport", "GroupsRead",
         ],
-        // These fail beyond one message, as docs/reference/clients.md says.
-        "one message, for the topics of the request or of a link": [
-            "LeaderElect", "LinkStatus", "LinkCreate", "LinkAlter", "LinkDelete", "LinkForget", "LinkTakeOver",
-            "LinkFailback", "MirrorProgress", "ClusterRestore.topics", "ClusterRestore.unaccepted",
+        "Link.linkCountMax": ["LinkStatus.links"],
+        "paged together with the links' mirrors, as `LinkStatusRow`": ["LinkStatus.copies", "LinkStatus.formerCopies"],
+        "LinkDutyReport.findingCountMax": ["LinkCreate.findings", "LinkAlter.findings"],
+        "LossSet names at most ten losses of a check": [
+            "LinkTakeOver.unaccepted", "LinkFailback.unaccepted", "ClusterRestore.unaccepted",
+        ],
+        "an `AbridgedResponse` counts what does not fit": [
+            "LinkCreate.topics", "LinkAlter.topics", "LinkDelete", "LinkForget", "LinkTakeOver.topics",
+            "LinkTakeOver.warnings", "LinkFailback.topics", "LinkFailback.warnings", "ClusterRestore.topics",
         ],
     ]
 
@@ -89,6 +94,61 @@ struct ListTests {
         let merged = Admin.TransactionListResponse(merging: pages, after: "b")
         #expect(merged.rows.map(\.transactionalID) == ["c", "d", "e", "f"])
         #expect(merged.hasMore)
+    }
+}
+
+@Suite("Answers about many topics")
+struct LongAnswerTests {
+    private static func names(_ count: Int, length: Int) -> [String] {
+        (100_000..<100_000 + count).map { String(repeating: "x", count: length - 6) + "\($0)" }
+    }
+
+    private func fits(_ message: some Message) -> Bool { Payload(message).byteCount <= RPCLimits().messageBytesMax }
+
+    @Test("the pages of a status join to the same mirrors, copies and former copies")
+    func linkStatus() {
+        func link(_ name: String, _ topics: String...) -> Admin.LinkStatus {
+            .with { ($0.name, $0.mirrors) = (name, topics.map { topic in .with { $0.topic = topic } }) }
+        }
+        var whole = Admin.LinkStatusResponse()
+        whole.links = [link("east", "b", "e"), link("idle"), link("west", "a", "d")]
+        whole.copies = [("b", "1"), ("b", "2"), ("c", "1")].map { pair in .with { ($0.topic, $0.clusterID) = pair } }
+        whole.formerCopies = [.with { $0.copy.topic = "f" }]
+        #expect(whole.rows.map(\.cursor) == ["a", "b", "c", "d", "e", "f"])
+
+        var (first, second) = (whole, whole)
+        (first.rows, second.rows) = (Array(whole.rows[..<2]), Array(whole.rows[2...]))
+        #expect(first.links.map(\.mirrors.count) == [1, 0, 1] && first.copies.count == 2 && first.formerCopies.isEmpty)
+        first.append(second)
+        #expect(first == whole)
+    }
+
+    @Test("a failover of 20,000 topics lists those that lack most, and counts the others")
+    func failover() {
+        var whole = Admin.LinkSwitchResponse()
+        whole.topics = Self.names(20_000, length: 249).map { name in .with { ($0.name, $0.unmirroredCount) = (name, 1) }
+        }
+        whole.topics[19_999].unmirroredCount = 2
+        let answer = whole.fittingMessage()
+        #expect(fits(answer) && answer.topics.last == whole.topics.last && answer.warnings.count == 1)
+        #expect(answer.omittedCount == 19_000 && answer.omittedUnmirroredCount == 19_000)
+
+        whole.topics.removeLast(10_000)
+        #expect(whole.fittingMessage() == whole)
+    }
+
+    @Test("a restore gives up its table of topics before the names of those that lack records", arguments: [100, 249])
+    func restore(nameLength: Int) {
+        let names = Self.names(20_000, length: nameLength)
+        var records = Admin.Check.with { $0.name = "records" }
+        records.flaws = names.map { Admin.Flaw("records:\($0)", "it lacks records") }
+        var whole = Admin.ClusterRestoreResponse.with { $0.verdict = Admin.Verdict([records]) }
+        whole.topics = names.map { name in .with { ($0.name, $0.byteCount) = (name, 1) } }
+        let answer = whole.fittingMessage()
+        let kept = answer.verdict.checks[0]
+        #expect(fits(answer) && answer.topics.count + Int(answer.omittedCount) == 20_000)
+        #expect(answer.omittedByteCount == answer.omittedCount)
+        #expect(kept.flaws.count + Int(kept.omittedCount) == 20_000 && (kept.omittedCount == 0) == (nameLength == 100))
     }
 }
 

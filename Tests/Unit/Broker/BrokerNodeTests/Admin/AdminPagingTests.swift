@@ -96,6 +96,23 @@ struct AdminPagingTests {
             #expect(groups.groups.map(\.groupID) == ["shop.c"])
         }
     }
+
+    @Test("an election runs in batches, and an older tool gets them all in one response")
+    func elections() async throws {
+        try await AdminNode.with { node in
+            let name = String(repeating: "x", count: 200)
+            _ = try await node.client.createTopic(name, partitions: 1)
+            // Partitions that do not exist have outcomes too, and cost nothing to make.
+            let indexes = (0..<4_000).map { PartitionIndex(Int32($0)) }
+            var request = Admin.LeaderElectRequest.with { $0.type = .preferred }
+            request.partitions = [.with { ($0.topic, $0.partitions) = (name, indexes) }]
+            let outcomes = try await node.client.electLeaders(of: request.partitions, .preferred)
+            #expect(outcomes.map(\.partition) == indexes)
+            #expect(try await node.ask(Admin.leaderElect, request).partitions == outcomes)
+            request.isPaged = true
+            #expect(try await node.ask(Admin.leaderElect, request).hasMore)
+        }
+    }
 }
 
 extension AdminNode {
