@@ -27,13 +27,15 @@ extension AdminClient {
         _ resources: [Admin.ConfigResource], names: [String] = [], includingDocumentation: Bool = false,
         includingSynonyms: Bool = false
     ) async throws(RPCError) -> [Admin.ConfigDescription] {
-        let request = Admin.ConfigDescribeRequest.with {
-            $0.resources = resources
-            $0.names = names
-            $0.includesDocumentation = includingDocumentation
-            $0.includesSynonyms = includingSynonyms
+        try await inBatches(resources) { batch throws(RPCError) in
+            let request = Admin.ConfigDescribeRequest.with {
+                $0.resources = batch
+                $0.names = names
+                $0.includesDocumentation = includingDocumentation
+                $0.includesSynonyms = includingSynonyms
+            }
+            return try await call(Admin.configDescribe, request).resources
         }
-        return try await call(Admin.configDescribe, request).resources
     }
 
     /// Changes configs. Each resource succeeds or fails independently.

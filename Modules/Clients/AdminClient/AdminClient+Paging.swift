@@ -27,6 +27,20 @@ extension AdminClient {
         request.keepSelected(&whole.rows)
         return whole
     }
+
+    /// The descriptions of this many topics fit into a message, at up to 8 KiB each.
+    private static let describedCountMax = 500
+
+    /// Asks about many items with several requests, and joins the answers in order. An empty list is one request.
+    func inBatches<Item, Answer>(
+        _ items: [Item], ask: ([Item]) async throws(RPCError) -> [Answer]
+    ) async throws(RPCError) -> [Answer] {
+        var answers: [Answer] = []
+        for start in stride(from: 0, to: max(1, items.count), by: Self.describedCountMax) {
+            answers += try await ask(Array(items[start...].prefix(Self.describedCountMax)))
+        }
+        return answers
+    }
 }
 
 extension PagedRequest {

@@ -39,7 +39,9 @@ extension AdminClient {
 
     /// The details of topics, in the order requested. An unknown name yields an item with an error.
     public func describeTopics(_ names: [String]) async throws(RPCError) -> [Admin.TopicDescription] {
-        try await call(Admin.topicDescribe, .with { $0.topics = names }).topics
+        try await inBatches(names) { batch throws(RPCError) in
+            try await call(Admin.topicDescribe, .with { $0.topics = batch }).topics
+        }
     }
 
     /// The details of one topic. Throws `.notFound` if it does not exist.

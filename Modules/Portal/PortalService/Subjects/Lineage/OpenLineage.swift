@@ -18,8 +18,8 @@ extension LineageService {
     ///   - namespace: The namespace of the datasets; nil for the address of the cluster's first broker.
     package func openLineageEvents(
         of tenant: String?, in environment: String? = nil, dayCount: Int = 30, namespace: String? = nil,
-        for account: Account
-    ) async throws -> [JSONValue] {
+        from first: Int, atMost count: Int, for account: Account
+    ) async throws -> Page<JSONValue> {
         let environment = try self.environment(environment)
         if let tenant {
             _ = try await store.read { try $0.tenant(tenant, for: account, as: .viewer) }
@@ -46,13 +46,15 @@ extension LineageService {
                     jobs[name, default: []].append(edge)
                 }
             }
-            return try jobs.sorted { $0.key < $1.key }.map { name, edges in
+            let rest = jobs.sorted { $0.key < $1.key }.dropFirst(first)
+            let events = try rest.prefix(count).map { name, edges in
                 let derived = try rows.find(DerivedTopic.self, DerivedTopic.id(environment.name, name))
                 return OpenLineageJob(
                     name: name, tenant: try rows.tenures.tenant(prefixing: name), environment: environment.name,
                     edges: edges, connector: flows[name], query: try derived.flatMap(rows.derivedLineage.current)
                 ).event(datasetNamespace: namespace)
             }
+            return Page(items: events, next: rest.count > count ? first + count : nil)
         }
     }
 }

@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Ledger
 package import PortalAPI
+internal import MaskedReading
 package import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
@@ -61,11 +62,10 @@ extension RetirementService {
         let surveyed = isSurveyed ? try await environment.survey(\.unused, within: .call, look) : nil
         let unused = if let surveyed { surveyed.value } else { try await look() }
         let things = unused.filter { $0.idleSeconds >= seconds }
-        let unreferenced = try await things.filter { $0.kind == .subject }.mapConcurrently {
-            try await environment.retirement.idleSubject($0, watched: watched)
-        }
-        return things.filter { $0.kind != .subject }
-            + unreferenced.compactMap(\.self).filter { $0.idleSeconds >= seconds }
+        guard things.contains(where: { $0.kind == .subject }) else { return things }
+        let registry = try await environment.registryCopy.latest()
+        return things.compactMap { $0.kind == .subject ? registry.idleSubject($0, watched: watched) : $0 }
+            .filter { $0.idleSeconds >= seconds }
     }
 
     /// What is not in use at this moment. Other schemas may still refer to the subjects among it.
@@ -180,15 +180,12 @@ private struct Census: Sendable {
     }
 }
 
-extension ClusterRetirement {
+extension RegistryImage {
     /// Shortens a subject's idle time to the age of its latest version; nil if another schema refers to it.
-    fileprivate func idleSubject(_ thing: IdleThing, watched: WatchedTime) async throws -> IdleThing? {
-        let subject = SubjectName(thing.name)
-        guard let latest = try await cluster.schemas.registry.versions(of: subject, last: 1).last else { return nil }
-        for number in try await cluster.schemas.registry.versionNumbers(of: subject) {
-            guard try await cluster.schemas.registry.referrers(of: VersionKey(subject, number)).isEmpty else {
-                return nil
-            }
+    fileprivate func idleSubject(_ thing: IdleThing, watched: WatchedTime) -> IdleThing? {
+        let living = versions(of: SubjectName(thing.name))
+        guard let latest = living.last, living.allSatisfy({ referrers(of: $0.key).allSatisfy(\.isDeleted) }) else {
+            return nil
         }
         return IdleThing(
             kind: .subject, name: thing.name, tenant: thing.tenant, lastUsedAt: thing.lastUsedAt,

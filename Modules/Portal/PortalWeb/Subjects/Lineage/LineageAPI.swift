@@ -52,10 +52,11 @@ struct LineageAPI: SubjectAPI {
     }
 
     private func openLineage(_ call: Call, of tenant: String?) async throws -> OpenLineagePage {
+        let (start, count) = try call.page()
         let events = try await service.lineage.openLineageEvents(
             of: tenant, in: call.query(.environment), dayCount: call.lineageDayCount(),
-            namespace: call.query(.datasetNamespace), for: call.account)
-        return OpenLineagePage(page: try call.page(of: events))
+            namespace: call.query(.datasetNamespace), from: start, atMost: count, for: call.account)
+        return OpenLineagePage(page: events)
     }
 }
 

@@ -97,6 +97,15 @@ struct AdminPagingTests {
         }
     }
 
+    @Test("the settings of more topics than fit into a message are described in order")
+    func descriptions() async throws {
+        try await AdminNode.with { node in
+            let names = (10_000..<20_000).map { "\($0)" + String(repeating: "x", count: 240) }
+            let described = try await node.client.describeConfigs(names.map(Admin.ConfigResource.topic))
+            #expect(described.map(\.resource.name) == names)
+        }
+    }
+
     @Test("an election runs in batches, and an older tool gets them all in one response")
     func elections() async throws {
         try await AdminNode.with { node in
