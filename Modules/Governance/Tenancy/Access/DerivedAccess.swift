@@ -52,7 +52,8 @@ extension AccessControl {
         }
         for (tenant, applications) in Dictionary(grouping: applications, by: \.tenant) {
             let holdsName = try find(Tenant.self, tenant)?.holdsName(in: scope.environment) ?? false
-            let team = try teamRules(of: tenant, holdsName: holdsName, among: topics)
+            var team = try teamRules(of: tenant, holdsName: holdsName, among: topics)
+            if scope.topic == nil { team.workers = try workers(of: tenant, in: scope.environment, among: topics) }
             access.share(team.rules, of: tenant, among: applications, throughRole: usesTeamRoles)
             for application in applications {
                 try add(application, of: team, grantsOf[application.user] ?? [], among: topics, to: &access)
@@ -86,6 +87,14 @@ extension AccessControl {
         return team
     }
 
+    /// The application of the team's registered worker. If the registration names none, all that could be it.
+    private func workers(of tenant: String, in environment: String, among topics: ScopeTopics) throws -> Set<String> {
+        guard let registered = try rows.connectors.worker(of: tenant, in: environment) else { return [] }
+        if let named = registered.application { return [named] }
+        let reserved = (topics.reserved[tenant] ?? []).filter { !$0.isWithheld && $0.state != .removing }
+        return try Set(reserved.map(\.worker)).filter { try find(Connector.self, Connector.id(environment, $0)) == nil }
+    }
+
     /// Adds the rules that an application has by itself.
     private func add(
         _ application: ClientApplication, of team: TeamRules, _ grants: [TopicAccess], among topics: ScopeTopics,
@@ -107,10 +116,9 @@ extension AccessControl {
         }
         let claims = team.holdsName ? application.claims : []
         if scope.topic == nil { access.rules.formUnion(claims.map { AccessRule($0.entry(for: user)) }) }
-        if scope.topic == nil, application.program.isWorker,
-            let worker = try rows.connectors.worker(of: tenant, in: scope.environment)?.application, worker != user
-        {
-            access.rules.insert(AccessRule(application.exclusion(fromGroupOf: worker)))
+        if application.program.isWorker {
+            let others = team.workers.subtracting([user])
+            access.rules.formUnion(others.map { AccessRule(application.exclusion(fromGroupOf: $0)) })
         }
         for row in topics.reserved[tenant] ?? [] {
             access.removable.insert(row.denial(to: user))
@@ -169,6 +177,8 @@ private struct TeamRules {
     var storageTopics: [OwnedTopic] = []
     /// The topics with the team's prefix that another team owns, and that some of the applications may still use.
     var unevenlyTaken: [OwnedTopic] = []
+    /// The applications whose Connect groups are closed to all others.
+    var workers: Set<String> = []
 }
 
 extension DerivedAccess {

@@ -84,8 +84,8 @@ public struct WorkerEntry: Sendable {
     public var warnings: [String] {
         guard worker.application == nil else { return [] }
         return [
-            "The registration names no application, so any of the team's Connect keys can join the worker's group, and "
-                + "receive the secrets of connectors and the portal's login. Register it with its application."
+            "The registration names no application, so the team can get the worker's own key, which reads the secrets "
+                + "of connectors and the portal's login. Register it with its application."
         ]
     }
 }

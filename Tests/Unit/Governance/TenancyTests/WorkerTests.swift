@@ -193,6 +193,25 @@ struct WorkerTests {
             ])
     }
 
+    @Test("if the registration names no application, each Connect key joins only its own group")
+    mutating func groupOfUnnamedWorker() throws {
+        try create()
+        for name in ["other", "sink"] {
+            _ = try world.act(as: .developer) {
+                try $0.applications.create(name, of: "pay", in: "production", as: .connect, by: $1)
+            }
+        }
+        let sink = Connector("sink", of: "pay", in: "production", className: "Sink", direction: .sink)
+        try world.rows.decide { $0.put(sink) }
+        let before = try world.access()
+        try world.rows.decide { $0.put(ConnectWorker(of: "pay", in: "production", url: "https://connect:8083")) }
+        #expect(
+            try AccessDrift(of: world.access().rules, from: before).surplus.map(\.description).sorted() == [
+                "deny all on group workers__pay.cdc to pay.other", "deny all on group workers__pay.cdc to pay.sink",
+                "deny all on group workers__pay.other to pay.cdc", "deny all on group workers__pay.other to pay.sink",
+            ])
+    }
+
     // MARK: Names that the portal has not handed out
 
     private mutating func recognize(
