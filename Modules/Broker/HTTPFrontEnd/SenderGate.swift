@@ -143,6 +143,9 @@ final class SenderGate: Sendable {
             return Verdict(404, "The topic '\(route.topic)' does not exist.")
         }
         guard !terms.settings.isInternal else { return Verdict(403, "Only brokers write to this topic.") }
+        guard client.proof != .none || !terms.hasSignedSender else {
+            return Verdict(401, "This topic takes signed webhooks. Add ?sender=APPLICATION to the address, or log in.")
+        }
         let quota = ProduceQuota(user: client.principal.name, clientID: Self.clientID, on: shard)
         if let wait = quota?.admit(byteCount: request.body.count, on: shard), wait > 0 {
             return .throttled(nanoseconds: wait)

@@ -18,11 +18,22 @@ enum SignedSender {
         of request: HTTPRequest, query: [String: String], in image: MetadataImage, at now: Timestamp
     ) -> ClientIdentity? {
         guard let user = query[parameter] else { return nil }
-        let secrets = SaslMechanism.scram.flatMap { image.security.credentials(of: user, $0) }.compactMap(
-            \.webhookSecret)
+        let secrets = secrets(of: user, in: image)
         guard secrets.contains(where: { $0.hasSigned(request.body, headers: request.headers, at: now) }) else {
             return nil
         }
         return ClientIdentity(.user(user), by: .signature, host: request.host, listener: "HTTP")
+    }
+
+    /// Whether an ACL for exactly this topic lets a user write who has a secret for webhooks.
+    static func exists(for topic: String, in image: MetadataImage) -> Bool {
+        let writers = AccessFilter(kind: .topic, name: topic, match: .literal, operation: .write, permission: .allow)
+        return image.security.entries(writers).contains {
+            $0.principal.kind == .user && !secrets(of: $0.principal.name, in: image).isEmpty
+        }
+    }
+
+    private static func secrets(of user: String, in image: MetadataImage) -> [WebhookSecret] {
+        SaslMechanism.scram.flatMap { image.security.credentials(of: user, $0) }.compactMap(\.webhookSecret)
     }
 }

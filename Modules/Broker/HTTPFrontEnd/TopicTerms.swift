@@ -13,14 +13,17 @@ final class TopicTerms: Sendable {
     let settings: PartitionSettings
     let subjects: RecordRequirements
     let origins: HTTPOrigins
+    /// If so, anonymous requests are refused, because a forger could otherwise leave out the signature.
+    let hasSignedSender: Bool
     /// Where records without a key may go: the partitions that have a leader, or all if none has.
     let openPartitions: [Int]
 
-    fileprivate init(_ topic: TopicImage, _ configs: EffectiveConfigs) {
+    fileprivate init(_ topic: TopicImage, _ configs: EffectiveConfigs, in image: MetadataImage) {
         self.topic = topic
         settings = PartitionSettings(configs, topic: topic.name)
         subjects = RecordRequirements(subjectsOf: topic.name, configs)
         origins = configs[.httpOrigins, of: topic.name]
+        hasSignedSender = SignedSender.exists(for: topic.name, in: image)
         let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }
         openPartitions = led.isEmpty ? Array(topic.partitions.indices) : led
     }
@@ -38,7 +41,7 @@ final class RecentTopics: Sendable {
         guard let topic = shard.image.topic(named: name) else { return nil }
         let offset = shard.imageOffset
         if let entry = entries.withLock({ $0[topic.id] }), entry.imageOffset == offset { return entry.terms }
-        let terms = TopicTerms(topic, shard.configs)
+        let terms = TopicTerms(topic, shard.configs, in: shard.image)
         entries.withLock { entries in
             if entries.count >= Self.countMax { entries.removeAll() }
             entries[topic.id] = (terms, offset)

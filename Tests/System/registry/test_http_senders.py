@@ -51,6 +51,18 @@ def test_a_webhook_of_each_scheme_arrives_without_a_password(team: Team) -> None
     assert [record.value() for record in team.application("reader").read(topic, 4, "all", partition=0)] == [BODY] * 4
 
 
+def test_a_topic_with_a_signing_sender_refuses_anonymous_requests(team: Team) -> None:
+    topic = team.topic("events")
+    sender = Sender(team, topic, "github")
+    unnamed = sender.url.partition("?")[0]
+    assert sender.deliver(CHOSEN, url=unnamed) == 401
+    unsigned = requests.post(unnamed, json={"forged": True}, timeout=PATIENCE)
+    assert unsigned.status_code == 401 and "?sender=" in unsigned.text
+    assert sender.deliver(url=unnamed.replace(topic, team.topic("open"))) == 200
+    assert sender.deliver() == 200
+    assert [record.value() for record in team.application("reader").read(topic, 1, "all", partition=0)] == [BODY]
+
+
 def test_a_sender_writes_its_topic_and_does_nothing_else(portal: Portal, team: Team) -> None:
     topic = team.topic("events")
     sender = Sender(team, topic, "github")
