@@ -27,17 +27,8 @@ struct Condition: Sendable {
                 guard rule.changesTaggedFieldsOnly else { break }
                 hiddenTags.formUnion(rule.tags)
             } else if rule.isCEL, rule.stopsWriteOnFailure {
-                let key = "cel.ignore.guard.separator"
-                let hasGuard = (rule.params[key] ?? definition.metadata.properties[key])?.lowercased() != "true"
-                // Java clients skip a rule whose first semicolon is within a string, because its guard does not parse.
-                if hasGuard, rule.expression?.contains(";") == true,
-                    (try? RuleExpression(rule, hasGuard: false, budget)) != nil
-                {
-                    continue
-                }
                 try budget.require(steps: hiddenTags.count, bytes: 32 * hiddenTags.count)
-                conditions.append(
-                    Condition(rule, try RuleExpression(rule, hasGuard: hasGuard, budget), hiding: hiddenTags))
+                conditions.append(Condition(rule, try RuleExpression(rule, budget), hiding: hiddenTags))
             }
         }
         return conditions.reversed()

@@ -8,11 +8,10 @@ package struct RuleExpression: Sendable {
     private(set) var guardian: CELExpression?
     let body: CELExpression
 
-    /// - Parameter hasGuard: Whether the first semicolon ends a guard. Clients split there even within a string.
-    package init(_ rule: Rule, hasGuard: Bool, _ budget: WorkBudget) throws(ParseError) {
+    package init(_ rule: Rule, _ budget: WorkBudget) throws(ParseError) {
         // The Python client skips a rule without an expression.
         let text = Array((rule.expression ?? "true").unicodeScalars)
-        let separator = hasGuard ? text.firstIndex(of: ";") : nil
+        let separator = Self.separator(in: text)
         do {
             if let separator, !text[..<separator].allSatisfy(\.properties.isWhitespace) {
                 guardian = try CELExpression(parsing: text, in: 0..<separator, budget: budget)
@@ -21,6 +20,18 @@ package struct RuleExpression: Sendable {
         } catch {
             throw ParseError(error.message, at: "rule '\(rule.name)'" + (error.path.isEmpty ? "" : ", \(error.path)"))
         }
+    }
+
+    /// The position of the semicolon that ends the guard, which is the first one outside of strings and comments.
+    package static func separator(in text: [Unicode.Scalar]) -> Int? {
+        let part = text.prefix(CELExpression.characterCountMax + 1)
+        guard part.contains(";") else { return nil }
+        var lexer = CELLexer(part, of: text)
+        // CEL has no token for a semicolon, so the lexer stops there.
+        while (try? lexer.advance()) != nil {
+            if case .end = lexer.token { return nil }
+        }
+        return text[lexer.start] == ";" ? lexer.start : nil
     }
 
     func uses(_ variable: String) -> Bool { body.uses(variable) || guardian?.uses(variable) == true }

@@ -20,7 +20,7 @@ extension RuleSet {
             guard !hasTwoActions || rule.mode == .writeRead || rule.mode == .upDown else {
                 throw rule.fault("Only the modes WRITEREAD and UPDOWN take two actions.")
             }
-            if expressions, rule.isCEL { try rule.checkSyntax(budget) }
+            if expressions, rule.isCEL { _ = try RuleExpression(rule, budget) }
         }
         if let rule = migrationRules.first(where: { !$0.mode.isMigration }) {
             throw rule.fault("The mode of a migration rule must be UPGRADE, DOWNGRADE or UPDOWN.")
@@ -47,15 +47,6 @@ extension Rule {
         guard isInitial(first),
             name.unicodeScalars.allSatisfy({ isInitial($0) || $0 == "-" || $0.properties.numericType == .decimal })
         else { throw fault("A name must begin with a letter or '_' and hold only letters, digits, '_' and '-'.") }
-    }
-
-    fileprivate func checkSyntax(_ budget: WorkBudget) throws(ParseError) {
-        do {
-            _ = try RuleExpression(self, hasGuard: true, budget)
-        } catch {
-            // A semicolon may be part of a string: the schema's metadata can tell clients not to look for a guard.
-            guard (try? RuleExpression(self, hasGuard: false, budget)) != nil else { throw error }
-        }
     }
 }
 

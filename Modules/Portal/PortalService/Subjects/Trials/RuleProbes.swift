@@ -44,15 +44,16 @@ struct RuleProbes: Sendable {
                         isDecided: isDecided))
             }
             guard let text = rule.expression, contract(text)?.isEmpty == false else { continue }
-            let key = "cel.ignore.guard.separator"
-            let hasGuard = (rule.params[key] ?? definition.metadata.properties[key])?.lowercased() != "true"
-            let end = hasGuard ? text.firstIndex(of: ";") : nil
-            let body = end.map { text[$0...].dropFirst() } ?? text[...]
-            let guardian = end.map { text[..<$0] }.flatMap { $0.allSatisfy(\.isWhitespace) ? nil : $0 }
+            let scalars = text.unicodeScalars
+            let end = RuleExpression.separator(in: Array(scalars)).map {
+                scalars.index(scalars.startIndex, offsetBy: $0)
+            }
+            let body = end.map { Substring(scalars[$0...].dropFirst()) } ?? text[...]
+            let guardian = end.map { Substring(scalars[..<$0]) }.flatMap { $0.allSatisfy(\.isWhitespace) ? nil : $0 }
             if let guardian { add(guardian) }
             add(body, after: guardian.map { "\($0);" } ?? "")
-            guard hasGuard, rule.type.uppercased() == "CEL_FIELD" else { continue }
-            let names = Set((SchemaOutline(of: schema).paths ?? []).joined()).sorted().filter { !$0.contains(";") }
+            guard rule.type.uppercased() == "CEL_FIELD" else { continue }
+            let names = Set((SchemaOutline(of: schema).paths ?? []).joined()).sorted()
             for name in names.prefix(Self.fieldCountMax) {
                 let isField = "name == \(JSONValue.string(name).text)"
                 if let guardian { add(guardian, after: "\(isField);", isForOneField: true) }

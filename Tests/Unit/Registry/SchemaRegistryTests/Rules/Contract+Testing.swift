@@ -54,7 +54,7 @@ struct RuleSample {
 
     func outcome(of expression: String) throws -> Outcome {
         func passes(_ text: String) throws -> Bool {
-            try violations(.condition(text, ["params": ["cel.ignore.guard.separator": "true"]])).isEmpty
+            try violations(.condition(text)).isEmpty
         }
         return switch (try passes(expression), try passes("!(\(expression)\n)")) {
         case (true, false): .holds

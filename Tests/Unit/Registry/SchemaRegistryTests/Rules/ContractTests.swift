@@ -146,13 +146,24 @@ struct ContractTests {
         }
     }
 
+    @Test(
+        "a semicolon in a string or a comment ends no guard",
+        arguments: [
+            ("message.ssn == 'a;b'", 1), ("message.ssn != 'a;b'", 0), (#"message.ssn == "a\";b""#, 1),
+            ("message.ssn == '''a';b'''", 1), ("false // never; not once", 1), ("message.ssn != ';' ; false", 1),
+            ("message.ssn == ';' ; false", 0), ("true ; message.ssn == ';'", 1),
+        ])
+    func semicolons(expression: String, violationCount: Int) throws {
+        #expect(try json.violations(.condition(expression)).count == violationCount)
+    }
+
     @Test("only rules that stop a write are enforced")
     func selection() throws {
         let cases: [([String: JSONValue], Int)] = [
             (["mode": "READ"], 0), (["disabled": true], 0), (["onFailure": "NONE"], 0), (["type": "OWN"], 0),
             (["mode": "WRITEREAD", "onFailure": "NONE,ERROR"], 0),
             (["mode": "WRITEREAD", "onFailure": "ERROR,NONE"], 1),
-            (["onFailure": "DLQ"], 1), (["type": "cel"], 1), (["expr": "message.ssn == 'a;b'"], 0),
+            (["onFailure": "DLQ"], 1), (["type": "cel"], 1),
         ]
         for (members, count) in cases { #expect(try json.violations(.condition("false", members)).count == count) }
         var ruleSet = RuleSet()
