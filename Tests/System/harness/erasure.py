@@ -2,6 +2,7 @@
 """Orders erasures, waits for their certificates, and searches files for what should be gone."""
 
 import gzip
+import json
 import re
 from contextlib import suppress
 from pathlib import Path
@@ -56,8 +57,17 @@ def certified(site, order):
     return tool(site, "erase", "certificate", order["id"])
 
 
+def awaited(site: Any, *words: str) -> Any:
+    """The order that `myelin erase … --wait` prints. The command must exit with 0 exactly if the order has no gap."""
+    run = site.myelin("erase", *words, "--wait", "--output", "json", check=False)
+    assert run.stdout, run.stderr
+    order = json.loads(run.stdout)
+    assert (run.returncode, order["verdict"]["result"]) in [(0, "passed"), (1, "unknown")], run.stdout + run.stderr
+    return order
+
+
 def erase_and_wait(site: Site, topic: str, *subjects: str) -> Any:
-    return tool(site, "erase", "start", "--topic", topic, *(f"--subject={one}" for one in subjects), "--yes", "--wait")
+    return awaited(site, "start", "--topic", topic, *(f"--subject={one}" for one in subjects), "--yes")
 
 
 def finished(officer: Account, request: str) -> dict[str, Any]:

@@ -11,6 +11,7 @@ import pytest
 from confluent_kafka import Message
 
 from harness import links
+from harness.erasure import awaited
 from harness.portal.api import Portal
 from harness.portal.regions import SitePortal
 from harness.portal.tenant_clients import Application, Team, answered
@@ -50,8 +51,7 @@ def status(portal: Portal, order: str) -> Row:
 
 
 def gaps(portal: Portal, order: str) -> list[str]:
-    portal.node.myelin("erase", "status", order, "--wait")
-    return [check["name"] for check in status(portal, order)["verdict"]["checks"] if check["result"] != "passed"]
+    return [check["name"] for check in awaited(portal.node, "status", order)["verdict"]["checks"] if check["result"] != "passed"]
 
 
 def erase(portal: Portal, topic: str, subject: str) -> list[str]:

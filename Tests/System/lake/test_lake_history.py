@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from harness.chance import unique_id
-from harness.erasure import erase_and_wait
+from harness.erasure import awaited, erase_and_wait
 from harness.lake.sales import BY_KEY, PROMPT, doubts, filled, findings, rows, stored, until_doctor, until_forked, write
 from harness.lake.workers import Table, produce
 from harness.links import tool
@@ -151,7 +151,7 @@ def test_tables_that_are_newer_than_the_backup_become_former_tables(tmp_path: Pa
         node.stop()
         node.settings["myelin.lake.concurrency"] = 1
         node.start()
-        assert doubts(tool(node, "erase", "status", order, "--wait")) == [f"table:{shop.name}.{folder.name}", "orphans"]
+        assert doubts(awaited(node, "status", order)) == [f"table:{shop.name}.{folder.name}", "orphans"]
         assert folder.name in str(findings(node))
         shutil.rmtree(folder)
         node.myelin("table", "forget", f"{shop.name}.{folder.name}", "--yes")

@@ -14,6 +14,7 @@ from confluent_kafka.schema_registry.avro import AvroDeserializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 from harness import captured, links
+from harness.erasure import erase_and_wait
 from harness.producer import Producer
 from harness.waiting import briefly, turns_until
 from privacy.masked_shop import Shop, consume
@@ -78,7 +79,7 @@ def test_a_reader_stops_where_it_cannot_tell_which_row_was_deleted(shop: Shop, t
 def test_an_erasure_finds_the_row(shop: Shop, topic: str, form: str, place: str, subject: str, operations: str) -> None:
     links.create(shop, topic, 1, {"myelin.erasure.subject": place})
     replay(shop, form, topic)
-    order = links.tool(shop, "erase", "start", "--topic", topic, f"--subject={subject}", "--yes", "--wait")
+    order = erase_and_wait(shop, topic, subject)
     left = [captured.EVENTS[offset] for _, offset in links.dump(shop, topic)]
     assert left == [(operation, row) for operation, row in captured.EVENTS if row != 4 or operation not in operations]
     assert [(one["found"], one["unreadRecordCount"]) for one in order["findings"]] == [([1], 0)]
@@ -98,5 +99,5 @@ def test_a_renamed_column_escapes_neither_its_mask_nor_an_erasure(shop: Shop, to
             assert message is None or message.error()
     shop.myelin("topic", "alter", topic, "--set", "myelin.masked.fields=contact")
     assert [b"@example" in one.value() for one in consume(shop, topic)] == [False, False]
-    order = links.tool(shop, "erase", "start", "--topic", topic, "--subject=customer1@example.com", "--yes", "--wait")
+    order = erase_and_wait(shop, topic, "customer1@example.com")
     assert [one["unreadRecordCount"] for one in order["findings"]] == [1]

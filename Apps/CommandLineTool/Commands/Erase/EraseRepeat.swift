@@ -62,7 +62,7 @@ struct EraseRepeat: ParsableCommand, NodeCommand {
     @Flag(help: "Also erase what the people have written since, or what an earlier topic of the name had.")
     var toEnd = false
 
-    @Flag(help: "Return only once the orders have finished, and fail if data remains.")
+    @Flag(help: "Return only once the orders have finished, and fail if data may remain.")
     var wait = false
 
     @OptionGroup var confirmation: ConfirmationOptions

@@ -33,7 +33,7 @@ struct EraseStart: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Kept in the certificate, such as a ticket's number. Never a name.", valueName: "text"))
     var reference = ""
 
-    @Flag(help: "Return only once the order has finished, and fail if data remains.")
+    @Flag(help: "Return only once the order has finished, and fail if data may remain.")
     var wait = false
 
     @OptionGroup var confirmation: ConfirmationOptions

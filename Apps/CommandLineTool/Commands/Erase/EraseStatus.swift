@@ -23,7 +23,7 @@ struct EraseStatus: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Only the orders of this topic.", valueName: "name"), completion: .topics)
     var topic: String?
 
-    @Flag(help: "Return only once the orders have finished, and fail if data remains.")
+    @Flag(help: "Return only once the orders have finished, and fail if data may remain.")
     var wait = false
 
     @OptionGroup var common: CommonOptions
@@ -39,7 +39,7 @@ struct EraseStatus: ParsableCommand, NodeCommand {
         } else {
             try context.show(ErasureReport(erasure: erasures[0]), as: common.output)
         }
-        if wait { try erasures.filter { id != nil || open.contains($0.id) }.requireNoRemains() }
+        if wait { try erasures.filter { id != nil || open.contains($0.id) }.requireComplete() }
     }
 }
 

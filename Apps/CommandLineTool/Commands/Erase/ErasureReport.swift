@@ -111,12 +111,13 @@ extension Admin.ErasureDescription {
 }
 
 extension [Admin.ErasureDescription] {
-    /// Makes a command that has waited for these orders fail if data is known to remain.
-    func requireNoRemains() throws {
-        guard let failed = first(where: { $0.verdict.result == .failed }) else { return }
-        throw Failure(
-            "erasure \(failed.id) has failed, because data remains",
-            advice: ["See where: myelin erase status \(failed.id)"])
+    /// Makes a command that has waited for these orders fail unless all have passed.
+    func requireComplete() throws {
+        let incomplete = filter { $0.verdict.result != .passed }
+        guard let worst = incomplete.first(where: { $0.verdict.result == .failed }) ?? incomplete.first else { return }
+        throw Failure.incompleteErasure(
+            worst.id, hasFailed: worst.verdict.result == .failed, advice: ["See where: myelin erase status \(worst.id)"]
+        )
     }
 }
 
@@ -131,7 +132,7 @@ extension NodeSession {
     ) async throws {
         let erasures = waiting ? try await awaitCertificates(of: placed, in: context) : placed
         try context.show(report(erasures), as: format)
-        if waiting { try erasures.requireNoRemains() }
+        if waiting { try erasures.requireComplete() }
     }
 
     /// Has no deadline, because an order may take hours. It goes on in the cluster if the tool is interrupted.
@@ -164,6 +165,11 @@ extension NodeSession {
 }
 
 extension Failure {
+    static func incompleteErasure(_ id: String, hasFailed: Bool, advice: [String] = []) -> Failure {
+        let problem = hasFailed ? "has failed, because data remains" : "is incomplete, so data may remain"
+        return Failure("erasure \(id) \(problem)", advice: advice)
+    }
+
     static func unknownErasure(_ id: String) -> Failure {
         Failure(
             "there is no erasure '\(id)'",

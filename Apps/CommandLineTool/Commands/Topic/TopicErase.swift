@@ -25,7 +25,7 @@ struct TopicErase: ParsableCommand, PortalCommand {
     @Option(help: "For the certificate, such as the number of a ticket.")
     var reference: String?
 
-    @Flag(help: "Return only once the order has finished, and fail if data remains.")
+    @Flag(help: "Return only once the order has finished, and fail if data may remain.")
     var wait = false
 
     @OptionGroup var confirmation: ConfirmationOptions
@@ -49,7 +49,9 @@ struct TopicErase: ParsableCommand, PortalCommand {
         try context.show(order, as: common.output)
         given.tell(notFound: order.notFound, in: context)
         if order.stage == .lost { throw Failure("the cluster no longer knows the order", advice: ["Order it again."]) }
-        if order.result == .failed { throw Failure("erasure \(order.id) has failed, because data remains") }
+        if order.result == .failed || wait && order.result != .passed {
+            throw Failure.incompleteErasure(order.id, hasFailed: order.result == .failed)
+        }
     }
 }
 

@@ -15,7 +15,7 @@ struct ScriptedErasures {
     var repeats: [Admin.ErasureRepeatRequest] = []
     /// The stages that the next questions find. The last one repeats.
     var stages: [Admin.ErasureDescription.Stage] = [.erasing]
-    var checks: [Admin.Check] = []
+    var checks = [Admin.Check("order", compared: 1, of: 1, "places")]
 }
 
 private func order(_ stage: Admin.ErasureDescription.Stage, subjectCount: Int = 1) -> Admin.ErasureDescription {
@@ -95,7 +95,7 @@ struct EraseCommandTests {
         }
     }
 
-    @Test("--wait fails where data remains, and a place that was not looked at qualifies the result")
+    @Test("--wait fails where data remains, and where a place was not looked at")
     func verdicts() async throws {
         try await ScriptedNode.with { node in
             node.change {
@@ -104,7 +104,10 @@ struct EraseCommandTests {
                 )
             }
             let unknown = await erase("status", "3f", "--wait", on: node)
-            #expect(unknown.status == .success && unknown.output.contains("is certified with gaps"))
+            #expect(unknown.status == .failure && unknown.output.contains("is certified with gaps"))
+            let started = await erase("start", "--topic", "t", "--subject", "ann", "--yes", "--wait", on: node)
+            #expect(started.status == .failure && started.errors.contains("erasure 3f is incomplete"))
+            #expect(await erase("status", "3f", on: node).status == .success)
             node.change {
                 $0.erasures.checks = [.init("versions", compared: 1, of: 1, "", flaws: [.init("v", "old versions")])]
             }
