@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import ClusterSecurity
 import Text
 import WireProtocol
 
@@ -53,6 +54,39 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
             features = try await node.client.updateFeatures(updates, allowsDowngrade: allowDowngrade)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
+        if allowDowngrade, !confirmation.validateOnly { try await node.awaitEndOfTeamRoles(features, in: context) }
+    }
+}
+
+extension NodeSession {
+    private static let teamRoleLevel: Int32 = 14
+    /// How long the portals may take to move another team's ACLs.
+    private static let teamRolePatience = Duration.seconds(120)
+
+    /// After a downgrade, waits until the portals have moved the ACLs of teams' roles back to the applications. An
+    /// earlier portal would never revoke what a role allows.
+    func awaitEndOfTeamRoles(_ features: [Admin.FeatureInfo], in context: CommandEnvironment) async throws {
+        let metadata = features.first { $0.name == "myelin.metadata" }
+        guard let metadata, metadata.finalizedLevel < Self.teamRoleLevel,
+            metadata.supportedLevelMax >= Self.teamRoleLevel
+        else { return }
+        let progress = Progress("waiting for the portal", on: context)
+        defer { progress.finish() }
+        let request = Admin.AccessListRequest.with { $0.principalPrefix = Principal.teamRole(of: "").description }
+        var (leastCount, lastProgress) = (Int.max, ContinuousClock.now)
+        while case let count = try await client.accessRules(matching: request).rules.count, count > 0 {
+            if count < leastCount { (leastCount, lastProgress) = (count, .now) }
+            let left = "teams' roles still have \(Units.count(Int64(count), "ACL"))"
+            guard ContinuousClock.now - lastProgress < Self.teamRolePatience else {
+                throw Failure(
+                    "the level is lowered, but \(left), which an earlier release would never revoke",
+                    advice: [
+                        "Leave a portal of this release running until 'myelin role list' shows no myelin-team role."
+                    ])
+            }
+            progress.update(nil, left)
+            try await Task.sleep(for: .seconds(1))
+        }
     }
 }
 

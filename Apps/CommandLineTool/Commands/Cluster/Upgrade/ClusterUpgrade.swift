@@ -118,6 +118,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
+        if rollback, !confirmation.validateOnly { try await node.awaitEndOfTeamRoles(features, in: context) }
     }
 
     /// The lowest level of each feature that the cluster accepts. Prints which features cannot be lowered, and why.
