@@ -65,7 +65,8 @@ package final class LocalReplicas {
         var rest = ids
         while let id = rest.first {
             guard !shard.resources.descriptors.mustPauseOpening() else {
-                return shard.schedule(afterMilliseconds: 5) { [self, rest] in openAssigned(rest, then: done) }
+                shard.schedule(afterMilliseconds: 5) { [self, rest] in openAssigned(rest, then: done) }
+                return
             }
             rest.removeFirst()
             if shard.partitions[id] == nil, shard.image.partition(id)?.replicas.contains(shard.node.id) == true {
