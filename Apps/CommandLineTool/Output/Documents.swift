@@ -30,6 +30,12 @@ extension JSONValue {
     static func settings(_ settings: [Admin.ConfigSetting]) -> JSONValue {
         .object(settings.map { JSONMember($0.name, .string($0.value)) })
     }
+
+    /// Adds to a document how many topics an `AbridgedResponse` does not list, if there are any.
+    func noting(omittedCount: Int64) -> JSONValue {
+        guard omittedCount > 0, case .object(let members) = self else { return self }
+        return .object(members + [.init("omittedTopicCount", .integer(omittedCount))])
+    }
 }
 
 extension Sequence where Element: Number {

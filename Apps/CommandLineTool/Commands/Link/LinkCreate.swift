@@ -126,11 +126,3 @@ extension [String] {
         return more > 0 ? "\(named) and \(Units.count(more)) more" : named
     }
 }
-
-extension JSONValue {
-    /// Adds to a document how many topics an `AbridgedResponse` does not list, if there are any.
-    func noting(omittedCount: Int64) -> JSONValue {
-        guard omittedCount > 0, case .object(let members) = self else { return self }
-        return .object(members + [.init("omittedTopicCount", .integer(omittedCount))])
-    }
-}
