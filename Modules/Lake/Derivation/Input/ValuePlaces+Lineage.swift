@@ -14,7 +14,7 @@ extension ValuePlaces {
             switch column.flatMap({ OwnColumn($0) }) {
             case nil: place = .columns
             case .value?, .valueBytes?: place = .raw
-            case .tombstone?: place = .tombstone
+            case .tombstone? where query.analysis.namesTombstone: place = .tombstone
             case .rest? where !field.jsonPath.isEmpty:
                 // A field leaves this place once a schema declares it.
                 let name = field.jsonPath[0].prefix(200)
@@ -25,5 +25,14 @@ extension ValuePlaces {
         }
         // A query that reads only keys, headers or offsets misses no value.
         if isDisjoint(with: [.columns, .raw]) { formUnion([.columns, .raw]) }
+    }
+}
+
+extension DerivedAnalysis {
+    /// A star includes the column too, but its author does not expect a row of nulls for each tombstone.
+    fileprivate var namesTombstone: Bool {
+        // DuckDB has written this text, so it has no comments.
+        tracedText.lowercased().split { !($0.isLetter || $0.isNumber || $0 == "_") }
+            .contains { $0 == OwnColumn.tombstone.rawValue }
     }
 }

@@ -76,6 +76,20 @@ import Text
         #expect(slice.rows(plan) == [#"{"id":null,"gone":true}"#, #"{"id":4,"gone":false}"#])
     }
 
+    @Test(
+        "a star gives a tombstone no row unless the query names its column",
+        arguments: [
+            ("SELECT * FROM shop.orders -- without _tombstone", [1]),
+            ("SELECT *, 1 AS no_tombstone FROM shop.orders", [1]),
+            ("SELECT *, o._TOMBSTONE AS gone FROM shop.orders o", [0, 1]),
+            ("SELECT * FROM shop.orders WHERE _tombstone", [0]),
+        ] as [(String, [Int64])])
+    func star(query: String, offsets: [Int64]) async throws {
+        let shop = try Shop()
+        let input = InputBatches([nil] + (try shop.orders(notes: [""])))
+        #expect(try await shop.engine(try await shop.plan(query)).run([input]).origins == offsets)
+    }
+
     @Test("a tombstone is skipped, an undecodable record fails, and a mirror's record waits for its schema")
     func unreadable() async throws {
         let shop = try Shop()
