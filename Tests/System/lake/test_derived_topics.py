@@ -122,6 +122,19 @@ def test_a_refused_query_leaves_nothing_behind(shop: Team) -> None:
     problem(shop.account.get(f"topics/{shop.name}.refused"), 404)
 
 
+def test_output_and_dead_letters_take_the_timestamps_that_the_input_takes(shop: Team) -> None:
+    day, ahead = 86_400_000, "message.timestamp.after.max.ms"
+    orders = Source(shop, "orders", {"n": "string"}, settings={ahead: str(30 * day), "message.timestamp.before.max.ms": str(day)})
+    later = int(time.time() * 1000) + 2 * day
+    orders.write([{"n": "1"}, {"n": "many"}], timestamp=later)
+    numbers = Derived(shop, "numbers", f"SELECT n::INT AS n FROM {orders.topic}")
+    assert [record.timestamp()[1] for record in numbers.records(1) + numbers.letters(1)] == [later, later]
+    assert shop.get(f"topics/{numbers.topic}")["live"]["settings"]["message.timestamp.before.max.ms"] == str(2**63 - 1)
+    assert numbers.show()["warnings"] == []
+    answered(shop.account.call("PATCH", f"topics/{orders.topic}", {"settings": {ahead: str(60 * day)}}))
+    assert [ahead in warning for warning in numbers.show()["warnings"]] == [True, True]
+
+
 def test_a_tombstone_gives_a_row_only_if_the_query_asks_for_it(shop: Team) -> None:
     orders = counter(shop, 1)
     assert not orders.writer.write(orders.topic, [{"key": "1", "value": None}])

@@ -138,7 +138,7 @@ extension DerivedService {
         var output = TopicPlan(name: derived.topic)
         output.description = "Derived from \(derived.definition.input.topic) by a query."
         output.partitionCount = Int32(clamping: input.partitionCount)
-        output.settings = DerivedRetention.settings(reading: input)
+        output.settings = InheritedSettings.settings(reading: input)
         var letters = TopicPlan(name: derived.deadLetterTopic)
         letters.description = "Records on which the query of \(derived.topic) has failed."
         letters.partitionCount = 1

@@ -11,7 +11,7 @@ extension DerivedTopicView {
             rows.derivedLineage.current(of: derived), masked: rows.derivedLineage.maskedColumns(of: derived))
         self.init(derived, columns: columns, state: condition.state, cause: condition.cause)
         warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
-        warnings += try DerivedRetention.warnings(of: derived, in: rows)
+        warnings += try InheritedSettings.warnings(of: derived, in: rows)
     }
 }
 
