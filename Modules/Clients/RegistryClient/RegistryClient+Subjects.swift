@@ -24,12 +24,14 @@ extension RegistryClient {
 
     /// Adds a version, unless the subject has this schema already.
     ///
+    /// - Parameter isForced: Skips the compatibility check.
     /// - Returns: The id of the schema. `version(of:in:normalizing:)` tells the number of the version.
     public func register(
-        _ definition: SchemaDefinition, in subject: SubjectName, normalizing: Bool = false
+        _ definition: SchemaDefinition, in subject: SubjectName, normalizing: Bool = false, isForced: Bool = false
     ) async throws -> SchemaID {
         let path = ["subjects", subject.rawValue, "versions"]
-        let answer = try await call("POST", path, query: [("normalize", "\(normalizing)")], body: definition.json)
+        let query = [("normalize", "\(normalizing)")] + (isForced ? [("force", "true")] : [])
+        let answer = try await call("POST", path, query: query, body: definition.json)
         guard let id: Int32 = try JSONFields(answer).integer("id") else {
             throw ParseError("The registry answered a registration without an id.")
         }

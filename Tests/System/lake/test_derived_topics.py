@@ -12,7 +12,7 @@ from harness.portal.api import Portal
 from harness.portal.api_world import problem
 from harness.portal.tenant_clients import Team, answered
 from harness.today import this_month
-from harness.waiting import until
+from harness.waiting import PATIENCE, until
 from lake.derived import Derived, Row, Source, committed
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
@@ -133,6 +133,29 @@ def test_output_and_dead_letters_take_the_timestamps_that_the_input_takes(shop: 
     assert numbers.show()["warnings"] == []
     answered(shop.account.call("PATCH", f"topics/{orders.topic}", {"settings": {ahead: str(60 * day)}}))
     assert [ahead in warning for warning in numbers.show()["warnings"]] == [True, True]
+
+
+def test_readers_of_the_output_get_the_schemas_of_the_keys_that_it_keeps(portal: Portal, shop: Team) -> None:
+    orders = counter(shop, 1)
+    reader = Team(portal, "risk").application("reader")
+
+    def register(kind: str) -> int:
+        url = f"{reader.registry['url']}/subjects/{orders.topic}-key/versions?force=true"
+        return int(answered(requests.post(url, json={"schema": json.dumps(kind)}, timeout=PATIENCE))["id"])
+
+    def may_read(schema_id: int) -> bool:
+        login = tuple(reader.registry["basic.auth.user.info"].split(":", 1))
+        return requests.get(f"{reader.registry['url']}/schemas/ids/{schema_id}", auth=login, timeout=PATIENCE).ok
+
+    first = register("int")
+    keyed = Derived(shop, "keyed", f"SELECT id FROM {orders.topic}", key="id")
+    copy = Derived(shop, "copy", f"SELECT id FROM {orders.topic}")
+    assert shop.get(f"topics/{copy.topic}/schemas/key/versions/1")["id"] == first
+    shop.grant(reader, keyed.topic)
+    assert not may_read(first)
+    shop.grant(reader, copy.topic)
+    incompatible = register("string")
+    until(lambda: may_read(first) and may_read(incompatible))
 
 
 def test_a_tombstone_gives_a_row_only_if_the_query_asks_for_it(shop: Team) -> None:

@@ -4,7 +4,7 @@ internal import Primitives
 internal import Tenancy
 
 package enum DerivedJobs {
-    package static let all = [preparing, notices]
+    package static let all = [preparing, notices, InheritedKeySchemas.job]
 
     /// A running derived topic cannot halt while these stay the same. Its worker reports a grant that has expired.
     private struct Circumstances: Equatable {

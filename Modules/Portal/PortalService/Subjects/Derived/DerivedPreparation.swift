@@ -24,6 +24,7 @@ struct DerivedPreparation {
                 try await cluster.schemas.registry.register(
                     derived.definition.avro, in: RecordPart.value.subject(of: derived.topic))
             }
+            try await InheritedKeySchemas(cluster: cluster).give(to: derived)
             try await admit(derived)
             try await store.change { try $0.derived.confirm(derived, schemaID: schemaID.rawValue) }
         } catch {
