@@ -10,7 +10,7 @@ import Transport
 
 /// What a standalone node runs beside its broker: the portal, and a lake worker on the portal's own index of the rows.
 struct Companions: Server {
-    private let portal: PortalProcess
+    let portal: PortalProcess
     private let worker: TableWorker?
     private let derived: DerivedWorker?
 

@@ -46,17 +46,22 @@ extension StartDeclaration {
         guard faults.isEmpty else { throw UsageError("--apply cannot be used: \(faults.joined(separator: "; "))") }
     }
 
-    /// Stops the portal if it fails.
-    func apply(to portal: PortalProcess, _ settings: BrokerSettings, log: ProcessLog) async throws {
+    /// Stops the companions if it fails.
+    func apply(to companions: Companions, _ settings: BrokerSettings, log: ProcessLog) async throws {
+        if !skippedConnectors.isEmpty {
+            log.logger.notice(
+                "the node has no Kafka Connect worker, so it skips the declared connectors and their workers",
+                metadata: ["connectors": "\(skippedConnectors.joined(separator: ","))"])
+        }
         do {
-            let count = try await portal.server.administer { url, token in
+            let count = try await companions.portal.server.administer { url, token in
                 try await apply(at: url, token: token, hasRegistry: settings[.registryServesHTTP]) {
                     log.logger.warning("the declaration needs attention: \($0)")
                 }
             }
             log.logger.info("the declaration is applied", metadata: ["changes": "\(count)"])
         } catch {
-            await portal.stop()
+            await companions.stop()
             throw error
         }
     }

@@ -113,8 +113,10 @@ struct Standalone: AsyncParsableCommand {
             do {
                 try logins.save(log)
                 let started = try await Self.start(portal, mayMove: !hasPortalPort, log: log)
-                try await declaration?.apply(to: started, settings, log: log)
-                return await Companions(started, workingWith: tools, clusters: clusters)
+                // A derived topic with a lookup can be created only after the lake worker has made that table.
+                let companions = await Companions(started, workingWith: tools, clusters: clusters)
+                try await declaration?.apply(to: companions, settings, log: log)
+                return companions
             } catch let fault as ListenerFault {
                 throw fault
             } catch let error where declaration == nil {

@@ -129,6 +129,27 @@ def test_a_healthy_node_has_keys_that_are_governed_and_outlast_a_restart(argumen
             "ann@example.com": (True, False), "declaration@myelin.invalid": (False, True)}
 
 
+def test_a_node_starts_from_a_file_with_every_section(own_node: Callable[..., Node], arguments: list[str], tmp_path: Path) -> None:
+    schemas = {"value": {"text": json.dumps({"type": "record", "name": "Row", "fields": [{"name": "id", "type": "long"}]})}}
+    query = "SELECT o.id FROM shop.orders o JOIN shop.customers_current c ON c.id = o.id"
+    declared = {
+        "tenants": ["shop", "risk"], "applications": ["shop.reports", "risk.reader"],
+        "topics": [
+            {"name": "shop.orders", "schemas": schemas},
+            {"name": "shop.customers", "schemas": schemas, "table": {"current": True, "lagSeconds": 1}}],
+        "derivedTopics": [{"name": "shop.known", "query": query}],
+        "products": [{"name": "shop.sales", "description": "Sales", "topics": ["shop.orders"]}],
+        "useCases": [{"name": "shop.reporting", "applications": ["shop.reports", "shop.known", "shop.out"]}],
+        "access": [{"application": "risk.reader", "topic": "shop.known", "purpose": "Reports"}],
+        "workers": [{"tenant": "shop", "url": "http://127.0.0.1:9", "user": "portal", "password": {"env": "ONLY_IN_PRODUCTION"}}],
+        "connectors": [{"name": "shop.out", "config": {"connector.class": "JdbcSinkConnector", "topics": "shop.orders"}}]}
+    (tmp_path / "portal.yaml").write_text(json.dumps(declared))
+    node = own_node(arguments=arguments)
+    assert "shop.out" in node.says("skips the declared connectors")
+    assert first_person(node).get("tenants/shop/derived-topics/known").json()["query"] == query
+    assert (tmp_path / "keys/risk.reader.json").exists()
+
+
 def test_a_faulty_file_ends_the_start_with_all_causes(arguments: list[str], tmp_path: Path) -> None:
     (tmp_path / "portal.yaml").write_text(
         "tenant: [shop]\napplications: [reports]\ntopics:\n- name: shop.carts\n  partitions: many\n  schemas: {value: cart.avsc}\n")

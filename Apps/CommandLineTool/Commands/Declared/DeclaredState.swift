@@ -107,6 +107,24 @@ struct DeclaredState {
         return state
     }
 
+    /// Also leaves out their workers, and the access of their applications.
+    func withoutConnectors() -> Self {
+        let users = Set(connectors.map { "\($0.name)" })
+        var state = self
+        state.connectors = []
+        state.workers.removeAll { worker in connectors.contains { $0.name.tenant == worker.tenant } }
+        state.access.removeAll { users.contains("\($0.application)") }
+        return state
+    }
+
+    /// Takes those connectors out of the use cases that nobody has created on the node.
+    func withoutAbsent(connectors names: [String], in known: KnownState) -> Self {
+        let absent = Set(names).subtracting(known.tenants.values.flatMap(\.applicationNames))
+        var state = self
+        for index in useCases.indices { state.useCases[index].edit.applications?.removeAll { absent.contains($0) } }
+        return state
+    }
+
     private mutating func read(_ document: FileValue, noting failures: inout Failures) throws {
         let lists = try document.fields(
             "a file",

@@ -8,6 +8,8 @@ import PortalAPI
 /// Its errors describe themselves, with one cause on each line.
 /// - SeeAlso: docs/guides/testing.md
 package struct StartDeclaration: Sendable {
+    /// A connector needs its database and a running worker, which in turn needs a node that is ready.
+    package let skippedConnectors: [String]
     private let declared: DeclaredState
     private let keys: KeyFolder?
 
@@ -17,7 +19,8 @@ package struct StartDeclaration: Sendable {
         let declared = failures.attempt { try DeclaredState(DeclaredFiles(in: .ofProcess()).documents(in: paths)) }
         let keys = failures.attempt { try keyFolder.map(KeyFolder.init) }
         guard let declared, failures.all.isEmpty else { throw failures }
-        self.declared = declared
+        skippedConnectors = declared.connectors.map { "\($0.name)" }
+        self.declared = declared.withoutConnectors()
         self.keys = keys
     }
 
@@ -31,9 +34,10 @@ package struct StartDeclaration: Sendable {
         do {
             let portal = try PortalSession(url, token: token, ca: nil)
             let known = try await portal.known(of: declared, in: nil)
+            let feasible = declared.withoutAbsentOwners(in: known)
+                .withoutAbsent(connectors: skippedConnectors, in: known)
             let comparison = Comparison(
-                declared: declared.withoutAbsentOwners(in: known), known: known, now: Date().timestamp,
-                secretsContext: .ofProcess())
+                declared: feasible, known: known, now: Date().timestamp, secretsContext: .ofProcess())
             let changes = try await portal.makeAll(portal.changes(of: comparison))
             _ = try await portal.found(declared.applications.map(\.name)) {
                 try await keys?.provide(for: $0, from: portal, hasRegistry: hasRegistry)
