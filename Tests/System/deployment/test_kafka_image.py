@@ -124,6 +124,13 @@ def test_commands_do_their_job_or_fail(image: Start) -> None:
 
 
 @pytest.mark.long
+def test_the_user_can_write_a_start_script_and_a_jaas_file(image: Start) -> None:
+    with image({}, command="true") as kafka:
+        written = kafka.execute("touch /opt/kafka/start.sh /opt/bitnami/kafka/config/kafka_jaas.conf")
+        assert written.returncode == 0, written.stderr
+
+
+@pytest.mark.long
 def test_listeners_may_have_the_ports_of_other_services(image: Start) -> None:
     ports = [8080, 8081, 9190, 9191, 9644]
     with image(ZOOKEEPER | {
