@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import ControllerNode
 internal import KafkaProtocol
 internal import NodeRuntime
@@ -52,7 +53,8 @@ struct Dispatcher {
                 }
             case .unsupportedVersion(.apiVersions, let header):
                 ApiVersionsHandler(shard: shard).refuseVersion(header, on: connection, slot: slot)
-            case .unsupportedVersion: connection.reject(.unsupportedVersion)
+            case .unsupportedVersion(let api, let header):
+                refuse(version: header.apiVersion, of: api, frame, on: connection)
             case .unknownAPI(let header)
             where header.apiKey == CarriedCall.apiKey && frame.count <= otherRequestByteCountMax:
                 try CarriedCallHandler(shard: shard).handle(frame, on: connection, slot: slot)
@@ -75,6 +77,17 @@ struct Dispatcher {
             "client '\(client)' sends \(frame.count) bytes to \(api), and the limit is \(otherRequestByteCountMax): disconnecting it",
             limitedBy: "request too large")
         connection.reject(.malformedRequest)
+    }
+
+    /// The client sees only a closed connection, so the log has to name the cause.
+    private func refuse(version: Int16, of api: APIKey, _ frame: SharedBytes, on connection: KafkaConnection) {
+        var reader = ByteReader(frame)
+        let client = (try? RequestHeader(decoding: &reader, headerVersion: 1))?.clientID?.prefix(200) ?? ""
+        let (host, versions) = (connection.client.host, api.validVersions)
+        shard.logger.warning(
+            "client '\(client)' at \(host) sends version \(version) of \(api.name), and only \(versions.lowerBound) to \(versions.upperBound) are served: disconnecting it",
+            limitedBy: "version of \(api.name)")
+        connection.reject(.unsupportedVersion)
     }
 
     private func dispatch(_ context: RequestContext, _ reader: inout ByteReader) throws(DecodeError) {

@@ -145,6 +145,13 @@ def test_an_unknown_version_ends_the_connection(sturdy, key, version):
         assert connection.is_closed_by_node()
 
 
+def test_the_log_names_a_refused_version_and_its_client(sturdy):
+    with wire.Connection(sturdy.kafka_port) as connection:
+        connection.send(connection.request(8, 1, b""))
+        assert connection.is_closed_by_node()
+    sturdy.says("client 'raw' at 127.0.0.1 sends version 1 of OffsetCommit")
+
+
 def test_a_future_version_of_api_versions_is_answered_in_version_0(sturdy):
     """So that newer clients learn what there is (KIP-511)."""
     with wire.Connection(sturdy.kafka_port) as connection:
