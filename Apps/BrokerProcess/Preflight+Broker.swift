@@ -26,6 +26,9 @@ extension Preflight {
         ])
         if let url = settings[.storeURL] {
             if StoreLocation(url) == nil { refuse("myelin.store.url must be s3://BUCKET/PREFIX or file:///FOLDER") }
+            if let obstacle = StoreLocation(url).flatMap(KnownStores.obstacle) {
+                refuse("myelin.store.url \(obstacle)")
+            }
         } else if settings[.storeEndpoint] != nil {
             refuse("myelin.store.endpoint needs myelin.store.url, as s3://BUCKET/PREFIX")
         }

@@ -109,6 +109,8 @@ struct StoreSearch {
             case .versions(let versions, let next):
                 refusals += try await delete(page: versions, at: place, after: last)
                 last = next
+            // Versions that are known to remain weigh more than those that cannot be listed.
+            case .unlisted where !refusals.isEmpty: last = nil
             case .unlisted(let reason, let isVersioned):
                 let remains = isVersioned && place.hasHadRecords
                 // Most clusters have never had a relay object, and the topic's gap already asks for the same remedy.

@@ -94,6 +94,7 @@ package struct StoreSetup {
                 "\(setting) must be s3://BUCKET/PREFIX or file:///FOLDER; a server's address belongs in "
                     + "myelin.store.endpoint")
         }
+        if let obstacle = KnownStores.obstacle(to: location) { throw InvalidStore("\(setting) \(obstacle)") }
         return location
     }
 
@@ -122,7 +123,7 @@ package struct StoreSetup {
             client: client,
             encryption: settings.storeEncryption.map {
                 ServerSideEncryption(algorithm: $0, keyID: settings[.storeKMSKeyID])
-            })
+            }, hasSoftDelete: settings[.storeHasSoftDelete])
     }
 
     /// The message leaves the URL out, because it may have a password in it.

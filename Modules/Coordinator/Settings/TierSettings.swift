@@ -23,6 +23,10 @@ private let storeSettings: [SettingDefinition] = [
         "myelin.store.kms.key.id", .string, default: nil, .nonEmpty,
         meaning: "ARN, id or alias of the KMS key for SSE-KMS. Not set: the key that Amazon manages, aws/s3."),
     SettingDefinition(
+        "myelin.store.soft.delete", .boolean, default: nil,
+        meaning: "Whether the buckets keep deleted objects by soft delete, which gives every erasure a gap. Not set: "
+            + "true for Google Cloud Storage, and else false."),
+    SettingDefinition(
         "myelin.store.request.timeout.ms", .int, default: "60000", .atLeast(100), .milliseconds,
         meaning: "Time after which a request to the object store has failed."),
     SettingDefinition(
@@ -134,6 +138,10 @@ extension BrokerKey where Value == String? {
     fileprivate static var storeEncryption: Self { Self("myelin.store.encryption") }
     public static var storeKMSKeyID: Self { Self("myelin.store.kms.key.id") }
     public static var storeInstanceMetadataURL: Self { Self("myelin.store.instance.metadata.url") }
+}
+
+extension BrokerKey where Value == Bool? {
+    public static var storeHasSoftDelete: Self { Self("myelin.store.soft.delete") }
 }
 
 extension BrokerKey where Value == Int {

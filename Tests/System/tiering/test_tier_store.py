@@ -121,6 +121,7 @@ def test_wrong_credentials_are_named_and_can_be_replaced_in_their_file(s3_server
 @pytest.mark.parametrize("settings, message", [
     ({"myelin.store.url": "http://127.0.0.1:9/bucket"}, "must be s3://BUCKET/PREFIX or file:///FOLDER"),
     ({"myelin.store.url": "s3://b", "myelin.store.endpoint": "127.0.0.1:9"}, "must be http://HOST:PORT"),
+    ({"myelin.store.url": "s3://b--euw1-az1--x-s3", "myelin.store.endpoint": "http://127.0.0.1:9"}, "S3 Express"),
     ({"myelin.store.endpoint": "http://127.0.0.1:9"}, "needs myelin.store.url")])
 def test_a_node_does_not_start_with_a_store_that_it_cannot_name(bucket, settings, message):
     with closing(Node(settings=settings, environment=bucket.environment)) as node:

@@ -20,21 +20,29 @@ public actor S3Store: ObjectStore {
     /// `hazards` has the deadline of one request.
     private static let checkedPageCountMax = 5
 
+    /// No name follows this one. The page after it stands for the soft-deleted objects, which cannot be listed.
+    private static let lastName = "\u{10ffff}"
+    private static let softDeleteReason =
+        "the bucket may keep deleted objects by soft delete (switch that off, and set myelin.store.soft.delete=false)"
+
     private let origin, host, bucketPath, prefix, region: String
     private let credentials: CredentialChain
     private let client: HTTPClient
     private let encryption: ServerSideEncryption?
+    private let hasSoftDelete: Bool
     /// The cheapest one that the server is known to check; nil before the first upload.
     private var checksum: UploadChecksum?
 
     /// - Parameter endpoint: nil for Amazon. The bucket is in the path of any other server.
     /// - Parameter client: Sets the deadline of each request, and the trusted authorities.
     /// - Parameter encryption: nil leaves it to the bucket.
+    /// - Parameter hasSoftDelete: nil takes the default of the endpoint's provider.
     public init(
         bucket: String, prefix: String, region: String, endpoint: HTTPLocation?, credentials: CredentialChain,
-        client: HTTPClient, encryption: ServerSideEncryption? = nil
+        client: HTTPClient, encryption: ServerSideEncryption? = nil, hasSoftDelete: Bool? = nil
     ) {
         self.encryption = encryption
+        self.hasSoftDelete = hasSoftDelete ?? KnownStores.hasSoftDelete(at: endpoint)
         // Amazon's certificate does not cover a bucket with a dot in its name.
         let isInHost = endpoint == nil && !bucket.contains(".")
         host = endpoint.map(Self.host) ?? "\(isInHost ? "\(bucket)." : "")s3.\(Self.domain(of: region))"
@@ -131,6 +139,15 @@ public actor S3Store: ObjectStore {
     public nonisolated func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault)
         -> VersionPage
     {
+        guard last != Self.lastName else { return .unlisted(reason: Self.softDeleteReason, isVersioned: false) }
+        let page = try await listedVersions(prefix, after: last)
+        guard hasSoftDelete, case .versions(let versions, nil) = page else { return page }
+        return .versions(versions, last: Self.lastName)
+    }
+
+    private nonisolated func listedVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault)
+        -> VersionPage
+    {
         let settings = BucketSettings(versioning: try await setting("versioning") ?? [], lifecycle: [])
         guard !settings.hasNeverHadVersions else { return .empty }
         var listing = VersionListing(below: self.prefix, after: last)
@@ -158,6 +175,11 @@ public actor S3Store: ObjectStore {
     }
 
     public nonisolated func hazards() async throws(ObjectStoreFault) -> [String] {
+        try await hazardsOfSettings()
+            + (hasSoftDelete ? ["every erasure has a gap, because \(Self.softDeleteReason)"] : [])
+    }
+
+    private nonisolated func hazardsOfSettings() async throws(ObjectStoreFault) -> [String] {
         guard let versioning = try await setting("versioning"), let lifecycle = try await setting("lifecycle") else {
             // Throws if the store denies more than its settings.
             _ = try await list(Self.probeName, after: nil)
@@ -175,10 +197,10 @@ public actor S3Store: ObjectStore {
 
     /// The first page that has an old version of a topic's object, or else the last one that was read.
     private nonisolated func firstOldVersions() async throws(ObjectStoreFault) -> VersionPage {
-        var page = try await oldVersions(Self.topicsPrefix, after: nil)
+        var page = try await listedVersions(Self.topicsPrefix, after: nil)
         for _ in 1..<Self.checkedPageCountMax {
             guard case .versions(let versions, let last?) = page, versions.allSatisfy(\.isMarker) else { break }
-            page = try await oldVersions(Self.topicsPrefix, after: last)
+            page = try await listedVersions(Self.topicsPrefix, after: last)
         }
         return page
     }

@@ -7,13 +7,48 @@ import TestServer
 import Testing
 
 struct S3FaultTests {
-    private func store(at server: ScriptedServer, encryption: ServerSideEncryption? = nil) throws -> S3Store {
+    private func store(at server: ScriptedServer, encryption: ServerSideEncryption? = nil, hasSoftDelete: Bool? = nil)
+        throws -> S3Store
+    {
         let credentials = CredentialChain(
             variables: ["AWS_ACCESS_KEY_ID": "dummy", "AWS_SECRET_ACCESS_KEY": "dummy"], region: "us-east-1",
             instanceMetadata: nil, client: HTTPClient())
         return S3Store(
             bucket: "b", prefix: "", region: "us-east-1", endpoint: try server.location(), credentials: credentials,
-            client: HTTPClient(), encryption: encryption)
+            client: HTTPClient(), encryption: encryption, hasSoftDelete: hasSoftDelete)
+    }
+
+    @Test("under soft delete, the list of old versions ends with what cannot be listed")
+    func softDelete() async throws {
+        let server = ScriptedServer(nil) { request in
+            request.contains("lifecycle")
+                ? ScriptedServer.response(404, "<Error><Code>NoSuchLifecycleConfiguration</Code></Error>")
+                : ScriptedServer.response(200, "<VersioningConfiguration></VersioningConfiguration>")
+        }
+        defer { server.stop() }
+        let plain = try store(at: server)
+        #expect(try await plain.oldVersions("a", after: nil) == .empty)
+        #expect(try await plain.hazards().isEmpty)
+
+        let keeping = try store(at: server, hasSoftDelete: true)
+        guard case .versions([], let last?) = try await keeping.oldVersions("a", after: nil),
+            case .unlisted(let reason, isVersioned: false) = try await keeping.oldVersions("a", after: last)
+        else {
+            Issue.record("the list seems complete")
+            return
+        }
+        #expect(reason.contains("soft delete"))
+        #expect(try await keeping.hazards().map { $0.contains("soft delete") } == [true])
+    }
+
+    @Test("a provider is known by its endpoint or by the name of the bucket")
+    func knownStores() {
+        let endpoints = [
+            "https://storage.googleapis.com", "https://storage.me-central2.rep.googleapis.com", "http://minio",
+        ]
+        #expect(endpoints.map { KnownStores.hasSoftDelete(at: HTTPLocation($0)) } == [true, true, false])
+        #expect(KnownStores.obstacle(to: .bucket("logs--euw1-az1--x-s3", prefix: "")) != nil)
+        #expect(KnownStores.obstacle(to: .bucket("logs", prefix: "")) == nil)
     }
 
     @Test(
