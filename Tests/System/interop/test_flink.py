@@ -46,7 +46,7 @@ def test_the_tool_adds_the_password_and_warns_of_types_that_flink_lacks(portal: 
     script = (tmp_path / "job.sql").read_text()
     assert "PASSWORD" not in script and (tmp_path / "job.sql").stat().st_mode & 0o077 == 0
     for part in (f"sums:{password}'", "flink.kafka.shaded.org.apache.kafka", "It''s on its way", "`at` BIGINT NOT NULL",
-                 "`price` DECIMAL(9, 2),", "ARRAY<ROW<`notes` MAP<STRING NOT NULL, INT NOT NULL> NOT NULL> NOT NULL>",
+                 "`price` DECIMAL(9, 2),", "ARRAY<ROW<`notes` MAP<STRING NOT NULL, INT NOT NULL>> NOT NULL>",
                  "WATERMARK FOR `_kafka_timestamp`"):
         assert part in script
 

@@ -40,7 +40,7 @@ struct FlinkAvroColumns {
     private mutating func type(_ type: AvroType, depth: Int) throws -> String {
         bytesLeft -= 16
         guard depth < Self.depthMax, bytesLeft > 0 else { throw Unsupported() }
-        let branches = if case .union(let branches) = type.form { branches } else { [type] }
+        let branches = type.branches
         let present = branches.filter { $0.form != .primitive(.null) }
         guard present.count == 1 else { throw Unsupported() }
         return try name(of: present[0], depth: depth + 1) + (branches.count == 1 ? " NOT NULL" : "")
@@ -69,5 +69,29 @@ struct FlinkAvroColumns {
             case .fixed(let byteCount): "VARBINARY(\(byteCount))"
             }
         }
+    }
+}
+
+extension AvroSchema {
+    /// The reader schema from which the columns follow. All fields of its nested records are optional, because Flink
+    /// before 2.2 drops NOT NULL inside an optional row (FLINK-20539), and one record can stand in several places.
+    var withOptionalNestedFields: AvroSchema {
+        var relaxed = definitions
+        for place in relaxed.indices where type.form != .named(place) {
+            guard case .record(var fields, let isError) = relaxed[place].body else { continue }
+            for index in fields.indices { fields[index].type = fields[index].type.optional }
+            relaxed[place].body = .record(fields, isError: isError)
+        }
+        return AvroSchema(type: type, definitions: relaxed, referencedCount: referencedCount)
+    }
+}
+
+extension AvroType {
+    fileprivate var branches: [AvroType] { if case .union(let branches) = form { branches } else { [self] } }
+
+    /// Null comes last, because a field's default has the type of the first branch.
+    fileprivate var optional: AvroType {
+        guard !branches.contains(where: { $0.form == .primitive(.null) }) else { return self }
+        return AvroType(form: .union(branches + [AvroType(form: .primitive(.null))]))
     }
 }

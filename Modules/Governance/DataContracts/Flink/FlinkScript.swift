@@ -55,7 +55,8 @@ public struct FlinkScript: Sendable {
         case nil: addSource(table, columns: ["`_value` STRING"])
         case .json(let json): addJSONSource(table, fields: FieldTree(of: .json(json)).children)
         case .protobuf: addBytes(of: table, because: "Flink has no format for Protobuf with a schema registry")
-        case .avro(let avro):
+        case .avro(let written):
+            let avro = written.withOptionalNestedFields
             let isOwn = { (column: String) in Self.ownColumns.contains { column.hasPrefix(FlinkSettings.name($0)) } }
             guard let columns = FlinkAvroColumns.columns(of: avro) else {
                 return addBytes(of: table, because: "its schema has a type that Flink lacks, such as a union")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import DataContracts
+import SchemaRegistry
 import Tenancy
 import Testing
 
@@ -11,6 +12,26 @@ struct FlinkScriptTests {
             in: "SELECT EXTRACT(HOUR FROM o.at) FROM TUMBLE(TABLE `Shop`.orders) o, crm.people")
         #expect(names.ofTables == ["shop.orders"])
         #expect(names.all.contains("crm.people"))
+    }
+
+    @Test("the fields of a nested record are optional in the columns and in the reader schema")
+    func envelope() throws {
+        let text = """
+            {"type": "record", "name": "Envelope", "fields": [
+              {"name": "before", "type": ["null", {"type": "record", "name": "Value", "fields": [
+                {"name": "id", "type": "int", "default": 0}, {"name": "city", "type": ["null", "string"]}]}]},
+              {"name": "after", "type": ["null", "Value"]}, {"name": "op", "type": "string"}]}
+            """
+        var script = FlinkScript(FlinkSettings(user: "shop.sums", clientConfig: [:]), registryURL: "http://registry")
+        script.read(
+            .init(topic: "shop.orders", database: "shop", name: "orders"),
+            schema: try ParsedSchema(.avro, SchemaSource(text)))
+        for part in [
+            "`before` ROW<`id` INT, `city` STRING>,", "`after` ROW<`id` INT, `city` STRING>,", "`op` STRING NOT NULL",
+            #"{"name":"id","type":["int","null"],"default":0}"#, #"{"name":"op","type":"string"}"#,
+        ] {
+            #expect(script.text.contains(part), "\(script.text)")
+        }
     }
 
     @Test("a key stays a name, and a comment does not swallow the end of the query")
