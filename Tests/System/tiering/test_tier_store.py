@@ -44,7 +44,10 @@ def test_the_store_is_not_asked_until_a_topic_is_tiered_and_then_over_few_connec
     write(node, f"{topic}-local", range(3))
     assert not bucket.counts
     node.myelin("doctor", check=False)
-    assert set(bucket.counts) <= {"CONNECT", "LIST"}, "the doctor only looks for the snapshots of an earlier life"
+    assert set(bucket.counts) <= {"CONNECT", "LIST"}, "the doctor only lists objects"
+    before = bucket.counts["LIST"]
+    node.myelin("doctor", "object-store")
+    assert bucket.counts["LIST"] > before, "a check passes only if it has asked"
 
     create(node, topic, {"myelin.tier.piece.bytes": "100000"})
     write(node, topic, range(90))

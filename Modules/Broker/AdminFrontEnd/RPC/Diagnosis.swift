@@ -92,6 +92,9 @@ struct Diagnosis {
                 return Admin.Check(
                     check.rawValue, unknownBecause: "it did not run on these brokers: \(names)", flaws: flaws)
             }
+            if check.isOfTier, doctor.facts.view.image.brokers().allSatisfy({ $0.store == nil }), flaws.isEmpty {
+                return Admin.Check(check.rawValue, compared: 0, of: 0, "object stores")
+            }
             return Admin.Check(
                 check.rawValue, compared: others.count + 1, of: others.count + 1, "brokers", flaws: flaws)
         }

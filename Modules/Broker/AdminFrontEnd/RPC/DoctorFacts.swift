@@ -107,6 +107,8 @@ struct DoctorFacts: Sendable {
     var acknowledgedAt: Timestamp?
     /// nil if no topic is tiered, or no check needs it.
     var tier: TierFacts?
+    /// Why a store that no topic uses yet has not answered.
+    var unusedStoreError: RPCError?
     /// nil unless this broker takes the cluster's snapshots.
     var snapshots: SnapshotKeeper.Status?
     var snapshotConcern: SnapshotKeeper.Concern?
@@ -197,15 +199,24 @@ extension DoctorService {
         }
     }
 
-    /// nil if no topic uses the object store, which then gets no request.
+    /// nil if no topic uses the object store.
     func tierFacts() async -> TierFacts? {
         let image = await node.image()
-        guard image.hasTiers || RelaySwitch.isOnForAnyTopic(in: image) else { return nil }
+        guard image.usesStore else { return nil }
         let detour: RelayDetour? = await node.ask { shard, reply in reply(shard.relay.detour) }
         let hazards = await StoreCheckService(node: node).storeHazards(withinMilliseconds: 5_000)
         let status = await TierStatusService(node: node).ownTierStatus(of: nil)
         return TierFacts(status: status, hazards: hazards, detour: detour)
     }
+
+    /// A check must not pass a store that nothing has asked.
+    func unusedStoreError() async -> RPCError? {
+        await node.image().usesStore ? nil : await StoreCheckService(node: node).listingError(withinMilliseconds: 5_000)
+    }
+}
+
+extension MetadataImage {
+    fileprivate var usesStore: Bool { hasTiers || RelaySwitch.isOnForAnyTopic(in: self) }
 }
 
 /// Finds records with a timestamp in the future, checking one partition per turn of the loop.

@@ -50,6 +50,7 @@ struct DoctorService: RPCSubject {
         async let others =
             localOnly ? [:] : examinations(by: own, in: await node.image(), withinMilliseconds: milliseconds)
         async let tier = checks.contains(where: \.isOfTier) ? tierFacts() : nil
+        async let storeError = checks.contains(where: \.isOfTier) ? unusedStoreError() : nil
         async let links =
             checks.contains(where: \.isOfLinks) && !localOnly ? LinkStatusService(self.links).everyLink() : []
         async let otherLives = checks.contains(.snapshots) ? RestoreAdapter(node: node).otherLives() : nil
@@ -58,6 +59,7 @@ struct DoctorService: RPCSubject {
         if checks.contains(.blockedGroups) { facts.obstacles = await GroupService(node: node).obstaclesHere() }
         (facts.tier, facts.links, facts.readBacks) = await (tier, links, readBacks)
         (facts.snapshots, facts.snapshotConcern) = (observer.snapshotKeeper.status, observer.snapshotKeeper.concern)
+        facts.unusedStoreError = await storeError
         facts.otherLives = await otherLives
         if case .overdue(let doubts) = observer.eraser.backupStatus { facts.erasureDoubts = doubts }
         facts.tables = node.portals.withLock { $0.tables(at: .now) }

@@ -31,6 +31,14 @@ extension Doctor {
     }
 
     private func storeFaults() -> [Admin.Finding] {
+        if let error = facts.unusedStoreError {
+            return [
+                finding(
+                    .objectStore, .error, broker, "On \(broker), \(error.message). No topic uses the store yet.",
+                    "Fix myelin.store.url or the store's credentials before you tier a topic.",
+                    command: "myelin tier check")
+            ]
+        }
         guard let tier = facts.tier, let state = tier.status.brokers.first else { return [] }
         let probed: RPCError? = if case .failure(let error) = tier.hazards { error } else { nil }
         guard let error = state.error ?? probed else {

@@ -49,6 +49,15 @@ struct StoreCheckService: RPCSubject {
         return Admin.TierStatusResponse(of: [], in: image, answers)
     }
 
+    /// Nil if the store answers a listing, or the broker has no store.
+    func listingError(withinMilliseconds milliseconds: Int64) async -> RPCError? {
+        let outcome: Result<Void, RPCError> = await within(milliseconds: milliseconds) {
+            guard try await node.shards.objectStore() != nil else { return }
+            _ = try await node.tierObjects(withinMilliseconds: milliseconds).store.list(Self.checkPrefix, after: nil)
+        }
+        return if case .failure(let error) = outcome { error } else { nil }
+    }
+
     /// Asks the store for its hazards, and so learns whether it answers. It writes nothing.
     func storeHazards(withinMilliseconds milliseconds: Int64) async -> Result<[String], RPCError> {
         await within(milliseconds: milliseconds) {
