@@ -30,6 +30,9 @@ struct ObservedPortal: ObservedNode {
         for (environment, count) in status.unattendedTableCounts {
             set.add(Int64(count), to: MetricCatalogue.portalUnattendedTables, environment)
         }
+        for (notice, count) in status.failingFlowCounts {
+            set.add(Int64(count), to: MetricCatalogue.portalFailingFlows, notice)
+        }
         let text = PrometheusText.export([set], of: MetricCatalogue.portal + MetricCatalogue.processAndDisk)
         return isTrusted ? text + server.costMetrics : text
     }

@@ -14,6 +14,8 @@ public struct PortalStatus: Sendable {
     public let waitingCount: Int
     /// By environment, the Iceberg tables that wait while no lake worker is live.
     public private(set) var unattendedTableCounts: [String: Int] = [:]
+    /// The connectors, derived topics and tables that are failing, by the type of their notice.
+    public private(set) var failingFlowCounts: [String: Int] = [:]
 
     init(of store: TenancyStore, in environments: [String]) async {
         do {
@@ -36,5 +38,6 @@ public struct PortalStatus: Sendable {
             try rows.hasLiveLakeWorker() ? [] : environments.map { ($0, try rows.lake.heads(in: $0).count) }
         }
         for (name, count) in counts ?? [] where count > 0 { unattendedTableCounts[name] = count }
+        failingFlowCounts = (try? await store.read { try $0.notices.failingFlowCounts(at: $0.now) }) ?? [:]
     }
 }

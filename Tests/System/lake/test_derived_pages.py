@@ -29,6 +29,19 @@ def orders(portal: Portal) -> Source:
 
 
 @pytest.mark.long
+def test_a_query_is_failing_while_most_records_become_dead_letters(portal: Portal, orders: Source) -> None:
+    team = orders.team
+    derived = Derived(team, "priced", f"SELECT id, cents::INT AS cents FROM {orders.topic}")
+    orders.write({"id": number, "note": "", "cents": "many"} for number in range(10))
+    until(lambda: derived.dead_letter_topic in team.account.get("notices").text, "the notice", derived.show)
+    assert (derived.show()["state"], derived.show()["health"]["state"]) == ("running", "failing")
+    assert ">Failing<" in Pages(portal.address, team.account).text(f"/teams/{team.name}/derived-topics/priced")
+    orders.write({"id": number, "note": "", "cents": "1"} for number in range(10))
+    until(lambda: "derived.failing" not in team.account.get("notices").text, "the recovery", derived.show)
+    assert derived.show()["health"] == {"state": "healthy"}
+
+
+@pytest.mark.long
 def test_the_forms_take_a_query_from_its_preview_to_its_deletion(portal: Portal, orders: Source) -> None:
     team = orders.team
     pages, page = Pages(portal.address, team.account), f"/teams/{team.name}/derived-topics/priced"

@@ -12,22 +12,28 @@ struct DerivedRow: TableRow {
 
     let topic, input: String
     let state: DerivedState
+    let health: FlowHealth?
     let lag: Int64?
     let cause: String?
 
-    var cells: [Cell] { [Cell(topic), Cell(input), state.cell, Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? "")] }
+    var cells: [Cell] {
+        [Cell(topic), Cell(input), state.cell(with: health), Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? "")]
+    }
 }
 
 extension DerivedState {
-    fileprivate var cell: Cell { Cell(rawValue, self == .running ? .good : .warning) }
+    fileprivate func cell(with health: FlowHealth?) -> Cell {
+        Cell(word(with: health), self == .running && health?.alarm == nil ? .good : .warning)
+    }
 }
 
 extension DerivedTopicView: Tabular {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("topic", Cell(topic))
-        facts.add("state", state.cell)
+        facts.add("state", state.cell(with: health))
         if let cause { facts.add("cause", Cell(cause)) }
+        if let remedy = health?.remedy { facts.add("remedy", Cell(remedy)) }
         if let lag { facts.add("lag", Cell(Units.count(lag, "record"))) }
         if let cost, let currency = currency.flatMap({ Currency($0) }) {
             facts.add("cost", Cell("\(currency.text(cost)) in the last 30 days"))

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import PortalAPI
+import Tenancy
 import Text
 
 struct TableCommand: ParsableCommand {
@@ -208,7 +209,7 @@ extension LakeTableView: TableRow, Tabular {
 
     var cells: [Cell] {
         [
-            Cell(fullName), Cell(topic), Cell(state.rawValue, reason == nil ? .plain : .warning),
+            Cell(fullName), Cell(topic), Cell(shownState, reason == nil ? .plain : .warning),
             completeUntil.map(Cell.init(ago:)) ?? "-", Cell(count: records), Cell(Units.bytes(sizeBytes)),
         ]
     }
@@ -230,7 +231,7 @@ extension LakeTableView: TableRow, Tabular {
         let missing = gaps.map { "partition \($0.partition) lacks the offsets \($0.from) to \($0.to - 1): \($0.cause)" }
         return .sections(
             facts.lines(on: terminal), fields.section(on: terminal), lossLines(on: terminal),
-            ([reason].compactMap(\.self) + warnings + missing).asWarnings)
+            ([reason, reason == nil ? nil : health?.remedy].compactMap(\.self) + warnings + missing).asWarnings)
     }
 }
 

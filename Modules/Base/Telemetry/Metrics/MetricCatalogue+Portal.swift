@@ -9,6 +9,9 @@ extension MetricCatalogue {
     public static let portalUnattendedTables = Metric(
         "myelin_portal_unattended_tables", .gauge, .one, ["environment"], seriesCountMax: 1_000,
         help: "Iceberg tables that wait for a lake worker while none is live.")
+    public static let portalFailingFlows = Metric(
+        "myelin_portal_failing_flows", .gauge, .one, ["notice"], seriesCountMax: 10,
+        help: "Connectors, derived topics and tables that have an open notice of a failure, by its type.")
 
     public static let tenantCost = Metric(
         "myelin_tenant_cost", .gauge, .one, ["tenant", "cost_centre", "currency"], seriesCountMax: 100_000,
@@ -18,7 +21,7 @@ extension MetricCatalogue {
         help: "A tenant's budget for each month, in major units of the currency.")
 
     /// What a portal exports beside `process`.
-    public static let portal = [portalReady, portalWaiting, portalUnattendedTables]
+    public static let portal = [portalReady, portalWaiting, portalUnattendedTables, portalFailingFlows]
     /// What a portal exports only to trusted callers.
     public static let costs = [tenantCost, tenantBudget]
 }

@@ -50,6 +50,10 @@ public struct DerivedStatus: Row, Hashable {
     public var begunPartitions: [Int32] = []
     /// The latest ones.
     public private(set) var jumps: [Jump] = []
+    /// Of the input records since the last edit. A failure is a dead letter.
+    public var outcomes: RecentOutcomes?
+    /// What portals have found in the offsets of its group; nil while it keeps up.
+    var progress: FlowProgress?
 
     /// A worker notes a jump before it commits it, so it may note the same one again.
     public mutating func note(_ jump: Jump) {

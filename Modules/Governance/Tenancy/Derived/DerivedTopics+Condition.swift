@@ -16,4 +16,24 @@ extension DerivedTopics {
         }
         return condition
     }
+
+    public func health(of derived: DerivedTopic, in condition: DerivedProgress) throws -> FlowHealth {
+        switch condition.state {
+        case .paused: return FlowHealth(.paused)
+        case .starting: return FlowHealth(.unknown, because: condition.cause)
+        case .held: return FlowHealth(.behind, because: condition.cause)
+        case .stopped: return FlowHealth(.failing, because: condition.cause)
+        case .running:
+            let status = try status(of: derived)
+            let remedies = FlowHealth.Remedies(
+                stall:
+                    "Ask an operator to read the lake workers' logs, and to look for an open transaction in its input.",
+                delay:
+                    "That is normal while it reads its input's history. Otherwise ask an operator for more lake workers.",
+                failures:
+                    "The dead letters in \(derived.deadLetterTopic) have the errors. Change the query or its input, "
+                    + "and replay the input from the first failure.")
+            return FlowHealth(status.progress ?? .steady, status.outcomes, remedies)
+        }
+    }
 }

@@ -51,6 +51,7 @@ extension DerivedTopics<Draft> {
             throw TenancyRefusal.conflict(
                 .wrongState, "topic '\(name)' was deleted or handed over, so the query cannot be edited")
         }
+        _ = try changeStatus(of: derived) { $0.outcomes = nil }
         if definition.input.topicID != input.topicID { derived.beginRun(from: nil, at: now) }
         for reading in derived.readings { delete(reading) }
         derived.definition = definition
@@ -91,7 +92,7 @@ extension DerivedTopics<Draft> {
         delete(derived)
         for reading in derived.readings { delete(reading) }
         if let key = try find(DerivedKey.self, derived.id) { delete(key) }
-        try draft.notices.end(derived.noticeKey)
+        for key in [derived.noticeKey, derived.healthNoticeKey] { try draft.notices.end(key) }
         try forgetStatuses(of: derived)
         guard var application = try find(ClientApplication.self, derived.id) else { return nil }
         application.ask(for: .removing)

@@ -21,9 +21,6 @@ extension LakeHead {
 }
 
 extension Lake {
-    /// How much later than its lag a table may be. The alert `MyelinTableBehind` has the same limit.
-    private static var slackMilliseconds: Int64 { 300_000 }
-
     /// Also those of dropped tables, whose files a worker has yet to delete.
     public func heads(in environment: String) throws -> [LakeHead] {
         try all(LakeHead.self, where: "environment", is: environment)
@@ -40,7 +37,8 @@ extension Lake {
             return found
         }
         let age = now.rawValue - (entry.completeUntil ?? head.committedAt ?? head.createdAt).rawValue
-        let isLate = age > Int64(entry.table.lagSeconds) * 1_000 + Self.slackMilliseconds
+        // The alert `MyelinTableBehind` has the same limit.
+        let isLate = age > Int64(entry.table.lagSeconds) * 1_000 + FlowProgress.patienceMilliseconds
         if head.state == .stopped {
             add(.stopped, "it is stopped: \(head.reason ?? head.cause ?? "its worker gives no reason")")
         } else if isLate {
@@ -53,6 +51,9 @@ extension Lake {
         add(.troubled, head.outsideTrouble)
         add(head.awaitsClaim == true ? .unclaimed : .troubled, head.upkeepTrouble)
         add(.troubled, head.hasUnmappedSchema == true ? "a schema has no columns, so its records are errors" : nil)
+        if entry.outcomes?.isFailing == true, head.hasUnmappedSchema != true {
+            add(.troubled, "many of its recent records are rows with _error")
+        }
         if head.custody.awaitsUploads == true {
             add(
                 .troubled,

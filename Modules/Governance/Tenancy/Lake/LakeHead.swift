@@ -55,6 +55,8 @@ public struct LakeHead: Row, Hashable {
     public var completeUntil: Timestamp?
     /// Of the present snapshot.
     public var recordCount: Int64 = 0, errorCount: Int64 = 0, fileCount = 0, byteCount: Int64 = 0
+    /// A failure is a row with `_error`.
+    public var outcomes: RecentOutcomes?
     /// The offsets that it lacked at the last write.
     public var lagRecords: Int64 = 0
     /// The masked fields that all its files obey.

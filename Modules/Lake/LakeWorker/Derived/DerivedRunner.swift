@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import Derivation
+internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import Synchronization
@@ -33,6 +34,8 @@ actor DerivedRunner {
     private static let sliceByteCounts = (64 << 10)...(16 << 20)
     /// A slower fetch or commit, as under a quota, makes slices smaller, so that no transaction times out.
     private static let transferTimeMax = Duration.seconds(4)
+    /// Limits the writes of a query that has dead letters. A query has further rounds for longer after its last record.
+    private static let outcomeInterval = Duration.seconds(10)
 
     let derived: DerivedTopic
     private let context: DerivedContext
@@ -44,6 +47,9 @@ actor DerivedRunner {
     private var mark: DerivedGuard.Mark?
     private var renewAt: Instant
     private var sliceByteCount = 1 << 20
+    /// The committed input records that the status does not count yet, and the dead letters among them.
+    private var unreported: (total: Int64, failed: Int64) = (0, 0)
+    private var reportAt: Instant
     /// As of the last round.
     private(set) var backlog: Int64 = 0
     /// When it last read its input.
@@ -58,6 +64,7 @@ actor DerivedRunner {
         query = LoadedQuery(derived, in: context)
         protection = DerivedGuard(derived, source: context.source, rows: context.rows)
         renewAt = context.tools.now
+        reportAt = context.tools.now
     }
 
     /// - Parameter workers: The ids of all live workers.
@@ -83,6 +90,7 @@ actor DerivedRunner {
             }
         }
         if let failure = await partitions.takeFailure() { throw failure }
+        try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
         return await measureBacklog(of: own).isEmpty
             ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
@@ -150,7 +158,7 @@ actor DerivedRunner {
         if rights.maskedFields != nil {
             try await WithheldRecords(ends: ends, source: context.source).addLetters(for: slices, to: &outputs)
         }
-        try await commit(outputs, through: calls) { try await self.confirm(rights, versions, mark) }
+        try await commit(outputs, of: slices, through: calls) { try await self.confirm(rights, versions, mark) }
         guard !result.awaitingSchemas.isEmpty else { return }
         // The other partitions get no new fetch while this one has unread batches.
         await dropUnread()
@@ -158,15 +166,32 @@ actor DerivedRunner {
     }
 
     private func commit(
-        _ outputs: [Int32: PartitionOutput], through calls: ApplicationCalls,
+        _ outputs: [Int32: PartitionOutput], of slices: [PartitionSlice], through calls: ApplicationCalls,
         if confirm: @Sendable () async throws -> Void
     ) async throws {
         guard !outputs.isEmpty else { return }
         let committed = try await pacing { try await partitions.commit(outputs, through: calls, if: confirm) }
-        for output in committed.compactMap({ outputs[$0] }) {
+        for slice in slices where committed.contains(slice.index) {
+            guard let output = outputs[slice.index] else { continue }
+            let letterCount = output.recordCount(in: derived.deadLetterTopic)
             count(output.recordCount(in: derived.topic), in: MetricCatalogue.derivedRecords)
-            count(output.recordCount(in: derived.deadLetterTopic), in: MetricCatalogue.derivedLetters)
+            count(letterCount, in: MetricCatalogue.derivedLetters)
+            unreported.total += max(slice.recordCount(before: output.next.offset), letterCount)
+            unreported.failed += letterCount
         }
+    }
+
+    private func reportOutcomes() async throws {
+        guard unreported.total > 0, tools.now >= reportAt else { return }
+        let (total, failed) = unreported
+        let stored = try await context.rows.read { [derived] in try $0.derived.status(of: derived).outcomes }
+        if RecentOutcomes.adding(total, failed: failed, to: stored) != stored {
+            try await context.rows.changeStatus(of: derived) {
+                $0.outcomes = RecentOutcomes.adding(total, failed: failed, to: $0.outcomes)
+            }
+        }
+        unreported = (0, 0)
+        reportAt = tools.now + Self.outcomeInterval
     }
 
     /// Throws if an edit, a grant, a mask or an erasure has come between the reading of a slice and now.

@@ -63,6 +63,8 @@ struct Intake {
             try await round.commit(change, positions: slice.positions, readByteCount: slice.readByteCount) { head in
                 if !gaps.isEmpty { head.note(gaps) }
                 head.errorCount += Int64(slice.errorCount)
+                head.outcomes = RecentOutcomes.adding(
+                    Int64(slice.recordCount), failed: Int64(slice.errorCount), to: head.outcomes)
                 head.custody = custody
                 if slice.recordCount > 0 { head.hasUnmappedSchema = slice.refusal != nil ? true : nil }
                 TableProtection.noteCommit(in: &head, isMasked: !masks.isEmpty || !writer.learnedMasks.isEmpty)

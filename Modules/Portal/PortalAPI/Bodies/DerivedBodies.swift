@@ -4,7 +4,12 @@ package import FoundationEssentials
 package import Tenancy
 package import Text
 
-extension DerivedState: Choice {}
+extension DerivedState: Choice {
+    /// The state for people, who must not read "running" of a query that is failing.
+    package func word(with health: FlowHealth?) -> String {
+        (self == .running ? health?.alarm?.rawValue : nil) ?? rawValue
+    }
+}
 
 package struct NewDerivedTopic: APIBody {
     /// With or without the tenant's prefix.
@@ -165,8 +170,9 @@ package struct DerivedTopicView: APIBody {
     package var lookups: [String]
     package var columns: [DerivedColumnView]
     package var state: DerivedState
-    /// Why it does not run, in sentences.
+    /// Why it does not run or is failing, in sentences.
     package var cause: String?
+    package var health: FlowHealth?
     /// The input's offsets that it has yet to process, and the age of the first; absent while they are unknown.
     package var lag, lagMilliseconds: Int64?
     /// What its team has paid in the last 30 days for its traffic and its two topics, in minor units.
@@ -180,7 +186,8 @@ package struct DerivedTopicView: APIBody {
         name: "large-orders", tenant: "shop", environment: "production", query: DerivedEdit.example.query, key: "id",
         topic: "shop.large-orders", deadLetterTopic: "shop.large-orders-dead-letters", application: "shop.large-orders",
         group: "shop.large-orders.derived", input: "shop.orders", lookups: ["crm.customers_current"],
-        columns: [.example], state: .held, cause: "Table 'crm.customers_current' is withheld.", lag: 120,
+        columns: [.example], state: .held, cause: "Table 'crm.customers_current' is withheld.", health: .example,
+        lag: 120,
         lagMilliseconds: 4_000, cost: 1_200, currency: "EUR",
         warnings: ["10 offsets left the input before they were processed."], createdBy: "ada@example.com",
         changedBy: "ada@example.com", createdAt: .example, changedAt: .example)
@@ -188,6 +195,8 @@ package struct DerivedTopicView: APIBody {
 }
 
 extension DerivedTopicView {
+    package var shownState: String { state.word(with: health) }
+
     package init(_ derived: DerivedTopic, columns: [DerivedColumnView], state: DerivedState, cause: String?) {
         let definition = derived.definition
         self.init(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Tenancy
 package import Text
 
 package struct TableWish: APIBody {
@@ -86,8 +87,9 @@ package struct LakeTableView: APIBody {
 
     package var environment, topic, namespace, name: String
     package var state = State.starting
-    /// Why it is behind, stopped or withheld.
+    /// Why it is behind, failing, stopped or withheld.
     package var reason: String?
+    package var health: FlowHealth?
     /// The setting.
     package var lagSeconds: Int
     package var current: Bool?
@@ -114,6 +116,11 @@ package struct LakeTableView: APIBody {
         self.lagSeconds = lagSeconds
     }
 
+    /// The state for people, who must not read "current" of a table that is failing.
+    package var shownState: String {
+        health?.state == .failing && state != .stopped && state != .withheld ? "failing" : state.rawValue
+    }
+
     package var knownColumns: [Field] { columns ?? [] }
     package var fullName: String { "\(namespace).\(name)" }
 
@@ -121,6 +128,7 @@ package struct LakeTableView: APIBody {
         var view = LakeTableView(
             environment: "production", topic: "payments.orders", namespace: "payments", name: "orders", lagSeconds: 60)
         (view.state, view.reason, view.completeUntil) = (.stopped, "The object store is unavailable.", .example)
+        view.health = .example
         view.lostRecords = 5
         view.lostRanges = [LostRange(partition: 0, generation: 0, from: 95, to: 100, at: .example)]
         view.gaps = [Gap(partition: 0, from: 10, to: 20, cause: "retention", at: .example)]

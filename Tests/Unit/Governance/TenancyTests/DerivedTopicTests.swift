@@ -62,6 +62,43 @@ struct DerivedTopicTests {
             ])
     }
 
+    @Test("a running query is failing while its records become dead letters or wait, and its team is told")
+    mutating func health() throws {
+        let derived = try big()
+        try world.rows.decide {
+            try $0.derived.setLease(of: "w", milliseconds: 9_000_000)
+        }
+        func expect(_ state: FlowHealth.State, by group: GroupStatus?, in world: inout TenancyWorld) throws {
+            try world.rows.decide(at: 400_000) { try $0.derived.judge(derived.id, by: group) }
+            let condition = try world.rows.derived.condition(of: derived, at: Timestamp(400_000))
+            #expect(try world.rows.derived.health(of: derived, in: condition).state == state)
+            let counts = try world.rows.notices.failingFlowCounts(at: Timestamp(400_000))
+            #expect(counts["derived.failing"] == (state == .failing ? 1 : 0))
+        }
+        for (failed, state) in [(Int64(10), FlowHealth.State.failing), (0, .healthy)] {
+            _ = try world.rows.decide {
+                try $0.derived.changeStatus(of: derived) {
+                    $0.reports["w"] = .init(revision: derived.revision, state: .running)
+                    $0.outcomes = RecentOutcomes.adding(10, failed: failed, to: $0.outcomes)
+                }
+            }
+            try expect(state, by: nil, in: &world)
+        }
+        func group(lag: Int64, at time: Int64) -> GroupStatus {
+            let input = TopicLag(
+                "pay.refunds", [PartitionLag(0, committed: 9 - lag, end: 9, lag: lag, lagMilliseconds: 0)])
+            return GroupStatus(
+                derived.group, in: "production", state: "Empty", members: [], topics: [input], at: Timestamp(time))
+        }
+        var stuck = group(lag: 4, at: 400_000)
+        try expect(.healthy, by: stuck, in: &world)
+        stuck.follow(group(lag: 4, at: 50_000))
+        try expect(.failing, by: stuck, in: &world)
+        // A portal that has just started knows nothing better.
+        try expect(.failing, by: group(lag: 4, at: 400_000), in: &world)
+        try expect(.healthy, by: group(lag: 0, at: 400_000), in: &world)
+    }
+
     @Test("its right narrows and ends with its team's grant")
     mutating func followsGrant() throws {
         _ = try world.act(as: .admin) { try $0.grants.mask(request: "done", reason: nil, by: $1) }

@@ -293,6 +293,24 @@ struct LakeTests {
         #expect(try entry.standing(at: Timestamp(portal.now + 61_000)).state == .stopped)
     }
 
+    @Test("a current table is failing while its records become errors, or while its worker commits nothing")
+    mutating func health() throws {
+        try switchOn()
+        let (owner, row, now) = (try portal.world.account(.viewer), Self.row, Timestamp(portal.now))
+        for (failed, state) in [(Int64(10), FlowHealth.State.failing), (0, .healthy)] {
+            try commit {
+                $0.state = .current
+                $0.outcomes = RecentOutcomes.adding(10, failed: failed, to: $0.outcomes)
+            }
+            try portal.act(as: .admin) { draft, _ in try draft.lake.judge(row) }
+            #expect(try entry.health(at: now).state == state)
+            #expect(try notices(of: owner).contains(.tableFailing) == (state == .failing))
+        }
+        var attended = try entry
+        attended.lease = LakeLease(id: "w", host: "h", seenAt: now, leaseMilliseconds: 9_000_000)
+        #expect(attended.health(at: now.advanced(byMilliseconds: 900_000)).cause?.contains("no progress") == true)
+    }
+
     @Test("the owner and every query hear of a split column")
     mutating func splits() throws {
         try switchOn()

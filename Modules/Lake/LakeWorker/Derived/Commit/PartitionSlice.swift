@@ -22,6 +22,15 @@ package struct PartitionSlice: Sendable {
         return ReadPosition(offset: min(offset, header.nextOffset), epoch: header.partitionLeaderEpoch)
     }
 
+    /// An estimate for a compacted batch that is processed in part.
+    func recordCount(before offset: Offset) -> Int64 {
+        batches.reduce(0) { sum, batch in
+            let span =
+                min(offset, batch.header.nextOffset).rawValue - max(start.offset, batch.header.baseOffset).rawValue
+            return sum + min(max(span, 0), Int64(batch.header.recordCount))
+        }
+    }
+
     /// Nil if nothing follows the position.
     func remainder(after position: ReadPosition) -> Self? {
         guard position != end else { return nil }

@@ -4,7 +4,7 @@ internal import Primitives
 internal import Tenancy
 
 package enum DerivedJobs {
-    package static let all = [preparing, notices, InheritedKeySchemas.job]
+    package static let all = [preparing, notices, health, InheritedKeySchemas.job]
 
     /// A running derived topic cannot halt while these stay the same. Its worker reports a grant that has expired.
     private struct Circumstances: Equatable {
@@ -35,6 +35,27 @@ package enum DerivedJobs {
         for derived in due { try await preparation.finish(derived.id) }
     }
     .woken(by: [.having(DerivedTopic.self, "phase", among: [phase])])
+
+    /// Finds the derived topics that run without getting their work done. Its period limits the rate of their notices.
+    static let health = Job("derived health", seconds: 30, in: .eachEnvironment) { portal, cluster in
+        { _ in
+            let groups = await cluster.groups.memory.all.filter { $0.name.hasSuffix(DerivedTopic.groupSuffix) }
+            let byName = Dictionary(groups.map { ($0.name, $0) }) { $1 }
+            let (count, due) = try await portal.store.read { rows in
+                let draft = Draft(rows, at: rows.now)
+                let told = try rows.notices.conditionKeys(of: .derivedFailing, at: rows.now)
+                let all = try rows.all(DerivedTopic.self, where: "environment", is: cluster.name)
+                return (
+                    all.count, try all.filter { try draft.derived.needsJudging($0, by: byName[$0.group], told: told) }
+                )
+            }
+            for derived in due {
+                try await portal.store.changeIfNeeded { try $0.derived.judge(derived.id, by: byName[derived.group]) }
+            }
+            return Job.rest(afterHandling: count + 50 * due.count)
+        }
+    }
+    .woken(by: [.any(DerivedTopic.self)])
 
     /// Tells teams of derived topics that have stopped, or have been waiting for long.
     static let notices = Job("derived notices", seconds: 5) { portal, _ in

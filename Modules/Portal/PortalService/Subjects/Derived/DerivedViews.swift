@@ -9,7 +9,9 @@ extension DerivedTopicView {
         let condition = try rows.derived.condition(of: derived, at: rows.now)
         let columns = try derived.definition.columnViews(
             rows.derivedLineage.current(of: derived), masked: rows.derivedLineage.maskedColumns(of: derived))
-        self.init(derived, columns: columns, state: condition.state, cause: condition.cause)
+        let health = try rows.derived.health(of: derived, in: condition)
+        self.init(derived, columns: columns, state: condition.state, cause: condition.cause ?? health.failure)
+        self.health = health
         warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
         warnings += try InheritedSettings.warnings(of: derived, in: rows)
     }

@@ -58,6 +58,21 @@ extension Job {
         }
     }
 
+    /// Finds the tables that run without getting their work done. A standstill changes no row, so it reads all of them.
+    package static let tableHealth = Job("table health", seconds: 30) { worker, _ in
+        { _ in
+            let (count, due) = try await worker.store.read { rows in
+                let tables = try rows.page(LakeTable.self, atMost: .max).map(\.id)
+                let failing = try tables.filter { try rows.lake.entry($0)?.health(at: rows.now).state == .failing }
+                let told = try rows.all(Notice.self, where: "type", is: NoticeType.tableFailing.rawValue)
+                    .map { String($0.key.dropFirst(Lake<Draft>.healthNoticePrefix.count)) }
+                return (tables.count, Set(failing + told).sorted())
+            }
+            for topic in due { try await worker.store.changeIfNeeded { try $0.lake.judge(topic) } }
+            return Job.rest(afterHandling: 5 * count)
+        }
+    }
+
     /// Drops the usage of tables that is in closed statements, and too old for the figures of the last 30 days.
     package static let tableUseExpiry = Job.repeating("table usage", seconds: 10) { worker in
         let (start, due) = try await worker.store.read { rows in

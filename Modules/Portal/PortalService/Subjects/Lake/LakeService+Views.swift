@@ -62,11 +62,14 @@ extension LakeService {
             environment: table.environment, topic: table.topic, namespace: table.namespace, name: table.name,
             lagSeconds: table.lagSeconds)
         (view.state, view.reason) = (.init(rawValue: standing.state.rawValue) ?? .stopped, standing.reason)
+        view.health = entry.health(at: rows.now)
+        view.reason = view.health?.failure ?? view.reason
         if let reason = try rows.lake.reasonToWithhold(entry, inRegion: access?.region, isForReader: isReader) {
             // A worker that is stopped, or waits for a claim, cannot end what withholds the table.
             let cause =
                 standing.state == .stopped ? standing.reason : head.awaitsClaim == true ? head.upkeepTrouble : nil
             (view.state, view.reason) = (.withheld, reason.asSentence + (cause.map { " \($0)" } ?? ""))
+            view.health = FlowHealth(.failing, because: view.reason)
         }
         (view.completeUntil, view.lagRecords) = (entry.completeUntil.map(Moment.init), head.lagRecords)
         (view.records, view.errorRecords) = (head.recordCount, head.errorCount)

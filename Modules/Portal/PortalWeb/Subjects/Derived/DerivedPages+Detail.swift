@@ -49,7 +49,8 @@ extension DerivedPages {
             mainAction: PageLink("Records", href(RecordPath.list(of: derived.topic), in: derived.environment)),
             intro: "A query derives it from each record of \(derived.input).")
         if role >= .developer { head.buttons.append(PageLink("Change the query", address("edit", of: derived))) }
-        var live: [(any PageContent)?] = [derived.cause.map { Callout($0, derived.state.tone) }]
+        let trouble = derived.health?.remedy == nil ? derived.cause : derived.health?.text
+        var live: [(any PageContent)?] = [trouble.map { Callout($0, derived.tone) }]
         live += derived.warnings.map { Callout($0, .warning) }
         live.append(
             Tiles([state(of: derived), lag(of: derived), await letters(of: derived, visit), cost(of: derived)]))
@@ -69,14 +70,15 @@ extension DerivedPages {
         let meaning =
             switch derived.state {
             case .starting: "waits for a worker"
+            case .running where derived.health?.state == .failing: "somebody has to act"
             case .running: "processes each record exactly once"
             case .paused: "continues where it was when you resume it"
             case .held: "continues by itself once the cause is gone"
             case .stopped: "somebody has to act"
             }
         return Fact(
-            fact: "State", figure: Words.capitalized(derived.state.rawValue), meaning: meaning,
-            isWarning: [.held, .stopped].contains(derived.state))
+            fact: "State", figure: Words.capitalized(derived.shownState), meaning: meaning,
+            isWarning: derived.health?.alarm != nil)
     }
 
     private func lag(of derived: DerivedTopicView) -> Fact {

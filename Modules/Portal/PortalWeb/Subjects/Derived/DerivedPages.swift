@@ -35,9 +35,9 @@ struct DerivedPages: SubjectPages {
         }
         let sentence =
             view.topic.name == derived.topic
-            ? "A query derives this topic from \(derived.input). The query is \(derived.state.rawValue)."
+            ? "A query derives this topic from \(derived.input). The query is \(derived.shownState)."
             : "This topic has the records of \(derived.input) on which the query of \(derived.topic) has failed."
-        let tone = derived.state == .running ? .neutral : derived.state.tone
+        let tone = derived.tone == .good ? .neutral : derived.tone
         return Callout(sentence, tone, link: PageLink("Open the query", href(of: derived)))
     }
 
@@ -51,7 +51,8 @@ struct DerivedPages: SubjectPages {
             [
                 .init(derived.topic, note: derived.cause, href: href(of: derived)),
                 .init(derived.input, href: href(TopicPath.page(derived.input), in: environment)),
-                .init("", tags: [derived.state.tag]), .init(derived.lag.map(Words.grouped) ?? "unknown"),
+                .init("", tags: [Tag(derived.shownState, derived.tone)]),
+                .init(derived.lag.map(Words.grouped) ?? "unknown"),
             ]
         }
         let list = ListView(
@@ -72,12 +73,10 @@ struct DerivedPages: SubjectPages {
     }
 }
 
-extension DerivedState {
-    var tag: Tag { Tag(rawValue, tone) }
-
+extension DerivedTopicView {
     var tone: Tone {
-        switch self {
-        case .running: .good
+        switch state {
+        case .running: health?.state.tone ?? .good
         case .starting: .neutral
         case .paused, .held: .warning
         case .stopped: .bad

@@ -6,7 +6,7 @@ internal import PortalService
 enum DerivedSubject {
     static let definition = Subject(
         api: DerivedAPI.self, pages: DerivedPages.self, jobs: DerivedJobs.all,
-        indexedMembers: ["phase", "tenant", "topic"])
+        indexedMembers: ["environment", "phase", "tenant", "topic"])
 }
 
 enum DerivedPath {

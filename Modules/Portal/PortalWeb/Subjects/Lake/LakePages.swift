@@ -130,7 +130,7 @@ struct LakePages: SubjectPages {
         let rows: [[TableView.Cell]] = all.tables.map { table in
             [
                 .init(table.fullName, href: href(LakePath.table(of: table.topic), in: table.environment), isCode: true),
-                .init(table.state.rawValue, note: table.reason, isWarning: table.state.needsAttention),
+                .init(table.shownState, note: table.reason, isWarning: table.needsAttention),
                 .init(table.freshness), .init(Words.grouped(table.records)), .init(Words.size(table.sizeBytes)),
             ]
         }
@@ -251,22 +251,20 @@ struct LakePages: SubjectPages {
     }
 }
 
-extension LakeTableView.State {
-    fileprivate var needsAttention: Bool { [.behind, .stopped, .withheld].contains(self) }
-}
-
 extension LakeTableView {
+    fileprivate var needsAttention: Bool { state == .behind || health?.state == .failing }
     fileprivate var freshness: String { completeUntil.map { TimeText($0.timestamp).ago } ?? "–" }
 
     fileprivate var callouts: [Callout] {
-        let tone: Tone = state == .behind ? .warning : state.needsAttention ? .bad : .neutral
-        return (reason.map { [Callout($0, tone)] } ?? []) + warnings.map { Callout($0, .warning) }
+        let tone: Tone = health?.state == .failing ? .bad : state == .behind ? .warning : .neutral
+        let text = health?.state == .failing ? health?.text : reason
+        return (text.map { [Callout($0, tone)] } ?? []) + warnings.map { Callout($0, .warning) }
     }
 
     fileprivate var facts: [Fact] {
         let backlog = lagRecords > 0 && state != .current ? "\(Words.count(lagRecords, "record")) to go" : fullName
         return [
-            Fact(fact: "State", figure: state.rawValue, meaning: backlog, isWarning: state.needsAttention),
+            Fact(fact: "State", figure: shownState, meaning: backlog, isWarning: needsAttention),
             Fact(
                 fact: "Complete up to", figure: freshness,
                 meaning: "the lag may be \(Words.count(Int64(lagSeconds), "second"))"),

@@ -5,7 +5,7 @@ internal import PortalService
 /// The Iceberg tables of topics. `IcebergCatalog` serves them to other programs.
 enum LakeSubject {
     static let definition = Subject(
-        api: LakeAPI.self, pages: LakePages.self, jobs: [.tableNotices, .tableUseExpiry],
+        api: LakeAPI.self, pages: LakePages.self, jobs: [.tableNotices, .tableHealth, .tableUseExpiry],
         indexedMembers: ["createdAt", "currentOf", "state", "tenant", "topic", "worker"])
 }
 
