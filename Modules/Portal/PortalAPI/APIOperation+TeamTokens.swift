@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Tenancy
+
 extension APIOperation {
     /// Whether a team's token may call the route, if it has the role. A new route needs a person until it is listed.
     package var admitsTeamToken: Bool { Self.linesForTeamTokens.contains(line) }
@@ -34,7 +36,8 @@ extension APIOperation {
         // Connectors.
         ConnectorEndpoints.worker.operation, ConnectorEndpoints.plugins.operation,
         ConnectorEndpoints.connectors.operation, ConnectorEndpoints.connector.operation,
-        ConnectorEndpoints.putConnector.operation, ConnectorEndpoints.capture.operation,
+        ConnectorEndpoints.putConnector.operation, ConnectorEndpoints.endpoint(capturing: .postgresql).operation,
+        ConnectorEndpoints.endpoint(capturing: .mysql).operation,
         ConnectorEndpoints.deleteConnector.operation,
         ConnectorEndpoints.validate.operation, ConnectorEndpoints.pause.operation, ConnectorEndpoints.resume.operation,
         ConnectorEndpoints.stop.operation, ConnectorEndpoints.restart.operation, ConnectorEndpoints.offsets.operation,

@@ -5,13 +5,19 @@ import Tenancy
 
 extension ConnectorView: TableRow, Tabular {
     static var columns: [Column] { [.text("CONNECTOR"), .text("TYPE"), .text("STATE"), .text("CAUSE")] }
-    var cells: [Cell] { [Cell(fullName), Cell(type?.rawValue ?? ""), state.cell, Cell(cause.value ?? "")] }
+    var cells: [Cell] { [Cell(fullName), Cell(type?.rawValue ?? ""), stateCell, Cell(cause.value ?? "")] }
     var fullName: String { "\(tenant).\(name)" }
+
+    private var stateCell: Cell {
+        guard state == .running, let alarm = health?.alarm else { return state.cell }
+        return Cell(alarm.rawValue.uppercased(), .warning)
+    }
 
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("connector", Cell(isManaged ? fullName : "\(fullName) (made directly on a worker)"))
-        facts.add("state", state.cell)
+        facts.add("state", stateCell)
+        if let health { facts.add("health", Cell(health.state.rawValue, health.state == .healthy ? .good : .warning)) }
         if let since { facts.add("since", Cell(ago: since)) }
         facts.add(given: [
             "cause": cause.value, "remedy": remedy, "type": type?.rawValue, "system": system, "worker": worker,

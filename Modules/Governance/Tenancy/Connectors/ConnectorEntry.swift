@@ -47,6 +47,7 @@ public struct ConnectorEntry: Sendable {
     public var direction: Connector.Direction?
     public var state: ConnectorState
     public var cause: String?
+    public var health = FlowHealth(.unknown)
     public var since: Timestamp?
     public var tasks: [ConnectorTask] = []
     public var topics: [String] = []

@@ -40,6 +40,18 @@ public struct ConnectorLoss: Hashable, Sendable {
                 + "have neither, use MongoDB's own sink.")
     }
 
+    /// Nil unless this version of a source is known to skip changes after its position in the log is gone.
+    public static func skippedChanges(of source: Connector, version: String?) -> Self? {
+        let numbers = (version ?? "").split(separator: ".").compactMap { Int($0) }
+        guard source.product == .postgresql, numbers.count == 3, numbers.lexicographicallyPrecedes([3, 2]) else {
+            return nil
+        }
+        return Self(
+            "skipped-changes",
+            "Before version 3.2, Debezium silently skips changes after the replication slot is gone, as after an upgrade "
+                + "or a failover of PostgreSQL. Ask the platform's administrators for a later version.")
+    }
+
     /// What is wrong with the field; nil if it names this loss.
     public func problem(accepting names: [String]) -> String? {
         names.contains(name) ? nil : "has to name the loss '\(name)'. \(text.dropLast())"
@@ -55,9 +67,7 @@ extension Connector {
     private static let streamSettings = [
         "database.hostname", "database.port", "database.dbname", "slot.name", "publication.name",
     ]
-    private static let postgresDefaults = [
-        "database.port": "5432", "slot.name": "debezium", "publication.name": "dbz_publication",
-    ]
+    private static let postgresDefaults = ["slot.name": "debezium", "publication.name": "dbz_publication"]
     private static let modesWithRows = ["initial", "initial_only", "always", "when_needed"]
 
     /// Takes over what a save does not replace.
@@ -126,6 +136,7 @@ extension Connector {
     }
 
     private func value(of setting: String) -> String? {
-        config[setting] ?? (className == PostgresSource.className ? Self.postgresDefaults[setting] : nil)
+        guard let product, config[setting] == nil else { return config[setting] }
+        return setting == "database.port" ? "\(product.port)" : Self.postgresDefaults[setting]
     }
 }

@@ -5,8 +5,9 @@ public struct ConnectorSetup: Sendable {
     private static let jaasSetting = "sasl.jaas.config"
     /// The trust store is the worker's own, so that a new CA needs no change of each connector.
     private static let loginSettings = ["bootstrap.servers", "security.protocol", "sasl.mechanism", jaasSetting]
-    /// Debezium's connectors for these databases keep a history of schemas with Kafka clients of their own.
-    private static let databasesWithHistory = ["mysql", "mariadb", "sqlserver", "oracle", "db2", "informix"]
+    /// A team's own value of these runs with the database's password, but the portal's value is harmless.
+    static let statementSettings = [SourceHeartbeat.querySetting, initialStatements]
+    private static let initialStatements = "database.initial.statements"
 
     private let clientConfig: [String: String]
     private let demanded: [String: String]
@@ -33,7 +34,7 @@ public struct ConnectorSetup: Sendable {
     ) -> [String: String] {
         let login = clientConfig.merging(["sasl.password": password]) { $1 }
         let overrides = login.forJava.filter { Self.loginSettings.contains($0.key) }
-        var config = connector.direction == .source ? defaults(of: connector) : [:]
+        var config = connector.direction == .source ? defaults(of: connector, beside: settings) : [:]
         config.add(settings)
         config.add(["name": connector.name, ConnectorPolicy.classSetting: connector.className])
         // With the protocol among the overrides, a worker on a port without logins cannot lend its own rights.
@@ -50,11 +51,7 @@ public struct ConnectorSetup: Sendable {
         clientConfig["ssl.ca.pem"].map { ["ssl.truststore.type": "PEM", "ssl.truststore.certificates": $0] } ?? [:]
     }
 
-    private func keepsHistory(_ source: Connector) -> Bool {
-        Self.databasesWithHistory.contains { source.className.hasPrefix("io.debezium.connector.\($0).") }
-    }
-
-    private func defaults(of source: Connector) -> [String: String] {
+    private func defaults(of source: Connector, beside settings: [String: String]) -> [String: String] {
         var application = source.application
         application.program = source.isDebeziumSource ? .debezium : .connect
         var defaults = ProgramSettings.connector(
@@ -63,8 +60,15 @@ public struct ConnectorSetup: Sendable {
         // A task counts as running while it retries. This limit does not hold once a source streams.
         if source.isDebeziumSource { defaults["errors.max.retries"] = "6" }
         // Debezium's own default needs an extension that PostgreSQL does not come with.
-        if source.className == PostgresSource.className { defaults["plugin.name"] = "pgoutput" }
-        if keepsHistory(source) { defaults["schema.history.internal.kafka.topic"] = "\(source.user)-history" }
+        if source.product == .postgresql { defaults["plugin.name"] = "pgoutput" }
+        if source.keepsHistory { defaults[Connector.historySetting] = source.defaultHistoryTopic }
+        if let product = source.product { defaults.add(SourceHeartbeat.defaults(for: product, beside: settings)) }
+        var configured = source
+        configured.config = settings
+        if source.product == .postgresql, settings["publication.autocreate.mode"] == "filtered" {
+            // Debezium runs this before it publishes the tables, and splits it at single semicolons.
+            defaults[Self.initialStatements] = DatabaseSource(configured)?.identityStatement.replacing(";", with: ";;")
+        }
         return defaults
     }
 
@@ -97,7 +101,7 @@ public struct ConnectorSetup: Sendable {
     private func sourceSettings(_ source: Connector, _ overrides: [String: String]) -> [String: String] {
         // A task commits its offsets with the connector's key, to which the worker's own topics are closed.
         var settings = ["offsets.storage.topic": WorkerTopic.Store.offset.topic(of: source.user)]
-        guard keepsHistory(source) else { return settings }
+        guard source.keepsHistory else { return settings }
         settings["schema.history.internal.kafka.bootstrap.servers"] = overrides["bootstrap.servers"]
         settings["schema.history.internal.consumer.group.id"] = "\(source.user)-history"
         for client in ["producer", "consumer"] {

@@ -37,6 +37,12 @@ public struct ConnectorStatus: Row, Hashable {
     var restarts = RestartBackoff()
     /// What the last validation of a running source has found.
     var checkError: String?
+    /// Nil until it was measured in its present state.
+    var progress: FlowProgress?
+    /// Of a sink, whose failures are its dead letters.
+    var outcomes: RecentOutcomes?
+    /// Sentences about the ways in which a source could lose changes; nil if there are none.
+    var risks: [String]?
 
     public init(_ name: String, of tenant: String, in environment: String, worker: String?, isRegistered: Bool) {
         self.environment = environment

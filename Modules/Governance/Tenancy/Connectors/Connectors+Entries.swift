@@ -44,7 +44,9 @@ extension ConnectorEntry {
             entry.since = status.since
             entry.tasks = status.tasks
         }
+        entry.health = entry.health(by: status)
         if let warning = status?.checkWarning { entry.warnings.append("It \(warning)") }
+        entry.warnings += status?.risks ?? []
         if let count = status?.restarts.count, count > 0 {
             entry.warnings.append(
                 "The portal has restarted it \(count == 1 ? "once" : "\(count) times") after a failure.")

@@ -20,6 +20,7 @@ extension Connectors<Draft> {
     /// Raises or ends a connector's condition. A state that may pass leaves it as it is.
     mutating func tell(of status: ConnectorStatus) throws {
         let name = "Connector '\(status.name)'"
+        try tellOfHealth(of: status)
         if let warning = status.checkWarning { return try raise(.connectorFailed, "\(name) \(warning)", of: status) }
         switch status.state {
         case .failed where !status.isManaged || status.restarts.hasNotHelped(at: now):
@@ -83,11 +84,15 @@ extension ConnectorStatus {
         }
     }
 
+    func path(hasPage: Bool) -> String {
+        "/teams/\(tenant)/connectors\(hasPage ? "/\(name)" : "")?environment=\(environment)"
+    }
+
     fileprivate func notice(_ type: NoticeType, _ news: String, hasPage: Bool) -> Notice {
         let sentence = news.hasSuffix(".") || news.hasSuffix("…") ? news : "\(news)."
         return Notice(
             type, key: noticeKey, to: .team(tenant), about: name,
             text: slotWarning.map { "\(sentence) \($0)" } ?? sentence,
-            path: "/teams/\(tenant)/connectors\(hasPage ? "/\(name)" : "")?environment=\(environment)")
+            path: path(hasPage: hasPage))
     }
 }

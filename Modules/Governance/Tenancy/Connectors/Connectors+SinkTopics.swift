@@ -2,15 +2,15 @@
 
 internal import Settings
 
-/// How a sink asks for other tenants' topics, and what its dead letter topic is made with.
-public struct SinkWish: Sendable {
+/// How a sink asks for other tenants' topics, and what a connector's own topic is made with.
+public struct ConnectorWish: Sendable {
     /// Nil asks for masked access if a topic has masks.
     public var isMasked: Bool?
     public var purpose: String?
     /// Begins the unique ids of the requests.
     public var requestID: String
-    /// The dead letter topic as the cluster's policies allow it; nil for the defaults.
-    public var deadLetters: OwnedTopic?
+    /// `ConnectorParts.ownTopic` as the cluster's policies allow it; nil for the defaults.
+    public var ownTopic: OwnedTopic?
 
     public init(isMasked: Bool? = nil, purpose: String? = nil, requestID: String) {
         self.isMasked = isMasked
@@ -43,8 +43,9 @@ extension Connectors {
         }
     }
 
-    /// Keeps a sink's dead letter topic, because a topic that is created in its place would inherit no protection.
-    func requireNoDeadLetters(_ topic: OwnedTopic) throws {
+    /// Keeps a schema history, and a sink's dead letter topic, whose successor would inherit no protection.
+    func requireNoDependent(on topic: OwnedTopic) throws {
+        try requireNoHistory(topic)
         let user = String(topic.name.dropLast(Connector.deadLetterSuffix.count))
         guard topic.name.hasSuffix(Connector.deadLetterSuffix),
             let sink = try find(Connector.self, Connector.id(topic.environment, user)), sink.direction == .sink
@@ -55,7 +56,9 @@ extension Connectors {
 }
 
 extension Connectors<Draft> {
-    mutating func requestAccess(for sink: Connector, _ wish: SinkWish, by account: Account) throws -> [ProjectAccess] {
+    mutating func requestAccess(for sink: Connector, _ wish: ConnectorWish, by account: Account) throws
+        -> [ProjectAccess]
+    {
         let foreign = try inputs(of: sink).filter { $0.tenant != sink.tenant }
         let asked = ProjectWish(
             isMasked: wish.isMasked ?? foreign.contains { !$0.maskedFields.isEmpty },
@@ -77,12 +80,12 @@ extension Connectors<Draft> {
     }
 
     /// The sink's dead letter topic, which is created if it is missing.
-    mutating func deadLetters(of sink: Connector, _ wish: SinkWish, by account: Account) throws -> OwnedTopic {
+    mutating func deadLetters(of sink: Connector, _ wish: ConnectorWish, by account: Account) throws -> OwnedTopic {
         var plan = TopicPlan(name: sink.user + Connector.deadLetterSuffix)
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(sink.environment, plan.name)) else {
             plan.description = "Records that the connector \(sink.name) could not deliver."
-            plan.partitionCount = wish.deadLetters?.partitionCount ?? 1
-            plan.settings = wish.deadLetters?.settings ?? [:]
+            plan.partitionCount = wish.ownTopic?.partitionCount ?? 1
+            plan.settings = wish.ownTopic?.settings ?? [:]
             return try draft.topics.create(plan, of: sink.tenant, in: sink.environment, by: account)
         }
         guard topic.tenant == sink.tenant, topic.state != .removing else {

@@ -78,6 +78,7 @@ extension Connectors<Draft> {
         put(health)
         guard var status = try status(of: connector) else { return }
         status.restarts = RestartBackoff()
+        status.outcomes = nil
         status.askedAt = now
         if status.state == .failed { status.since = now }
         put(status)
@@ -87,7 +88,7 @@ extension Connectors<Draft> {
     public mutating func forget(_ statuses: [ConnectorStatus]) throws {
         for status in statuses {
             delete(status)
-            try draft.notices.end(status.noticeKey)
+            for key in [status.noticeKey, status.healthNoticeKey, status.riskNoticeKey] { try draft.notices.end(key) }
         }
     }
 
@@ -169,6 +170,8 @@ extension Connectors<Draft> {
             guard !isOutdated(askedAt, by: earlier.askedAt) else { return nil }
             next.askedAt = earlier.askedAt
             next.checkError = earlier.checkError
+            next.outcomes = earlier.outcomes
+            next.risks = earlier.risks
             next.topics += earlier.topics
             next.keepSecrets(hiddenIn: earlier)
             if next.direction == nil {
@@ -176,7 +179,10 @@ extension Connectors<Draft> {
                 next.direction = earlier.direction
                 next.slot = next.slot ?? earlier.slot
             }
-            if earlier.state == next.state { next.since = earlier.since }
+            if earlier.state == next.state {
+                next.since = earlier.since
+                next.progress = earlier.progress
+            }
             let isSteady = next.state == .running && next.hasLasted(seconds: RestartBackoff.steadySeconds, at: now)
             if !isSteady { next.restarts = earlier.restarts }
         }

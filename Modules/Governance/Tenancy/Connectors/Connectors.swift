@@ -13,7 +13,8 @@ public struct ConnectorParts: Sendable {
     /// As it is stored: an existing connector keeps its settings until the worker has accepted the new ones.
     public var connector: Connector
     public var application: ClientApplication
-    public var deadLetters: OwnedTopic?
+    /// The dead letters of a sink, or the schema history of a source.
+    public var ownTopic: OwnedTopic?
     public var access: [ProjectAccess] = []
 }
 
@@ -85,7 +86,7 @@ extension Connectors<Draft> {
     ///
     /// - Parameter earlier: The row whose secrets the request has taken from the worker.
     public mutating func prepare(
-        _ wanted: Connector, after earlier: Connector?, _ wish: SinkWish, until end: Timestamp, by account: Account
+        _ wanted: Connector, after earlier: Connector?, _ wish: ConnectorWish, until end: Timestamp, by account: Account
     )
         throws -> ConnectorParts
     {
@@ -95,7 +96,9 @@ extension Connectors<Draft> {
         var parts = try existingParts(of: wanted) ?? newParts(of: wanted, by: account)
         if wanted.direction == .sink {
             parts.access = try requestAccess(for: wanted, wish, by: account)
-            parts.deadLetters = try deadLetters(of: wanted, wish, by: account)
+            parts.ownTopic = try deadLetters(of: wanted, wish, by: account)
+        } else {
+            parts.ownTopic = try history(of: wanted, wish, by: account)
         }
         parts.connector = try claim(parts.connector, until: end)
         // The worker may get the new secrets although the request fails, and its traces must not show them then.

@@ -34,7 +34,8 @@ public struct KeptSecrets: Sendable {
         for name in kept { settings[name] = copy[name] }
         // The comparison is with the worker's copy, because the row may be older.
         let next = complete(settings)
-        let changed = Set(next.keys).union(copy.keys).filter { next[$0] != copy[$0] }.sorted()
+        let ofPortal = ConnectorSetup.statementSettings.filter { [settings] in settings[$0] == nil }
+        let changed = Set(next.keys).union(copy.keys).subtracting(ofPortal).filter { next[$0] != copy[$0] }.sorted()
         for name in kept {
             if copy[name] == nil {
                 refuse(name, "has to be given again, because the worker does not have it")

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The tables of a PostgreSQL database that a connector is to capture.
+/// The tables of a database that a connector is to capture.
 package struct CaptureRequest: APIBody {
-    /// As the worker reaches it, with `:port` unless that is 5432.
+    /// As the worker reaches it, with `:port` unless that is the product's default.
     package var host: String
     package var database, user: String
     /// An update may leave it out.
     package var password: String?
-    /// `schema.table`, or a table of the schema `public`.
+    /// `schema.table`, or a table of PostgreSQL's schema `public` or of MySQL's `database`.
     package var tables: [String]
-    /// Whether to set `REPLICA IDENTITY FULL` on the tables. Absent: as before, or else true.
+    /// Whether tables of PostgreSQL with a primary key get `REPLICA IDENTITY FULL` too. Absent: as before, or else true.
     package var wholeRows: Bool?
     /// Whether each topic gets a table with its current state. Absent: true if the platform has tables.
     package var current: Bool?
@@ -25,7 +25,7 @@ package struct CaptureRequest: APIBody {
     package static var example: Self {
         var request = CaptureRequest(
             host: "db.example.com:5432", database: "shop", user: "capture", password: "x7Kq…",
-            tables: ["public.customers"])
+            tables: ["customers"])
         request.wholeRows = true
         request.current = true
         return request

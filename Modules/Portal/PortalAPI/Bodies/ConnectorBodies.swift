@@ -106,6 +106,7 @@ package struct ConnectorView: APIBody {
     package var type: Connector.Direction?
     package var state: ConnectorState
     package var cause: OrNull<String>
+    package var health: FlowHealth?
     package var since: Moment?
     package var tasks: [ConnectorTask]
     package var topics, warnings: [String]
@@ -125,7 +126,8 @@ package struct ConnectorView: APIBody {
 
     package static let example = ConnectorView(
         name: "orders", tenant: "shop", environment: "production", isManaged: true, application: "shop.orders",
-        worker: "shop.connect", type: .sink, state: .failed, cause: OrNull("Connection refused"), since: .example,
+        worker: "shop.connect", type: .sink, state: .failed, cause: OrNull("Connection refused"), health: .example,
+        since: .example,
         tasks: [ConnectorTask(id: 0, state: .failed, cause: "Connection refused")], topics: ["sales.orders"],
         warnings: ["It was restarted 3 times."], config: ["connection.uri": "mongodb://db.example.com/[hidden]"],
         secrets: ["connection.uri"], format: .avro, keyFormat: .string, deadLetterTopic: "shop.orders-dead-letters",
@@ -140,10 +142,11 @@ extension ConnectorView {
         self.init(
             name: entry.name, tenant: entry.tenant, environment: entry.environment, isManaged: own != nil,
             application: own?.user, worker: entry.worker, type: entry.direction, state: entry.state,
-            cause: OrNull(entry.cause), since: entry.since.map(Moment.init), tasks: entry.tasks, topics: entry.topics,
+            cause: OrNull(entry.cause ?? entry.health.failure), health: entry.health,
+            since: entry.since.map(Moment.init), tasks: entry.tasks, topics: entry.topics,
             warnings: entry.warnings, config: own?.config, secrets: own?.secretNames, format: own?.format,
             keyFormat: own?.keyFormat, deadLetterTopic: own?.deadLetterTopic, system: own?.system?.description,
-            remedy: entry.remedy?.text, openLoss: own?.openLoss?.name, needsKey: entry.needsKey)
+            remedy: entry.health.remedy, openLoss: own?.openLoss?.name, needsKey: entry.needsKey)
     }
 }
 

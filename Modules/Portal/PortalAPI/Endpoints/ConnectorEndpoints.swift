@@ -21,9 +21,6 @@ package enum ConnectorEndpoints {
         .get, path, "One connector with its state, and without its secrets", .viewer, query: [.environment])
     package static let putConnector = Endpoint<ConnectorRequest, ConnectorView>(
         .put, path, "Create a connector, or replace its settings", .developer, query: [.environment])
-    package static let capture = Endpoint<CaptureRequest, ConnectorView>(
-        .put, "\(path)/postgresql", "Capture tables of PostgreSQL, with their current state for SQL", .developer,
-        query: [.environment])
     package static let deleteConnector = Endpoint<NoContent, NoContent>(
         .delete, path, "Delete a connector with its key and access", .admin, query: [.environment, .forceDeletion])
     package static let validate = Endpoint<ConnectorRequest, ConnectorValidation>(
@@ -37,6 +34,12 @@ package enum ConnectorEndpoints {
     package static let resetOffsets = Endpoint<NoContent, ConnectorView>(
         .delete, "\(path)/offsets", "Let a connector start from the beginning", .admin,
         query: [.environment, .acceptedLoss])
+
+    package static func endpoint(capturing product: DatabaseProduct) -> Endpoint<CaptureRequest, ConnectorView> {
+        Endpoint(
+            .put, "\(path)/\(product.rawValue)", "Capture tables of \(product.title), with their current state for SQL",
+            .developer, query: [.environment])
+    }
 
     package static func endpoint(for action: ConnectorAction) -> Endpoint<NoContent, ConnectorView> {
         let summary =

@@ -209,6 +209,9 @@ class World:
             tenant = tenant_of(self.admin)
             assert self.admin.call("DELETE", f"tenants/{tenant}").ok
             return tenant
+        if name == "connector" and path.endswith("/mysql"):
+            # The shared connector reads PostgreSQL.
+            return f"mysql-{self.thing('worker', '', 'admin')}"
         if name == "policy":
             policy = {"topics": "example.*", "rules": {"partitions": "1..12"}}
             assert self.portal.administrator.call("PUT", "policies/example", policy).ok

@@ -12,6 +12,7 @@ from urllib.parse import unquote
 from harness.waiting import briefly
 
 POSTGRES = "io.debezium.connector.postgresql.PostgresConnector"
+MYSQL = "io.debezium.connector.mysql.MySqlConnector"
 MONGO_SINK = "com.mongodb.kafka.connect.MongoSinkConnector"
 FILE_SINK = "org.apache.kafka.connect.file.FileStreamSinkConnector"
 
@@ -21,6 +22,7 @@ SETTINGS = {
         "topic.prefix": "STRING", "database.hostname": "STRING", "database.port": "INT", "database.user": "STRING",
         "database.password": "PASSWORD", "database.dbname": "STRING", "table.include.list": "LIST", "slot.name": "STRING",
         "tombstones.on.delete": "BOOLEAN"},
+    MYSQL: {"database.hostname": "STRING", "database.user": "STRING", "database.password": "PASSWORD"},
     MONGO_SINK: {"topics": "LIST", "topics.regex": "STRING", "connection.uri": "PASSWORD", "database": "STRING", "collection": "STRING"},
     FILE_SINK: {"topics": "LIST", "file": "STRING"},
 }
@@ -74,6 +76,7 @@ class FakeConnect:
         self.validated: list[dict[str, str]] = []
         self.down = self.hangs = False
         self.is_exactly_once = False
+        self.version = "3.6.3.Final"
         # It goes down at the next call whose path ends with this.
         self.down_at: str | None = None
         # Connect 4.3 never answers the reset of a source that uses transactions.
@@ -112,7 +115,7 @@ class FakeConnect:
             case _, ["workers", _, *rest]:
                 return self.answer(method, rest, body)
             case "GET", ["connector-plugins"]:
-                return 200, [{"class": name, "type": direction(name), "version": "1.0"} for name in SETTINGS]
+                return 200, [{"class": name, "type": direction(name), "version": self.version} for name in SETTINGS]
             case "PUT", ["connector-plugins", name, "config", "validate"]:
                 self.validated.append(body)
                 configs = [self._validate(setting, kind, body.get(setting)) for setting, kind in (COMMON | SETTINGS[name]).items()]

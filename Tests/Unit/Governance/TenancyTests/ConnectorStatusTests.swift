@@ -72,7 +72,7 @@ struct ConnectorStatusTests {
 
     @Test("a failed check of a running source warns until a check of its present settings passes")
     mutating func failedCheck() throws {
-        connector.className = PostgresSource.className
+        connector.className = DatabaseProduct.postgresql.className
         try world.rows.decide { [connector] in $0.put(connector) }
         try look([seen(.running)], at: 100)
         for (time, count) in [(Timestamp(219_000), 0), (Timestamp(220_000), 1)] {
@@ -86,6 +86,31 @@ struct ConnectorStatusTests {
             try look([seen(.running)], at: 220)
             #expect(try notices(.connectorFailed).count == count)
             #expect(try entries()[0].warnings.filter { $0.hasSuffix("refused") }.count == count)
+        }
+    }
+
+    @Test("a running source is unknown until it is measured, and failing while its position stands still")
+    mutating func standstill() throws {
+        try look([seen(.running)], at: 100)
+        let steps: [(FlowProgress?, FlowHealth.State, writes: Bool)] = [
+            (nil, .unknown, false), (.steady, .healthy, true), (.steady, .healthy, false),
+            (.stalled(since: Timestamp(1)), .failing, true), (.stalled(since: Timestamp(2)), .failing, false),
+            (nil, .failing, false), (.steady, .healthy, true), (.stalled(since: Timestamp(3)), .failing, true),
+        ]
+        for (progress, state, writes) in steps {
+            var measurement = ConnectorMeasurement()
+            measurement.progress = progress
+            let hasWritten = try world.rows.decide(at: 200_000) { [connector] in
+                try $0.connectors.record(measurement, of: connector)
+                return !$0.changes.isEmpty
+            }
+            try look([seen(.running)], at: 200)
+            #expect(try entries().map(\.health.state) == [state] && hasWritten == writes)
+            #expect(try notices(.connectorFailed).count { $0.contains("drop the slot") } == (state == .failing ? 1 : 0))
+        }
+        for (state, health) in [(ConnectorState.paused, FlowHealth.State.paused), (.running, .unknown)] {
+            try look([seen(state)], at: 300)
+            #expect(try entries().map(\.health.state) == [health] && notices(.connectorFailed).isEmpty)
         }
     }
 

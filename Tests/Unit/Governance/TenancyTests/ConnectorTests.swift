@@ -28,7 +28,7 @@ struct ConnectorTests {
         return try world.act(as: .developer) {
             let earlier = try $0.find(Connector.self, sink.id)
             return try $0.connectors.prepare(
-                sink, after: earlier, SinkWish(requestID: "r"), until: Timestamp(60_000), by: $1)
+                sink, after: earlier, ConnectorWish(requestID: "r"), until: Timestamp(60_000), by: $1)
         }
     }
 
@@ -98,7 +98,7 @@ struct ConnectorTests {
         _ = try world.rows.decide { try $0.connectors.release(first) }
         #expect(throws: TenancyRefusal.conflict(.outdated, "connector 'out' was changed meanwhile: save it again")) {
             try world.act(as: .developer) {
-                try $0.connectors.prepare(first, after: nil, SinkWish(requestID: "s"), until: Timestamp(0), by: $1)
+                try $0.connectors.prepare(first, after: nil, ConnectorWish(requestID: "s"), until: Timestamp(0), by: $1)
             }
         }
         let second = try prepareSink(of: "web.clicks").connector

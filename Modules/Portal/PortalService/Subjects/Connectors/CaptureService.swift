@@ -18,7 +18,7 @@ package struct CapturedTable: Sendable {
     package let stage: Stage
 }
 
-/// Takes tables of PostgreSQL to topics, and on to tables with their current state.
+/// Takes tables of a database to topics, and on to tables with their current state.
 package struct CaptureService: SubjectService {
     let context: ServiceContext
     @Given var connectorService: ConnectorService
@@ -26,7 +26,8 @@ package struct CaptureService: SubjectService {
 
     /// Checks the login, and creates or changes the connector.
     package func put(
-        _ asked: CaptureRequest, as name: String, of tenant: String, in environment: String?, by account: Account
+        _ asked: CaptureRequest, from product: DatabaseProduct, as name: String, of tenant: String,
+        in environment: String?, by account: Account
     ) async throws -> ConnectorEntry {
         let environment = try self.environment(environment).name
         let earlier = try await store.read { rows in
@@ -34,9 +35,9 @@ package struct CaptureService: SubjectService {
             try rows.connectors.check(name: name)
             return try rows.connectors.entries(of: tenant, in: environment).first { $0.connector?.name == name }
         }
-        let source = try PostgresSource(
-            address: asked.host, database: asked.database, user: asked.user, tables: asked.tables,
-            logsWholeRows: asked.wholeRows ?? earlier?.connector.flatMap { PostgresSource($0) }?.logsWholeRows ?? true)
+        let source = try DatabaseSource(
+            product, address: asked.host, database: asked.database, user: asked.user, tables: asked.tables,
+            logsWholeRows: asked.wholeRows ?? earlier?.connector.flatMap { DatabaseSource($0) }?.logsWholeRows ?? true)
         if asked.current == true { _ = try lakeService.requireAccess() }
         var hasNeverRun = false
         if let earlier {
@@ -50,7 +51,7 @@ package struct CaptureService: SubjectService {
         do {
             // The worker's copy of a password serves no other login than the connector's own.
             if asked.password != nil || earlier == nil {
-                let probe = ConnectorRequest(config: config.merging(PostgresSource.replicationLogin) { $1 })
+                let probe = ConnectorRequest(config: config.merging(product.loginProbe) { $1 })
                 let found = try await connectorService.validate(
                     probe, as: name, of: tenant, in: environment, by: account)
                 if let refusal = found.fields.flatMap(\.errors).compactMap(source.refusal).first { throw refusal }
@@ -60,27 +61,29 @@ package struct CaptureService: SubjectService {
                 by: account)
         } catch TenancyRefusal.invalid(ConnectorPolicy.classSetting, _, _) {
             throw TenancyRefusal.conflict(
-                .notConfigured, "the worker lacks Debezium's plug-in for PostgreSQL: ask the platform's administrators")
+                .notConfigured,
+                "the worker lacks Debezium's plug-in for \(product.title): ask the platform's administrators")
         } catch TenancyRefusal.invalid(ConnectorLoss.field, let reason, _) {
-            throw TenancyRefusal.conflict(
-                .wrongState, "make this change in the connector's full settings, where 'accept' \(reason)")
-        } catch TenancyRefusal.invalid(let setting, let reason, _) where PostgresSource.fields[setting] != nil {
+            let way =
+                earlier == nil ? "create it as 'Other connector'" : "make this change in the connector's full settings"
+            throw TenancyRefusal.conflict(.wrongState, "\(way), where 'accept' \(reason)")
+        } catch TenancyRefusal.invalid(let setting, let reason, _) where product.fields[setting] != nil {
             throw source.refusal(ofLogin: reason)
-                ?? .invalid(field: PostgresSource.fields[setting] ?? setting, reason, validValue: "")
+                ?? .invalid(field: product.fields[setting] ?? setting, reason, validValue: "")
         }
         guard let connector = entry.connector else { return entry }
         let tables = asked.current ?? (lakeService.access != nil) ? source.tables : []
-        let topics = tables.map { PostgresSource.topic(of: $0, in: connector) }
+        let topics = tables.map { DatabaseSource.topic(of: $0, in: connector) }
         try await store.change { try $0.connectors.awaitTables(of: topics, from: connector, by: account) }
         return entry
     }
 
-    /// Empty unless the connector is a `PostgresSource`.
+    /// Empty unless the connector is a `DatabaseSource`.
     package func tables(of connector: Connector) async throws -> [CapturedTable] {
-        guard let source = PostgresSource(connector) else { return [] }
+        guard let source = DatabaseSource(connector) else { return [] }
         return try await store.read { rows in
             try source.tables.map { table in
-                let topic = PostgresSource.topic(of: table, in: connector)
+                let topic = DatabaseSource.topic(of: table, in: connector)
                 let id = OwnedTopic.id(connector.environment, topic)
                 return CapturedTable(name: table, topic: topic, stage: try stage(of: id, rows))
             }
@@ -110,8 +113,10 @@ package struct CaptureService: SubjectService {
     }
 
     /// Debezium reads existing rows only at its first start, so a later table would silently lack them.
-    private func check(_ source: PostgresSource, after entry: ConnectorEntry, hasNeverRun: Bool) throws {
-        guard let connector = entry.connector, let earlier = PostgresSource(connector) else {
+    private func check(_ source: DatabaseSource, after entry: ConnectorEntry, hasNeverRun: Bool) throws {
+        guard let connector = entry.connector, let earlier = DatabaseSource(connector),
+            earlier.product == source.product
+        else {
             throw TenancyRefusal.conflict(
                 .wrongState, "connector '\(entry.name)' does not fit this form: change its full settings")
         }

@@ -85,7 +85,10 @@ extension ConnectorService {
         connector.system = ExternalSystem(config: config)
         let accepted = request.accept ?? []
         let loss = connector.succeed(earlier, accepting: accepted, hasNeverRun: hasNeverRun)
-        let defect = ConnectorLoss.defect(ofClass: plugin.className, version: plugin.version)
+        // An existing source can still be saved, and keeps a warning.
+        let defect =
+            ConnectorLoss.defect(ofClass: plugin.className, version: plugin.version)
+            ?? (earlier == nil ? ConnectorLoss.skippedChanges(of: connector, version: plugin.version) : nil)
         if problems.isEmpty {
             problems[ConnectorLoss.field] = loss?.problem(accepting: accepted) ?? defect?.problem(accepting: accepted)
         }

@@ -26,7 +26,7 @@ extension ConnectorService {
         }
         let saved = try await releasingOnFailure(parts.connector) {
             try await provisioner.settle(parts.application)
-            if let topic = parts.deadLetters { try await provisioner.settle(topic) }
+            if let topic = parts.ownTopic { try await provisioner.settle(topic) }
             for access in parts.access { try await requestService.bringAbout(access.request) }
             // The brokers refuse a new sink until it is among the copies of its topics.
             if plan.connector.direction == .sink { await sinkService.announce(plan.connector.user, in: environment) }
@@ -40,22 +40,43 @@ extension ConnectorService {
     /// Tries the decision, and asks the cluster about the topic and the grants that it would store.
     private func rehearse(
         _ plan: ConnectorPlan, _ request: ConnectorRequest, in environment: ClusterEnvironment, by account: Account
-    ) async throws -> SinkWish {
+    ) async throws -> ConnectorWish {
         let connector = plan.connector
-        for topic in connector.deadLetterTopic.map({ [$0] }) ?? WorkerTopic.names(of: connector.user) {
+        let storage = connector.direction == .source ? WorkerTopic.names(of: connector.user) : []
+        for topic in storage + [connector.deadLetterTopic, connector.historyTopic].compactMap(\.self) {
             try await provisioner.lookAgain(at: topic, in: environment)
         }
-        var wish = SinkWish(isMasked: request.masked, purpose: request.purpose, requestID: Secret.random(count: 12))
-        let (letters, masked) = try await store.read { [wish] rows in
+        var wish = ConnectorWish(
+            isMasked: request.masked, purpose: request.purpose, requestID: Secret.random(count: 12))
+        let (new, masked) = try await store.read { [wish] rows in
             var draft = Draft(rows, at: rows.now)
             let parts = try draft.connectors.prepare(connector, after: plan.earlier, wish, until: rows.now, by: account)
             let masked = try parts.access.filter(\.isNew).compactMap(\.request.access).filter(\.isMasked)
                 .flatMap { try rows.grants.topics(of: $0) }
-            return (try parts.deadLetters.flatMap { try rows.find(OwnedTopic.self, $0.id) == nil ? $0 : nil }, masked)
+            return (try parts.ownTopic.flatMap { try rows.find(OwnedTopic.self, $0.id) == nil ? $0 : nil }, masked)
         }
         if !masked.isEmpty { try await grantService.requireEnforcement(of: masked, in: environment.name) }
-        if let letters { wish.deadLetters = try await environment.fitted(letters).topic }
+        guard let new else { return wish }
+        wish.ownTopic =
+            connector.direction == .sink
+            ? try await environment.fitted(new).topic : try await fitted(history: new, in: environment)
         return wish
+    }
+
+    /// A policy must not shorten the retention of a schema history.
+    private func fitted(history: OwnedTopic, in environment: ClusterEnvironment) async throws -> OwnedTopic {
+        let reason: String
+        do {
+            let (topic, changes) = try await environment.fitted(history)
+            if Connector.historyTopicSettings.allSatisfy({ topic.settings[$0.key] == $0.value }) { return topic }
+            reason = "it would get \(changes.joined(separator: ", and "))"
+        } catch TenancyRefusal.invalid(_, let problem, _) {
+            reason = problem
+        }
+        throw TenancyRefusal.conflict(
+            .wrongState,
+            "the connector needs the topic '\(history.name)' with unlimited retention for its schema history, but "
+                + "\(reason). Create that topic with an exception from the policy, and save the connector again")
     }
 
     /// Gives the worker the settings. A sink that lacks access gets them too, because only the worker keeps secrets.

@@ -4,7 +4,7 @@ internal import Tenancy
 
 /// The jobs that gather the states of connectors.
 package enum ConnectorWatches {
-    package static let jobs = [storedConnectors, connectorStates, unreachableWorkers, sourceChecks]
+    package static let jobs = [storedConnectors, connectorStates, unreachableWorkers, sourceChecks, progressChecks]
 
     private static let storedConnectors = Job("stored connectors", seconds: 5, in: .eachEnvironment) {
         var watch = StoredConnectorWatch(portal: $0, environment: $1)
@@ -17,6 +17,12 @@ package enum ConnectorWatches {
         return { _ in try await checks.round() }
     }
     .woken(by: [.any(ConnectWorker.self)])
+
+    private static let progressChecks = Job("connector progress", seconds: 5, in: .eachEnvironment) {
+        var checks = ProgressChecks(portal: $0, cluster: $1)
+        return { _ in try await checks.round() }
+    }
+    .woken(by: [.any(Connector.self)])
 
     private static let connectorStates = watchingWorkers("connector states", thatAreUnreachable: false)
     /// A job of its own, so that its timeouts do not delay the news of the workers that answer.

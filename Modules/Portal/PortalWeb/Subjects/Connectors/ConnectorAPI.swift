@@ -23,10 +23,7 @@ struct ConnectorAPI: SubjectAPI {
                 .offered(on: ConnectorPath.page(":connector", of: ":team"), by: "connector show"),
             Route(ConnectorEndpoints.putConnector, use: putConnector)
                 .offered(on: ConnectorPath.new(in: ":team"), ConnectorPath.step("settings"), by: "connector put"),
-            Route(ConnectorEndpoints.capture, use: capture)
-                .offered(
-                    on: ConnectorPath.capture(in: ":team"), ConnectorPath.step("database"),
-                    gap: "The tool takes Debezium's own settings, and switches tables on with 'table create'."),
+            route(capturing: .postgresql), route(capturing: .mysql),
             Route(ConnectorEndpoints.deleteConnector, use: deleteConnector)
                 .offered(on: ConnectorPath.step("delete"), by: "connector delete"),
             Route(ConnectorEndpoints.validate, use: validate)
@@ -41,6 +38,13 @@ struct ConnectorAPI: SubjectAPI {
     private func route(for action: ConnectorAction) -> Route {
         Route(ConnectorEndpoints.endpoint(for: action)) { try await perform(action, $0) }
             .offered(on: ConnectorPath.step(action.rawValue), by: "connector \(action.rawValue)")
+    }
+
+    private func route(capturing product: DatabaseProduct) -> Route {
+        Route(ConnectorEndpoints.endpoint(capturing: product)) { try await capture(product, $0, $1) }
+            .offered(
+                on: ConnectorPath.capture(from: product, in: ":team"), ConnectorPath.step("database"),
+                gap: "The tool takes Debezium's own settings, and switches tables on with 'table create'.")
     }
 
     private func worker(_ call: Call) async throws -> OK<WorkerView> {
@@ -88,9 +92,12 @@ struct ConnectorAPI: SubjectAPI {
         return OK(ConnectorView(entry))
     }
 
-    private func capture(_ call: Call, _ request: CaptureRequest) async throws -> OK<ConnectorView> {
+    private func capture(
+        _ product: DatabaseProduct, _ call: Call, _ request: CaptureRequest
+    ) async throws -> OK<ConnectorView> {
         let entry = try await service.captures.put(
-            request, as: call.path("connector"), of: call.path("tenant"), in: call.query(.environment), by: call.account
+            request, from: product, as: call.path("connector"), of: call.path("tenant"), in: call.query(.environment),
+            by: call.account
         )
         return OK(ConnectorView(entry))
     }

@@ -4,15 +4,26 @@ internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
-// From PostgreSQL: the short form, and the way from each table to a SQL answer.
+// From PostgreSQL and From MySQL: the short form, and the way from each table to a SQL answer.
 extension ConnectorPages {
     var capturePages: [PageRoute] {
-        [
-            .get(ConnectorPath.capture(in: ":team")) { try await showCapture(nil, $0) },
-            .post(ConnectorPath.capture(in: ":team")) { try await capture(nil, $0) },
-            .get(ConnectorPath.step("database")) { try await showCapture(connector($0), $0) },
-            .post(ConnectorPath.step("database")) { try await capture(connector($0), $0) },
+        let new = DatabaseProduct.allCases.flatMap { product -> [PageRoute] in
+            [
+                .get(ConnectorPath.capture(from: product, in: ":team")) { try await showCapture(product, nil, $0) },
+                .post(ConnectorPath.capture(from: product, in: ":team")) { try await capture(product, nil, $0) },
+            ]
+        }
+        let existing: [PageRoute] = [
+            .get(ConnectorPath.step("database")) { visit in
+                let earlier = try await connector(visit)
+                return try await showCapture(earlier.product ?? .postgresql, earlier, visit)
+            },
+            .post(ConnectorPath.step("database")) { visit in
+                let earlier = try await connector(visit)
+                return try await capture(earlier.product ?? .postgresql, earlier, visit)
+            },
         ]
+        return new + existing
     }
 
     func tablesPanel(_ tables: [CapturedTable], in environment: String, csrf: String) -> Panel {
@@ -40,34 +51,39 @@ extension ConnectorPages {
             table: TableView(columns: [.text("Table and topic"), .text("Current state")], rows: rows))
     }
 
-    private func showCapture(_ earlier: Connector?, _ visit: Visit) async throws -> PageAnswer {
-        try await withWorker("From PostgreSQL", visit) {
-            PageView(try await captureForm(earlier, $0, visit), at: .connectors)
+    private func showCapture(_ product: DatabaseProduct, _ earlier: Connector?, _ visit: Visit) async throws
+        -> PageAnswer
+    {
+        try await withWorker("From \(product.title)", visit) {
+            PageView(try await captureForm(product, earlier, $0, visit), at: .connectors)
         }
     }
 
-    private func capture(_ earlier: Connector?, _ visit: Visit) async throws -> PageAnswer {
+    private func capture(_ product: DatabaseProduct, _ earlier: Connector?, _ visit: Visit) async throws -> PageAnswer {
         let team = try await team(visit)
         let values = visit.values
-        let form = try await captureForm(earlier, team, visit)
+        let form = try await captureForm(product, earlier, team, visit)
         if visit.isPreview { return .page(PageView(form.refilled(from: values), at: .connectors)) }
         return try await submit(form, at: .connectors) {
             if earlier == nil { try team.requireUnused(values["name"]) }
             var request = CaptureRequest(
                 host: values["host"], database: values["database"], user: values["user"],
-                password: values.filled("password"), tables: PostgresSource.tables(in: values["tables"]))
+                password: values.filled("password"), tables: DatabaseSource.tables(in: values["tables"]))
             request.wholeRows = values.filled("wholeRows") != nil
             request.current = values.filled("current") != nil
             let entry = try await service.captures.put(
-                request, as: earlier?.name ?? values["name"], of: team.tenant, in: team.environment, by: visit.account)
+                request, from: product, as: earlier?.name ?? values["name"], of: team.tenant, in: team.environment,
+                by: visit.account)
             return .seeOther(href(of: entry), .sentToWorker)
         }
     }
 
-    private func captureForm(_ earlier: Connector?, _ team: TeamConnectors, _ visit: Visit) async throws -> FormView {
+    private func captureForm(_ product: DatabaseProduct, _ earlier: Connector?, _ team: TeamConnectors, _ visit: Visit)
+        async throws -> FormView
+    {
         var values = FormValues("")
         var keepsState = true
-        let source = earlier.flatMap { PostgresSource($0) }
+        let source = earlier.flatMap { DatabaseSource($0) }
         if let earlier, let source {
             values["host"] = "\(source.host):\(source.port)"
             values["database"] = source.database
@@ -78,24 +94,33 @@ extension ConnectorPages {
         // People paste a whole connection string here.
         values["host"] = visit.values.filled("host").map { ConnectorSecrets().scrubbed($0) } ?? values["host"]
         var host = FormField.name(
-            "host", "Host", values, help: "As the worker reaches it, such as db.example.com:5432.")
+            "host", "Host", values, help: "As the worker reaches it, such as db.example.com:\(product.port).")
         host.mayHoldSecret = true
+        let isPostgres = product == .postgresql
         var fields: [FormField] = [
             host, .name("database", "Database", values, help: ""),
             .name(
                 "user", "User", values,
-                help: "It needs REPLICATION. If it lacks another permission, the next page has the SQL that grants it."),
+                help:
+                    "It needs \(isPostgres ? "REPLICATION" : "SELECT on the tables"). If it lacks another permission, the next page has the SQL that grants it."
+            ),
             .secret(
                 "password", "Password",
                 help: earlier == nil ? "Only the worker keeps it." : "Leave it empty to keep it.",
                 isOptional: earlier != nil),
-            .name("tables", "Tables", values, help: "As the database spells them, such as customers, sales.orders."),
-            .checkbox(
-                "wholeRows", "Log whole rows", isOn: source?.logsWholeRows ?? true,
-                help:
-                    "Sets REPLICA IDENTITY FULL after the existing rows are read, which locks each table briefly and makes the log larger. On a table without a primary key, set it yourself first: PostgreSQL refuses updates and deletes there until it is set."
-            ),
+            .name(
+                "tables", "Tables", values,
+                help: "As the database spells them, such as customers, \(isPostgres ? "sales." : "")orders."),
         ]
+        if isPostgres {
+            let help =
+                "Sets REPLICA IDENTITY FULL, which locks each table briefly and makes the log larger. A table without a primary key always gets it, because PostgreSQL would refuse its updates and deletes."
+            fields.append(.checkbox("wholeRows", "Log whole rows", isOn: source?.logsWholeRows ?? true, help: help))
+        }
+        let needs =
+            isPostgres
+            ? "The server needs wal_level=logical."
+            : "The server needs a binary log, and blocks writes briefly at the start."
         if earlier == nil {
             fields.insert(
                 .name(
@@ -106,9 +131,9 @@ extension ConnectorPages {
             fields.append(.checkbox("current", "Keep each table’s current state for SQL", isOn: keepsState))
         }
         return FormView(
-            heading: "From PostgreSQL",
+            heading: "From \(product.title)",
             intro:
-                "Each table gets a topic with its rows, and then with every change. The server needs wal_level=logical.",
+                "Each table gets a topic with its rows, and then with every change. \(needs)",
             action: href(visit.path, in: team.environment), csrf: visit.session.csrfToken,
             groups: [.init(fields: fields)],
             submit: earlier == nil ? "Check and start" : "Check and save", cancelHref: href(of: team))

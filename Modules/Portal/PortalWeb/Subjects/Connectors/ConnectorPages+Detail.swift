@@ -73,7 +73,7 @@ extension ConnectorPages {
         var states = [
             (
                 "Connector",
-                TableView.Cell("", note: entry.since.map { "changed \(TimeText($0).ago)" }, tags: [entry.state.tag])
+                TableView.Cell("", note: entry.since.map { "changed \(TimeText($0).ago)" }, tags: [entry.tag])
             )
         ]
         for task in entry.tasks where entry.tasks.count > 1 {
@@ -88,9 +88,11 @@ extension ConnectorPages {
             Properties(states), entry.cause.map { Callout($0, entry.state.tone, link: requests) },
         ]
         if let remedy = entry.remedy {
-            parts += [Callout(remedy.advice), CodeBlock(remedy.statements.joined(separator: "\n"))]
+            parts.append(Callout(remedy.advice))
+            if !remedy.statements.isEmpty { parts.append(CodeBlock(remedy.statements.joined(separator: "\n"))) }
         }
-        parts += entry.warnings.map { Callout($0, .warning) }
+        if entry.state == .running, entry.health.cause != nil { parts.append(Callout(entry.health.text, entry.tone)) }
+        parts += entry.warnings.filter { $0 != entry.health.cause }.map { Callout($0, .warning) }
         guard let connector = entry.connector, role >= .developer else { return Panel("State", parts) }
         let actions: [ConnectorAction] =
             switch entry.state {
@@ -151,7 +153,7 @@ extension ConnectorPages {
             csrf: csrf, does: "Delete the connector",
             consequence: "Its key and its access end. Topics and the data that it has copied stay.",
             button: "Delete \(connector.name)", href: address("delete", of: connector), isDanger: true,
-            affected: connector.className == PostgresSource.className ? [slot] : [],
+            affected: connector.product == .postgresql ? [slot] : [],
             fields: [force, .confirmation(of: connector.name)])
         return [reset, deletion]
     }

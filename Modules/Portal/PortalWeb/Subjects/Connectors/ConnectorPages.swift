@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
@@ -67,7 +68,7 @@ struct ConnectorPages: SubjectPages {
             matching: word, in: visit.environment, from: query.start, atMost: query.count, for: visit.account)
         if page.items.count == 1, word.isEmpty, query.start == 0 { return list(of: page.items[0], visit) }
         let rows: [[TableView.Cell]] = page.items.map { team in
-            let troubled = team.entries.count { $0.state.tone == .bad }
+            let troubled = team.entries.count { $0.tone == .bad }
             return [
                 .init(team.tenant, href: href(of: team)),
                 team.worker.map { .init("", tags: [$0.state.tag]) } ?? .init("none"),
@@ -100,7 +101,8 @@ struct ConnectorPages: SubjectPages {
         if team.worker != nil { head.buttons.append(link("Worker", ConnectorPath.worker)) }
         if team.worker != nil, team.role >= .developer {
             head.buttons.append(link("Other connector", ConnectorPath.new))
-            head.mainAction = link("From PostgreSQL", ConnectorPath.capture)
+            head.buttons.append(link("From MySQL") { ConnectorPath.capture(from: .mysql, in: $0) })
+            head.mainAction = link("From PostgreSQL") { ConnectorPath.capture(from: .postgresql, in: $0) }
         }
         let empty = team.entries.isEmpty ? "The team has no connector yet." : nil
         let parts = Stack([
@@ -115,10 +117,11 @@ struct ConnectorPages: SubjectPages {
             let place =
                 isDirect ? "made directly on \(entry.worker ?? "the worker")" : entry.connector?.system?.description
             let notes =
-                [entry.direction?.rawValue, place, entry.cause].compactMap(\.self) + entry.warnings
+                [entry.direction?.rawValue, place, entry.cause ?? entry.health.failure].compactMap(\.self)
+                + entry.warnings.filter { $0 != entry.health.cause }
             return [
                 .init(entry.name, note: notes.joined(separator: " · "), href: isDirect ? nil : href(of: entry)),
-                .init("", tags: [entry.state.tag]),
+                .init("", tags: [entry.tag]),
             ]
         }
         return TableView(["Connector", "State"], rows: rows)
@@ -153,6 +156,12 @@ extension ConnectorLoss {
 
     /// What a form with this checkbox accepts.
     func names(in values: FormValues) -> [String] { values.filled(Self.field) == nil ? [] : [name] }
+}
+
+extension ConnectorEntry {
+    /// A connector whose tasks run is green only if it gets its work done.
+    var tone: Tone { state == .running ? health.state.tone : state.tone }
+    var tag: Tag { Tag((state == .running ? health.alarm?.rawValue : nil) ?? state.rawValue.lowercased(), tone) }
 }
 
 extension ConnectorState {

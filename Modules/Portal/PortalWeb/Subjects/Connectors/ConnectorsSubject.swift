@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Tenancy
 
 /// The Kafka Connect workers of tenants, and their connectors.
 enum ConnectorsSubject {
@@ -14,7 +15,9 @@ enum ConnectorPath {
     static let teams = PagePath("connectors")
     static func list(of team: String) -> PagePath { PagePath("teams", team, "connectors") }
     static func new(in team: String) -> PagePath { PagePath("teams", team, "new-connector") }
-    static func capture(in team: String) -> PagePath { PagePath("teams", team, "from-postgresql") }
+    static func capture(from product: DatabaseProduct, in team: String) -> PagePath {
+        PagePath("teams", team, "from-\(product.rawValue)")
+    }
     static func worker(of team: String) -> PagePath { PagePath("teams", team, "worker") }
     static func removeWorker(of team: String) -> PagePath { PagePath("teams", team, "worker", "remove") }
     static func page(_ name: String, of team: String) -> PagePath { PagePath("teams", team, "connectors", name) }
