@@ -97,11 +97,12 @@ public struct ParquetFiles: Sendable {
             timeoutMilliseconds: timeoutMilliseconds)
     }
 
-    /// The lines of JSON that statements about a few columns print.
+    /// The lines of JSON that statements about a few columns print. Too many of them count as a lack of memory.
     func values(of statements: [String], reading files: [UnnamedFile]) async throws(DuckDBFault) -> [JSONValue] {
         defer { withExtendedLifetime(files) {} }
         var script = script("", reading: files, of: IcebergSchema(fields: []))
         script.statements = statements
+        script.outputBytesMax = max(memoryBytes / 16, 4 << 20)
         do { return try await script.values(by: duckDB) } catch { throw Self.fault(error) }
     }
 

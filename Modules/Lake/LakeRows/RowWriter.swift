@@ -139,6 +139,7 @@ package final class RowWriter {
         call.result.days = call.days.sorted { $0.day < $1.day }.map {
             WrittenRows.Day(day: $0.day, lines: $0.lines.finished, rowCount: $0.rowCount)
         }
+        call.endRun()
         call.result.refusal = call.composer.refusal
         return call.result
     }
@@ -149,6 +150,13 @@ package final class RowWriter {
         let end: Offset
         var room: Int
         var days: [(day: Int, lines: LineBuffer, rowCount: Int)] = []
+        /// The latest change events, which have the same columns.
+        var run: (digest: UInt32, time: Timestamp)?
+
+        mutating func endRun() {
+            guard let run = run.take() else { return }
+            result.rowTimes.merge(["\(run.digest)": run.time.rawValue], uniquingKeysWith: max)
+        }
 
         mutating func advance(to offset: Offset, in batch: Batch) {
             (result.nextOffset, result.lastEpoch) = (offset, batch.header.partitionLeaderEpoch)
@@ -176,6 +184,10 @@ package final class RowWriter {
             days[place].rowCount += 1
             room -= max(row.line.count, row.cellCount)
             result.recordCount += 1
+            if let digest = composer.rowDigest {
+                if digest != run?.digest { endRun() }
+                run = (digest, max(record.timestamp, run?.time ?? record.timestamp))
+            }
             guard let error = row.error else { return }
             result.errorCount += 1
             if result.firstError == nil { result.firstError = (record.offset, error) }

@@ -41,6 +41,8 @@ package struct WrittenRows: Sendable {
     package var refusal: SchemaRefusal?
     /// What the rows' records have in the writer's `watchedHeaders`, before any mask.
     package var watchedValues: Set<String> = []
+    /// By a digest of the names of a row's columns, the timestamp of the last change event whose schema has them.
+    package var rowTimes: [String: Int64] = [:]
     package var end = End.complete
 }
 

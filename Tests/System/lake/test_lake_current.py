@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The current state of a keyed topic. test_change_streams.py has that of a change stream, under a mask and an erasure."""
+"""The current state of a topic. test_change_streams.py has that of a captured stream, under a mask and an erasure."""
 
+import json
 import time
+from contextlib import closing
 
 import pyarrow.parquet
 import pytest
 
-from harness.lake.workers import PROMPT, Table
+from harness import compaction
+from harness.lake.workers import PROMPT, Table, sql
 from harness.portal.api import Portal
 from harness.portal.command_line import tool
 from harness.portal.tenant_clients import Team, answered
@@ -47,6 +50,59 @@ def test_the_state_has_the_last_value_of_each_key_for_the_topics_readers(portal:
     answered(shop.account.call("PUT", table.path, {"current": False}))
     assert not shop.account.post("sql", query).ok
     until(lambda: not list(table.folder().glob("*/*/*.*")), "the state's files are deleted")
+
+
+def test_a_renamed_key_is_a_warning_until_a_new_snapshot(portal: Portal) -> None:
+    def send(op: str, name: str, number: int, snapshot: str = "false") -> None:
+        source = {"connector": "postgresql", "name": "shop", "table": "items", "snapshot": snapshot}
+        event = {"before": None, "after": {name: number}, "source": source, "op": op, "ts_ms": int(time.time() * 1000)}
+        write(portal, topic, {json.dumps({name: number}): json.dumps(event)})
+
+    def answer() -> tuple[int, list[str]]:
+        table.until_current()
+        found = sql(shop.account, f"SELECT count(*) FROM {table.name}_current")
+        assert len(found.get("warnings", [])) == len(table.describe()["warnings"])
+        return found["rows"][0][0], found.get("warnings", [])
+
+    shop = Team(portal, "shop")
+    topic = shop.topic("items")
+    send("c", "id", 1)
+    table = Table(shop.account, topic, current=True)
+    assert answer() == (1, [])
+    send("u", "item_id", 1)
+    count, (keys, columns) = answer()
+    assert count == 2 and "fields of the key" in keys and "columns have changed" in columns
+    send("r", "item_id", 1, "last")
+    assert answer() == (1, [])
+
+
+@pytest.mark.long
+def test_a_table_notes_the_deletions_that_compaction_took_before_it_had_them() -> None:
+    def restart(concurrency: int) -> None:
+        portal.node.stop()
+        portal.node.settings["myelin.lake.concurrency"] = concurrency
+        portal.node.start()
+
+    def is_compacted() -> bool:
+        write(portal, topic, {"kept": "2"})
+        return all(key == "kept" for _, key, _ in compaction.read(portal.node.bootstrap, topic))
+
+    with closing(Portal(**PORTAL_SETTINGS | compaction.SETTINGS)) as portal:
+        shop = Team(portal, "shop")
+        topic = shop.topic("prices")
+        settings = compaction.TOPIC | {"delete.retention.ms": "1"}
+        portal.node.myelin("topic", "alter", topic, *(f"--set={name}={value}" for name, value in settings.items()), "--yes")
+        write(portal, topic, {"deleted": "1", "kept": "1"})
+        table = Table(shop.account, topic, current=True)
+        table.until(records=2, gaps=[])
+        restart(0)
+        write(portal, topic, {"deleted": None})
+        until(is_compacted)
+        restart(1)
+        gap = until(lambda: table.describe()["gaps"])[0]
+        assert (gap["cause"], gap["from"]) == ("compacted", 2)
+        table.until_current()
+        assert "delete.retention.ms" in sql(shop.account, f"SELECT * FROM {table.name}_current")["warnings"][0]
 
 
 @pytest.mark.long

@@ -228,7 +228,9 @@ extension LakeTableView: TableRow, Tabular {
         }
         if let location { facts.add("location", Cell(location)) }
         let fields = Table([.text("COLUMN"), .text("TYPE")], knownColumns.map { [Cell($0.name), Cell($0.type)] })
-        let missing = gaps.map { "partition \($0.partition) lacks the offsets \($0.from) to \($0.to - 1): \($0.cause)" }
+        let missing = gaps.map {
+            "partition \($0.partition) lacks records in the offsets \($0.from) to \($0.to - 1): \($0.cause)"
+        }
         return .sections(
             facts.lines(on: terminal), fields.section(on: terminal), lossLines(on: terminal),
             ([reason, reason == nil ? nil : health?.remedy].compactMap(\.self) + warnings + missing).asWarnings)

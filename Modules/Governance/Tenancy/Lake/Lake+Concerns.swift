@@ -47,7 +47,7 @@ extension Lake {
         add(
             entry.openLoss != nil ? .undecided : head.awaitsClaim == true ? .unclaimed : .withheld,
             try reasonToWithhold(entry, inRegion: region).map { "it is withheld: \($0)" })
-        add(.gap, head.gaps.last.map { "it lacks offsets \($0.from) to \($0.to - 1) of partition \($0.partition)" })
+        add(.gap, head.gaps.last.map { "it \($0.problem)" })
         add(.troubled, head.outsideTrouble)
         add(head.awaitsClaim == true ? .unclaimed : .troubled, head.upkeepTrouble)
         add(.troubled, head.hasUnmappedSchema == true ? "a schema has no columns, so its records are errors" : nil)

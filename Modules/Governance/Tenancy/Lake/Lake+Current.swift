@@ -19,6 +19,8 @@ public struct LakeCurrent: Codable, Hashable, Sendable {
     public var skippedCount: Int64 = 0
     /// Its rows with a value that the source has never sent.
     public var incompleteCount: Int64 = 0
+    /// Nil if there are none.
+    public var doubts: StateDoubts?
     /// By source table, the times of its truncates and snapshots. They outlast an erasure of the rows that told them.
     public var marks: [String: String] = [:]
     /// Why it is not brought up to date, as sentences that every account may read.
@@ -46,7 +48,7 @@ public struct LakeCurrent: Codable, Hashable, Sendable {
             trouble, skippedCount > 0 ? skipped : nil, incompleteCount > 0 ? incomplete : nil,
             marks.count > 1 ? mixed : nil,
         ]
-        .compactMap(\.self)
+        .compactMap(\.self) + (doubts?.warnings ?? [])
     }
 }
 

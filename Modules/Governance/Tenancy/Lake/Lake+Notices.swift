@@ -86,8 +86,7 @@ extension Lake<Draft> {
     mutating func tellOwner(of gap: LakeHead.Gap, in head: LakeHead) throws {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(head.environment, head.topic)) else { return }
         let text =
-            "The table of \(topic.name) lacks the offsets \(gap.from) to \(gap.to - 1) of partition \(gap.partition), "
-            + "which left the topic before they were read. Its page lists all gaps."
+            "The table of \(topic.name) \(gap.problem), which left the topic before they were read. Its page lists all gaps."
         try draft.notices.announce(topic.tableNotice(.tableGap, key: "table-gap/\(topic.id)", text))
     }
 }

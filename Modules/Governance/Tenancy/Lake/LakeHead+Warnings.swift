@@ -1,5 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+extension LakeHead.Gap {
+    /// A predicate, such as "lacks the offsets 3 to 7 of partition 0".
+    public var problem: String {
+        "\(isCompacted ? "may lack deletions among" : "lacks") the offsets \(from) to \(to - 1) of partition \(partition)"
+    }
+}
+
 extension LakeHead {
     /// Keep the row and its warnings small.
     private static let splitCountMax = 20, splitColumnCountMax = 8, pathLengthMax = 120
@@ -19,7 +26,14 @@ extension LakeHead {
     }
 
     public var gapWarning: String? {
-        missingCount.flatMap { $0 > 0 ? "It lacks \($0) offsets, which left the topic before they were read." : nil }
+        let missing = missingCount.flatMap {
+            $0 > 0 ? "It lacks \($0) offsets, which left the topic before they were read." : nil
+        }
+        let compacted =
+            "It was behind for longer than delete.retention.ms, so compaction may have taken deletions before they were "
+            + "read, and deleted keys may look present. Raise that setting, and rebuild the table."
+        let sentences = [missing, gaps.contains(where: \.isCompacted) ? compacted : nil].compactMap(\.self)
+        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
     }
 
     /// All reasons why a sum over the table may be partial.

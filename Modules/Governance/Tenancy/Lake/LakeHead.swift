@@ -21,6 +21,9 @@ public struct LakeHead: Row, Hashable {
 
     /// Records that left the topic before a worker had read them.
     public struct Gap: Codable, Hashable, Sendable {
+        /// The `cause` of a gap that lacks only some of its records, which may have been tombstones.
+        public static let compactedCause = "compacted"
+
         public var partition: Int32
         /// The first missing offset, and the first one after the gap.
         public var from, to: Int64
@@ -30,6 +33,8 @@ public struct LakeHead: Row, Hashable {
         public init(partition: Int32, from: Int64, to: Int64, cause: String, at: Timestamp) {
             (self.partition, self.from, self.to, self.cause, self.at) = (partition, from, to, cause, at)
         }
+
+        public var isCompacted: Bool { cause == Self.compactedCause }
     }
 
     /// Iceberg's `table-uuid`.
@@ -68,7 +73,7 @@ public struct LakeHead: Row, Hashable {
     public var custody = LakeCustody()
     public var current: LakeCurrent?
     public var gaps: [Gap] = []
-    /// The offsets of all gaps so far, of which `gaps` has the latest.
+    /// The offsets of all gaps so far, except compacted ones. `gaps` has only the latest.
     public var missingCount: Int64?
     /// An abridged copy of what its snapshot says; nil if its topic has lost none of its rows.
     public var lostRows: LostRows?

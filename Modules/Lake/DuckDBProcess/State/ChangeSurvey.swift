@@ -15,6 +15,9 @@ public struct ChangeSurvey: Sendable {
     public private(set) var skippedCount = 0
     /// By source table.
     public private(set) var marks: [String: SourceMarks]
+    /// By a digest of the names of their fields, when the last change event with such a key came, and the last with
+    /// such a row of JSON text. They are milliseconds since 1970.
+    public private(set) var keyTimes: [String: Int64] = [:], rowTimes: [String: Int64] = [:]
 
     public init(marks: [String: SourceMarks] = [:]) { self.marks = marks }
 
@@ -24,7 +27,16 @@ public struct ChangeSurvey: Sendable {
             "SELECT to_json({skipped:count(*)}) FROM \(rows) WHERE op IS NULL AND mark IS DISTINCT FROM 'truncate'",
             "SELECT to_json({origin:origin,mark:mark,stamps:array_to_string(max(stamp,\(SourceMarks.countMax)),',')}) FROM \(rows) "
                 + "WHERE mark IS NOT NULL GROUP BY origin,mark ORDER BY origin LIMIT 10000",
+            timesOfNames(of: "key", in: rows), timesOfNames(of: "row", in: rows),
         ]
+    }
+
+    /// Only the latest two sets of names tell when the fields last changed.
+    private static func timesOfNames(of part: String, in rows: String) -> String {
+        let digest = "left(md5(list_sort(try(\(part)_names::JSON::VARCHAR[]))::VARCHAR),12)"
+        return "SELECT to_json({\(part)_digest:digest,latest:max(latest)}) FROM (SELECT max(\"time\") AS latest,"
+            + "\(digest) AS digest FROM \(rows) WHERE op IS NOT NULL AND \(part)_names<>'[]' GROUP BY \(part)_names) "
+            + "GROUP BY digest ORDER BY max(latest) DESC LIMIT 2"
     }
 
     /// Takes a line that `statements` have printed.
@@ -35,6 +47,9 @@ public struct ChangeSurvey: Sendable {
             changeCounts[slot] += number("changes") ?? 0
             keyCounts[slot] += number("keys") ?? 0
         }
+        let latest = number("latest").map { Int64($0) }
+        if let digest = line["key_digest"]?.stringValue { keyTimes[digest] = latest }
+        if let digest = line["row_digest"]?.stringValue { rowTimes[digest] = latest }
         guard let origin = line["origin"]?.stringValue,
             let kind = line["mark"]?.stringValue.flatMap(SourceMarks.Kind.init)
         else { return }

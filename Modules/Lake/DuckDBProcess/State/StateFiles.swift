@@ -4,7 +4,7 @@ public import Primitives
 import Text
 
 /// Computes the files of a current state. A *basis* has the changes on which the state rests: the last one of each key,
-/// also if that is a delete, and those that supply the values which it lacks.
+/// also if that is a delete, those that supply the values which it lacks, and the evidence of `KeyReview`.
 ///
 /// Rows are streamed, and only their bookkeeping is held in memory.
 /// - SeeAlso: docs/contributing/decisions/0062-current-state.md
@@ -58,21 +58,23 @@ public struct StateFiles: Sendable {
     )
         async throws(DuckDBFault) -> WrittenFile
     {
-        let floors = marks.sorted { $0.key < $1.key }.map { origin, marks in
-            " AND (origin IS DISTINCT FROM \(SQL.literal(origin)) OR stamp::HUGEINT>="
-                + "CASE op WHEN 'r' THEN \(marks.floors.ofSnapshots) ELSE \(marks.floors.ofChanges) END)"
-        }.joined()
-        let place = "gen::HUGEINT*\(Int128(1) << 65)+\"off\"::HUGEINT*2"
+        let inputs = inputs(changes, basis, slots: slots, marks: marks)
+        let verdicts = try await review(inputs, reading: basis + changes)
+        let judged = verdicts.map {
+            "FROM read_csv(\(SQL.literal($0.path)),auto_detect=false,hive_partitioning=false,columns=\(KeyReview.columns))"
+        }
+        let valid = judged == nil ? "every" : "every ANTI JOIN (FROM verdicts WHERE is_ignored) USING (part,place)"
+        let kept =
+            judged == nil
+            ? "SELECT *,age AS rank,NULL::BOOL AS is_unexplained FROM needed"
+            : "SELECT *,coalesce(age,2) AS rank FROM needed FULL JOIN (FROM verdicts WHERE is_kept) USING (part,place)"
         // A delete keeps no value, not even its key, because it outlasts its row in the history.
         let values = layout.schema.fields.map { "CASE WHEN op<>'d' THEN c\($0.id) END AS c\($0.id)" }.joined(
             separator: ",")
         let query = """
-            WITH known AS NOT MATERIALIZED (SELECT *,\(place) AS place FROM \(rows(in: basis, slots))\(floors)),
-            fresh AS NOT MATERIALIZED (SELECT *,\(place)+1 AS place FROM \(rows(in: changes, slots))\(floors)),
-            every AS NOT MATERIALIZED (FROM known UNION ALL FROM fresh),
-            touched AS MATERIALIZED (SELECT DISTINCT hash FROM fresh),
+            \(inputs),\(judged.map { "verdicts AS MATERIALIZED (\($0))," } ?? "")
             runs AS (SELECT hash,part,op,to_json(lacks)::VARCHAR AS holes,max(place) AS place,max(stamp) AS stamp
-              FROM every SEMI JOIN touched USING (hash) GROUP BY ALL),
+              FROM \(valid) SEMI JOIN touched USING (hash) GROUP BY ALL),
             steady AS (SELECT * REPLACE (max(stamp) OVER (PARTITION BY hash,part ORDER BY place) AS stamp) FROM runs),
             ranked AS MATERIALIZED (
               SELECT *,row_number() OVER (PARTITION BY hash ORDER BY stamp DESC,part DESC,place DESC) AS age FROM steady),
@@ -82,36 +84,63 @@ public struct StateFiles: Sendable {
             donors AS (SELECT hash,hole,CASE WHEN arg_min(fills,age) FILTER (fills OR op<>'u')
               THEN min(age) FILTER (fills) ELSE 1 END AS age FROM offers GROUP BY hash,hole),
             gifts AS (SELECT hash,age,list(hole) AS gift FROM donors GROUP BY hash,age),
-            kept AS (SELECT part,place,stamp AS settled,age,gift FROM ranked LEFT JOIN gifts USING (hash,age)
-              WHERE age=1 OR gift IS NOT NULL)
-            SELECT CASE WHEN age IS NULL THEN incomplete WHEN age=1 AND gift IS NOT NULL THEN true END AS incomplete,
-              hash,slot,part,gen,"off",epoch_day,coalesce(settled,stamp) AS stamp,op,origin,mark,lacks,
-              CASE WHEN age IS NULL THEN gives WHEN age>1 THEN gift END AS gives,\(values)
-            FROM every LEFT JOIN kept USING (part,place) WHERE age IS NOT NULL OR hash NOT IN (FROM touched)
+            needed AS (SELECT part,place,stamp AS settled,age,gift FROM ranked LEFT JOIN gifts USING (hash,age)
+              WHERE age=1 OR gift IS NOT NULL),
+            kept AS (\(kept)),
+            found AS (SELECT *,\(layout.unsent.worthKeeping("gift")) AS worth
+              FROM every LEFT JOIN kept USING (part,place) WHERE rank IS NOT NULL OR hash NOT IN (FROM touched)),
+            next AS (SELECT * REPLACE (
+                CASE WHEN rank IS NULL THEN incomplete WHEN rank=1 AND worth IS NOT NULL THEN true END AS incomplete,
+                coalesce(settled,stamp) AS stamp,
+                CASE WHEN rank IS NULL THEN gives WHEN rank>1 THEN coalesce(worth,[]) END AS gives,
+                CASE WHEN rank IS NULL THEN nulled
+                  WHEN list_bool_or(list_transform(worth,lambda hole:\(UnsentValues.isNull("hole")))) THEN true END AS nulled,
+                CASE WHEN rank IS NULL THEN displaced WHEN is_unexplained THEN true END AS displaced)
+              FROM found WHERE rank IS NULL OR rank=1 OR worth IS NOT NULL OR is_unexplained IS NOT NULL)
+            SELECT incomplete,hash,slot,part,gen,"off",epoch_day,stamp,op,origin,mark,lacks,gives,nulled,displaced,
+              CASE WHEN op<>'d' AND gives IS NULL THEN "time" END AS "time",tx,committed,
+              NULL::VARCHAR AS key_names,NULL::VARCHAR AS row_names,\(values) FROM next
             """
-        return try await parquet.copy(Self.oneLine(query), reading: basis + changes, schema: layout.changeSchema)
+        return try await parquet.copy(
+            Self.oneLine(query), reading: basis + changes + (verdicts.map { [$0] } ?? []), schema: layout.changeSchema)
+    }
+
+    /// The beginning of a query, whose `every` has the changes that no truncate or snapshot has ended.
+    private func inputs(
+        _ changes: [UnnamedFile], _ basis: [UnnamedFile], slots: Range<Int>, marks: [String: SourceMarks]
+    ) -> String {
+        let floors = marks.sorted { $0.key < $1.key }.map { origin, marks in
+            " AND (origin IS DISTINCT FROM \(SQL.literal(origin)) OR stamp::HUGEINT>="
+                + "CASE op WHEN 'r' THEN \(marks.floors.ofSnapshots) ELSE \(marks.floors.ofChanges) END)"
+        }.joined()
+        let place = "gen::HUGEINT*\(Int128(1) << 65)+\"off\"::HUGEINT*2"
+        return """
+            WITH known AS NOT MATERIALIZED (SELECT *,\(place) AS place FROM \(rows(in: basis, slots))\(floors)),
+            fresh AS NOT MATERIALIZED (SELECT *,\(place)+1 AS place FROM \(rows(in: changes, slots))\(floors)),
+            every AS NOT MATERIALIZED (FROM known UNION ALL FROM fresh),
+            touched AS MATERIALIZED (SELECT DISTINCT hash FROM fresh)
+            """
+    }
+
+    /// The verdicts of `KeyReview`; nil if there are none.
+    private func review(_ inputs: String, reading files: [UnnamedFile]) async throws(DuckDBFault) -> UnnamedFile? {
+        guard layout.after != nil else { return nil }
+        let query = KeyReview.query(image: layout.schema.fields.map { "c\($0.id)" }.joined(separator: ","))
+        let keys = try await parquet.values(of: [Self.oneLine("\(inputs),\(query)")], reading: files)
+        let verdicts = keys.flatMap { KeyReview($0).verdicts.utf8 }
+        guard !verdicts.isEmpty else { return nil }
+        return try UnnamedFile(verdicts, in: parquet.folder)
     }
 
     /// The rows that readers see.
     public func state(of basis: UnnamedFile) async throws(DuckDBFault) -> WrittenFile {
         let all = SQL.rows(of: [basis.path], as: layout.changeSchema.fields)
         var rows = "(FROM \(all) WHERE op<>'d' AND gives IS NULL)"
-        var values: [Int: String] = [:]
-        var gifts: [String] = []
-        for id in layout.largeFields.map(\.id) {
-            if layout.isSchemaless {
-                gifts.append("json_group_object(hole,\(StateLayout.member("hole", of: "c\(id)"))) AS g\(id)")
-                values[id] = "CASE WHEN g\(id) IS NULL THEN c\(id) ELSE json_merge_patch(c\(id),g\(id))::VARCHAR END"
-            } else {
-                gifts.append(
-                    "any_value(CASE WHEN hole='\(id)' THEN c\(id) END) AS g\(id),bool_or(hole='\(id)') AS has\(id)")
-                values[id] = "CASE WHEN has\(id) THEN g\(id) ELSE c\(id) END"
-            }
-        }
+        let (gifts, values) = layout.unsent.filling
         if !gifts.isEmpty {
             rows +=
                 " LEFT JOIN (SELECT hash,\(gifts.joined(separator: ",")) FROM (SELECT *,unnest(gives) AS hole FROM \(all) "
-                + "WHERE gives IS NOT NULL) GROUP BY hash) USING (hash)"
+                + "WHERE gives IS NOT NULL) WHERE NOT \(UnsentValues.isNull("hole")) GROUP BY hash) USING (hash)"
         }
         let columns = layout.schema.fields.map { "\(values[$0.id] ?? "c\($0.id)") AS \(SQL.name($0.name))" }
         return try await parquet.copy(
@@ -121,12 +150,12 @@ public struct StateFiles: Sendable {
     // MARK: Retention
 
     /// The places of the history's rows before a day from which the same state follows. A delete is among them only if
-    /// it has overruled a row of a later day.
+    /// it is void, or has overruled a row of a later day.
     public func needs(of basis: [UnnamedFile], before day: Int) async throws(DuckDBFault) -> WrittenFile {
         let fields = StateLayout.bookkeeping.fields.filter { ["part", "gen", "off", "epoch_day"].contains($0.name) }
         let query =
             "SELECT part,gen,\"off\",epoch_day FROM \(bookkeeping(in: basis)) WHERE epoch_day<\(day) AND "
-            + "(op<>'d' OR stamp::HUGEINT>=(epoch_day+1)::HUGEINT*86400000000*\(StateLayout.stampFactor))"
+            + "(op<>'d' OR gives IS NOT NULL OR stamp::HUGEINT>=(epoch_day+1)::HUGEINT*86400000000*\(StateLayout.stampFactor))"
         return try await parquet.copy(query, reading: basis, schema: IcebergSchema(fields: fields))
     }
 

@@ -5,19 +5,29 @@ public import Iceberg
 ///
 /// - SeeAlso: docs/contributing/decisions/0062-current-state.md
 public struct StateLayout: Sendable {
-    /// The column that has a value in the rows with a placeholder that no earlier change fills.
-    public static let incompleteID = 1 << 29
+    /// The columns of the basis whose statistics tell where the state may be wrong.
+    public enum Tally: String, CaseIterable, Sendable {
+        case incomplete, nulled, displaced, time
+
+        public var id: Int {
+            guard let field = StateLayout.bookkeeping.fields.first(where: { $0.name == rawValue }) else {
+                preconditionFailure("the basis has no column \(self)")
+            }
+            return field.id
+        }
+    }
 
     /// The columns that each change has beside those of the state. docs/contributing/formats/iceberg.md describes them.
     public static let bookkeeping: IcebergSchema = {
-        let first = incompleteID
+        let first = 1 << 29
         func names(_ number: Int) -> IcebergType {
             .list(IcebergField(id: first + 100 + number, name: "element", type: .string))
         }
         let types: KeyValuePairs<String, IcebergType> = [
             "incomplete": .boolean, "hash": .binary, "slot": .int, "part": .int, "gen": .int, "off": .long,
             "epoch_day": .int, "stamp": .decimal(precision: 38, scale: 0), "op": .string, "origin": .string,
-            "mark": .string, "lacks": names(0), "gives": names(1),
+            "mark": .string, "lacks": names(0), "gives": names(1), "nulled": .boolean, "displaced": .boolean,
+            "time": .long, "tx": .long, "committed": .long, "key_names": .string, "row_names": .string,
         ]
         return IcebergSchema(
             fields: types.enumerated().map { IcebergField(id: first + $0, name: $1.key, type: $1.value) })
@@ -25,10 +35,9 @@ public struct StateLayout: Sendable {
 
     /// A stamp is a time in microseconds times this, plus the position in the database's log.
     static let stampFactor = "10000000000000000000"
-    /// What Debezium sends for a large value that an update did not touch.
-    private static let placeholder = "__debezium_unavailable_value"
-    /// Java's `UUID.nameUUIDFromBytes` of that, which stands in an array of UUIDs.
-    private static let uuidPlaceholder = "b68a35a7-17ad-35b3-af2a-ae46edb4545a"
+    /// The field by which Debezium's `ExtractNewRecordState` marks a delete in a flattened event.
+    private static let deletedName = "__deleted"
+    private static let absent = "NULL::VARCHAR"
 
     public let history: IcebergSchema
     /// Its fields keep the ids that they have in the history.
@@ -36,6 +45,7 @@ public struct StateLayout: Sendable {
     /// Nil unless the topic is a change stream.
     public let after: IcebergField?
     private let valueFields: [IcebergField]
+    let unsent: UnsentValues
     private let keyHash: String
     /// The comment of the hashes' column, which tells their secret apart.
     public let hashNote: String
@@ -63,6 +73,10 @@ public struct StateLayout: Sendable {
         } else {
             schema = IcebergSchema(fields: row.map { [$0] } ?? history.fields.filter { !hidden.contains($0.id) })
         }
+        let wholeValue = valueFields.isEmpty ? field("_value") : nil
+        let document = row ?? wholeValue
+        unsent = UnsentValues(
+            fields: row == nil ? valueFields : schema.fields, document: document?.type == .string ? document : nil)
     }
 
     /// The state's columns are named by their ids here, so that none clashes with the bookkeeping.
@@ -72,40 +86,63 @@ public struct StateLayout: Sendable {
                 + schema.fields.map { IcebergField(id: $0.id, name: "c\($0.id)", type: $0.type) })
     }
 
-    /// Whether the source's row is one JSON text.
-    var isSchemaless: Bool { after?.type == .string }
-
-    /// The columns in which a placeholder can stand.
-    var largeFields: [IcebergField] { after == nil ? [] : schema.fields.filter { isPlaceholder($0) != nil } }
-
     /// A query of the changes that these rows of the history are. `op` is null in one that cannot be applied.
     func changes(in rows: String) -> String {
-        let isSnapshot = "op='r' AND \(source("snapshot")) IS DISTINCT FROM 'incremental'"
         let table = ["db", "schema", "table"].map(source).joined(separator: ",")
-        let hasContent = (["_error IS NULL"] + valueFields.map { "\(SQL.name($0.name)) IS NOT NULL" }).joined(
-            separator: " OR ")
-        let operation =
-            after == nil
-            ? "WHEN \(hasContent) THEN 'c'"
-            : "WHEN op='d' THEN 'd' WHEN \"after\" IS NULL THEN NULL WHEN \(isSnapshot) THEN 'r' "
-                + "WHEN op IN ('c','r') THEN 'c' WHEN op='u' THEN 'u'"
         let hasKey = "coalesce(octet_length(\(keyHash)),0)>1"
         let mark =
             "CASE WHEN op='t' THEN 'truncate' WHEN op='r' AND \(source("snapshot")) LIKE 'first%' THEN 'first' "
             + "WHEN op='r' AND \(source("snapshot")) LIKE 'last%' THEN 'last' END"
-        let bookkeeping = [
+        // An update has no former row unless the table has REPLICA IDENTITY FULL.
+        let holes = unsent.holes(of: value, mayHideValues: after == nil ? nil : "op='u' AND \"before\" IS NULL")
+        let rowNames = unsent.document.map { ofChangeEvent(Self.names(in: value($0))) } ?? "NULL"
+        let bookkeeping: [String] = [
             "NULL", keyHash, "CASE WHEN \(hasKey) THEN ('0x'||left(hex(\(keyHash)),3))::INT END", "_partition",
             generation,
             "_offset", "floor(epoch_ms(_timestamp)/86400000)", stamp,
             "CASE WHEN NOT \(hasKey) THEN NULL WHEN _tombstone THEN 'd' \(operation) END",
             after == nil ? "NULL" : "CASE WHEN op IS NOT NULL THEN left(md5(concat_ws('.',\(table))),12) END",
-            after == nil ? "NULL" : mark, lacks, "NULL",
+            after == nil ? "NULL" : mark, holes, "NULL", "NULL", "NULL", ofChangeEvent("epoch_ms(_timestamp)"),
+            "try_cast(\(source("txId")) AS BIGINT)", "try_cast(\(source("ts_ms")) AS BIGINT)", ofChangeEvent(keyNames),
+            rowNames,
         ]
-        let columns = zip(bookkeeping + schema.fields.map(value), changeSchema.fields).map {
+        let columns = zip(bookkeeping + schema.fields.map(newOrDeletedValue), changeSchema.fields).map {
             "(\($0))::\(SQL.type($1.type)) AS \(SQL.name($1.name))"
         }
         return "SELECT \(columns.joined(separator: ",")) FROM \(rows)"
     }
+
+    /// The cases that give `op` for a record with a key and a value.
+    private var operation: String {
+        guard after == nil else {
+            return "WHEN op='d' THEN 'd' WHEN \"after\" IS NULL THEN NULL WHEN op IN ('c','u') THEN op "
+                + "WHEN op='r' THEN CASE \(source("snapshot")) WHEN 'incremental' THEN 'u' ELSE 'r' END"
+        }
+        let hasContent = ["_error IS NULL"] + valueFields.map { "\(SQL.name($0.name)) IS NOT NULL" }
+        return "WHEN \(deletedFlag)='true' THEN 'd' WHEN \(hasContent.joined(separator: " OR ")) THEN 'u'"
+    }
+
+    /// As text, and null unless the record is a flattened event.
+    private var deletedFlag: String {
+        let name = Self.deletedName
+        guard let json = unsent.document.map(value) else {
+            return valueFields.contains { $0.name == name } ? "\(name)::VARCHAR" : Self.absent
+        }
+        return "(CASE WHEN contains(\(json),'\"\(name)\"') THEN try(\(json)->>'\(name)') END)"
+    }
+
+    /// Other topics may have keys and values of many shapes, but all rows of a database's table have one.
+    private func ofChangeEvent(_ value: String) -> String {
+        "CASE WHEN \(after == nil ? deletedFlag : "op") IS NOT NULL THEN \(value) END"
+    }
+
+    /// Spares the usual key with one field from being parsed.
+    private var keyNames: String {
+        "CASE WHEN contains(_key,',') THEN \(Self.names(in: "_key")) "
+            + "WHEN starts_with(_key,'{') THEN '[\"'||split_part(_key,'\"',2)||'\"]' END"
+    }
+
+    private static func names(in json: String) -> String { "try(to_json(json_keys(\(json)))::VARCHAR)" }
 
     /// Debezium's own clock gives the order in which it has sent its events, also in a replay. A tombstone has no such
     /// time, and takes that of the delete event before it.
@@ -124,48 +161,23 @@ public struct StateLayout: Sendable {
     private func source(_ name: String) -> String {
         let type = history.fields.first { $0.name == "source" }?.type
         if type == .string { return "try(\"source\"->>'\(name)')" }
-        return type?.children.contains { $0.name == name } == true ? "\"source\"['\(name)']::VARCHAR" : "NULL::VARCHAR"
+        return type?.children.contains { $0.name == name } == true ? "\"source\"['\(name)']::VARCHAR" : Self.absent
     }
 
     private func value(_ field: IcebergField) -> String {
         after == nil || after == field ? SQL.name(field.name) : "\"after\"[\(SQL.literal(field.name))]"
     }
 
-    /// The columns that have a placeholder: their ids, or without a schema their names.
-    private var lacks: String {
-        let text = Self.placeholder
-        if isSchemaless {
-            let bytes = "to_base64('\(text)'::BLOB)"
-            let forms = [
-                "'\(text)'", bytes, "['\(text)']", "[\(bytes)]", "['\(Self.uuidPlaceholder)']", "\(Array(text.utf8))",
-            ]
-            let list = forms.map { "to_json(\($0))::VARCHAR" }.joined(separator: ",")
-            return
-                "nullif(try(list_filter(json_keys(\"after\"),lambda n:\(Self.member("n", of: "\"after\""))::VARCHAR IN (\(list)))),[])"
+    /// A delete has the values of the row that it names, if it is from PostgreSQL, which has deferrable keys.
+    private func newOrDeletedValue(_ field: IcebergField) -> String {
+        guard let after, let before = history.fields.first(where: { $0.name == "before" }) else { return value(field) }
+        let hasField = before.type.children.contains {
+            $0.name == field.name && SQL.type($0.type) == SQL.type(field.type)
         }
-        let tests = largeFields.compactMap { field in
-            isPlaceholder(field).map { "CASE WHEN \($0) THEN '\(field.id)' END" }
+        guard source("lsn") != Self.absent, hasField || after == field && before.type == .string else {
+            return value(field)
         }
-        return tests.isEmpty ? "NULL" : "string_split(nullif(concat_ws(',',\(tests.joined(separator: ","))),''),',')"
-    }
-
-    /// By a JSON pointer, which can spell any name.
-    static func member(_ name: String, of json: String) -> String {
-        "json_extract(\(json),'/'||replace(replace(\(name),'~','~0'),'/','~1'))"
-    }
-
-    private func isPlaceholder(_ field: IcebergField) -> String? {
-        let text = Self.placeholder
-        let value = value(field)
-        switch (field.type, field.type.children.first?.type) {
-        // The second is an hstore as JSON.
-        case (.string, _): return "\(value) IN ('\(text)','{\"\(text)\":\"\(text)\"}')"
-        case (.binary, _): return "\(value)='\(text)'::BLOB"
-        case (.list, .string?): return "\(value) IN (['\(text)'],['\(Self.uuidPlaceholder)'])"
-        case (.list, .binary?): return "\(value)=['\(text)'::BLOB]"
-        case (.list, .int?), (.list, .long?): return "\(value)=\(Array(text.utf8))"
-        case (.map, .string?): return "map_contains(\(value),'\(text)')"
-        default: return nil
-        }
+        let former = hasField ? "\"before\"[\(SQL.literal(field.name))]" : "\"before\""
+        return "CASE WHEN op='d' AND \(source("lsn")) IS NOT NULL THEN \(former) ELSE \(value(field)) END"
     }
 }

@@ -34,6 +34,8 @@ final class RowComposer {
     let row = Row()
     var valuePlaces = ValuePlaces.all
     private(set) var refusal: SchemaRefusal?
+    /// The `SourceSchema.rowDigest` of the last record.
+    private(set) var rowDigest: UInt32?
     private let line: LineBuffer
     private let plans: TablePlans
     private let keys: Keys
@@ -137,6 +139,7 @@ final class RowComposer {
 
     private func begin(_ record: Record) {
         row.begin()
+        rowDigest = nil
         line.append("{")
         let microseconds = Self.day(ifValid: record.timestamp) == nil ? 0 : record.timestamp.rawValue * 1_000
         write(keys.partition, Int64(partition))
@@ -294,6 +297,7 @@ final class RowComposer {
         if let field = bound.retypedField { row.error = "'\(field)' has another type than its column." }
         if !value.isAssumed { write(typeOf: bound, isDoubtful: false) }
         row.paths = bound.plan.paths
+        rowDigest = value.source.rowDigest
         let start = line.count
         if bound.isRecord {
             try walk(value, by: bound, from: bound.root)

@@ -19,6 +19,10 @@ final class SourceSchema {
     private(set) var isAllBytes = false
     /// For a change event, the names that its rows can have.
     private(set) var rowColumns: [String]?
+    /// For a change event in an envelope or flattened, a digest of the names that the schema gives to its row's columns.
+    private(set) lazy var rowDigest = namesOfRow.map {
+        CRC32C.checksum(of: Array($0.sorted().joined(separator: "\n").utf8))
+    }
     private var title: String?
     /// By variant, for as long as the table's schema stays as it is.
     var bindings: [Int: Result<BoundPlan, SchemaRefusal>] = [:]
@@ -63,6 +67,26 @@ final class SourceSchema {
     func node(of variant: Int) -> Int {
         if format == .protobuf { return variant }
         return branches == nil ? root : plan.members[plan.nodes[root].members.lowerBound + variant].node
+    }
+
+    private var namesOfRow: [String]? {
+        /// Without those that only a later version has.
+        func fields(of index: Int) -> [(name: String, node: Int)] {
+            let node = plan.nodes[index]
+            let members = plan.members[node.members]
+            if case .transparent = node.kind { return members.flatMap { fields(of: $0.node) } }
+            guard node.kind.isRecord else { return [] }
+            return members.filter { $0.constant == nil }.map { (plan.names[$0.name].own, $0.node) }
+        }
+        guard branches == nil, !plan.nodes.isEmpty else { return nil }
+        let top = fields(of: root)
+        let names = top.map(\.name)
+        if names.contains("__deleted") { return names }
+        guard Set(names).isSuperset(of: ["before", "op", "source"]),
+            let after = top.first(where: { $0.name == "after" })
+        else { return nil }
+        let row = fields(of: after.node).map(\.name)
+        return row.isEmpty ? nil : row
     }
 
     func typeName(of variant: Int) -> String? {

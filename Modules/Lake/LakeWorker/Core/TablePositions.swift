@@ -135,7 +135,7 @@ extension LakeHead {
     private static let gapCountMax = 50
 
     package mutating func note(_ found: [Gap]) {
-        missingCount = found.reduce(missingCount ?? 0) { $0.clampedPlus($1.to - $1.from) }
+        missingCount = found.filter { !$0.isCompacted }.reduce(missingCount ?? 0) { $0.clampedPlus($1.to - $1.from) }
         gaps = (gaps + found).suffix(Self.gapCountMax)
     }
 }

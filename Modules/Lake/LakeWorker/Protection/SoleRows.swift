@@ -96,7 +96,7 @@ struct SoleRows {
             guard round.topic.partitions.indices.contains(index) else { return marks }
             let log = round.topic.partitions[index]
             if let error = log.error { throw error }
-            let gapEnds = round.head.gaps.filter { Int($0.partition) == index }.map(\.to)
+            let gapEnds = round.head.gaps.filter { Int($0.partition) == index && !$0.isCompacted }.map(\.to)
             let start = gapEnds.reduce(log.logStartOffset.rawValue, max)
             let wanted = own.map(\.offset).filter { start <= $0 && $0 < log.lastStableOffset.rawValue }
             let present = try await round.offsets(among: wanted, of: index)

@@ -38,7 +38,7 @@ struct Intake {
         var obstacle: (any Error)? = partitions.lazy.compactMap(\.error).first
         if let obstacle, committed.count == 0 { throw obstacle }
         var positions = committed
-        let gaps = positions.align(with: partitions, at: round.wallClock)
+        var gaps = positions.align(with: partitions, at: round.wallClock)
         if memory.reading.goal == nil, obstacle == nil {
             memory.reading.goal = .init(time: round.began, setAt: round.now, ends: partitions.map(\.highWatermark))
         }
@@ -58,8 +58,9 @@ struct Intake {
         guard slice.positions != committed else {
             return try await conclude(at: committed, isCut: false, obstacle, by: nil)
         }
+        gaps += compactedGaps(in: slice, after: positions)
         let change = try await change(adding: slice, by: writer)
-        try await conclude(at: slice.positions, isCut: slice.isCut, obstacle) { [slice] progress in
+        try await conclude(at: slice.positions, isCut: slice.isCut, obstacle) { [slice, gaps] progress in
             try await round.commit(change, positions: slice.positions, readByteCount: slice.readByteCount) { head in
                 if !gaps.isEmpty { head.note(gaps) }
                 head.errorCount += Int64(slice.errorCount)
@@ -156,6 +157,9 @@ struct Intake {
         var change = TableChange()
         if round.head.metadataFile == nil || schema.fields != base.metadata.schema.fields { change.schema = schema }
         change.summary = maskSummary(of: writer, after: base)
+        var rowFields = FieldChange(base.summary[FieldChange.summaryKey])
+        rowFields.note(slice.rowTimes)
+        change.summary[FieldChange.summaryKey] = rowFields.text
         for (day, lines) in slice.linesByDay.sorted(by: { $0.key < $1.key }) {
             let source = try round.tools.parquet.file(ofLines: lines)
             do {
@@ -238,8 +242,7 @@ struct Intake {
         tools.count(slice.readByteCount, in: MetricCatalogue.lakeReadBytes)
         for gap in gaps {
             tools.log.warning(
-                "table \(name) lacks offsets \(gap.from) to \(gap.to - 1) of partition \(gap.partition), which were "
-                    + "deleted before they were read", limitedBy: "lake gap")
+                "table \(name) \(gap.problem), which were deleted before they were read", limitedBy: "lake gap")
         }
         if let refusal = slice.refusal {
             tools.log.warning("table \(name) has no columns for a schema: \(refusal)", limitedBy: "lake schema")

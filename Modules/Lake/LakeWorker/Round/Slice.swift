@@ -34,6 +34,10 @@ struct Slice {
     private var daysByPartition: [Int: Set<Int>] = [:]
     private var lineByteCount = 0
     private(set) var (recordCount, errorCount, readByteCount) = (0, 0, 0)
+    /// By partition, for those that have been read.
+    private(set) var recordCounts: [Int: Int] = [:]
+    /// Like `WrittenRows.rowTimes`.
+    private(set) var rowTimes: [String: Int64] = [:]
     private(set) var refusal: SchemaRefusal?
     /// The topics that its dead letters name.
     private var origins: Set<String> = []
@@ -140,6 +144,7 @@ struct Slice {
     {
         let (bytes, first) = (SharedBytes(joining: batches.map(\.bytes)), positions[index].offset)
         var hasRoom: Bool { !isFull && daysByPartition[index, default: []].count < Self.dayCountOfPartitionMax }
+        recordCounts[index] = recordCounts[index] ?? 0
         defer {
             let taken = batches.filter {
                 $0.header.nextOffset > first && $0.header.nextOffset <= positions[index].offset
@@ -161,6 +166,8 @@ struct Slice {
             daysByPartition[index, default: []].formUnion(days)
             for day in rows.days { append(day) }
             (recordCount, errorCount) = (recordCount + rows.recordCount, errorCount + rows.errorCount)
+            recordCounts[index, default: 0] += rows.recordCount
+            rowTimes.merge(rows.rowTimes, uniquingKeysWith: max)
             refusal = rows.refusal ?? refusal
             origins.formUnion(rows.watchedValues)
             if case .complete = rows.end { break }

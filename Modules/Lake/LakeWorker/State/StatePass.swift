@@ -58,6 +58,7 @@ final class StatePass {
         }
         let isLast = taken.count == pending.count
         if isLast { progress.offsets = positions.nextOffsets }
+        progress.rowFields = FieldChange(history.summary[FieldChange.summaryKey])
         self.base = base
         self.engine = engine
         self.progress = progress
@@ -142,8 +143,8 @@ final class StatePass {
                 ]
             }
         }
-        let newBasis = try await upload(
-            folded, folded.columns.filter { $0.fieldID == StateLayout.incompleteID }, for: base.basis)
+        let tallies = StateLayout.Tally.allCases.map(\.id)
+        let newBasis = try await upload(folded, folded.columns.filter { tallies.contains($0.fieldID) }, for: base.basis)
         let newState = try await upload(state, state.columns, for: base.served)
         basis.added += newBasis
         served.added += newState
@@ -155,6 +156,8 @@ final class StatePass {
         served.schema = engine.layout.schema
         served.removed = base.served.files.filter { replaced.contains($0.day) }
         basis.removed = base.basis.files.filter { replaced.contains($0.day) }
+        progress.keyFields.note(survey.keyTimes)
+        progress.jsonFields.note(survey.rowTimes)
         basis.summary = progress.summary
         try await round.commitState(served: served, basis: basis, on: base) { state in
             state.skippedCount += Int64(survey.skippedCount)

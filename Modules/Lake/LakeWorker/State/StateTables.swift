@@ -13,12 +13,33 @@ struct StateTables {
     let served, basis: IcebergTable
 
     var progress: StateProgress { StateProgress(summary: basis.summary) }
+
+    /// The basis's rows that have a value in this column.
+    func count(_ tally: StateLayout.Tally) throws -> Int64 {
+        let id = tally.id
+        return try basis.files.reduce(0) { try $0 + Int64($1.filledCounts(of: [id])[0]) }
+    }
+
+    /// Nil if there are none.
+    func doubts() throws -> StateDoubts? {
+        var doubts = StateDoubts()
+        doubts.displacedCount = try count(.displaced)
+        doubts.nulledCount = try count(.nulled)
+        let id = StateLayout.Tally.time.id
+        if let oldest = basis.files.compactMap({ $0.range(ofLong: id)?.lowerBound }).min() {
+            let progress = progress
+            doubts.hasFormerKeys = progress.keyFields.isAfter(oldest)
+            doubts.hasFormerColumns = progress.jsonFields.isAfter(oldest) || progress.rowFields.isAfter(oldest)
+        }
+        return doubts == StateDoubts() ? nil : doubts
+    }
 }
 
 /// How much of the history a basis has. It is stored in the summary of the basis's snapshot.
 struct StateProgress {
     private static let rulesKey = "myelin.state-rules", versionKey = "myelin.history-version"
     private static let offsetsKey = "myelin.history-offsets"
+    private static let keyFieldsKey = "myelin.key-fields", jsonFieldsKey = "myelin.json-row-fields"
 
     /// A basis with other rules is computed again.
     var rules: String
@@ -26,23 +47,30 @@ struct StateProgress {
     var version = 0
     /// It has all rows below these offsets, which merged files repeat. Empty until it has had the whole history once.
     var offsets: [Int64] = []
+    /// Of its keys, of its rows without a schema, and the history's of those with one.
+    var keyFields = FieldChange(), jsonFields = FieldChange(), rowFields = FieldChange()
 
     /// The first number is the version of the basis's format.
     init(_ layout: StateLayout, generation: Int) {
-        rules = "1 \(generation) \(layout.after?.id ?? 0) \(layout.hashNote)"
+        rules = "2 \(generation) \(layout.after?.id ?? 0) \(layout.hashNote)"
     }
 
     init(summary: [String: String]) {
         rules = summary[Self.rulesKey] ?? ""
         version = summary[Self.versionKey].flatMap { Int($0) } ?? 0
         offsets = summary[Self.offsetsKey]?.split(separator: ",").compactMap { Int64($0) } ?? []
+        keyFields = FieldChange(summary[Self.keyFieldsKey])
+        jsonFields = FieldChange(summary[Self.jsonFieldsKey])
+        rowFields = FieldChange(summary[FieldChange.summaryKey])
     }
 
     var summary: [String: String] {
         [
             Self.rulesKey: rules, Self.versionKey: "\(version)",
             Self.offsetsKey: offsets.map { "\($0)" }.joined(separator: ","),
-        ]
+            Self.keyFieldsKey: keyFields.text, Self.jsonFieldsKey: jsonFields.text,
+            FieldChange.summaryKey: rowFields.text,
+        ].compactMapValues(\.self)
     }
 }
 
@@ -112,9 +140,8 @@ extension TableRound {
         state.fileCount = next.served.fileCount
         state.byteCount = Int64(next.served.byteCount)
         state.basisByteCount = Int64(next.basis.byteCount)
-        state.incompleteCount = try next.basis.files.reduce(0) {
-            try $0 + Int64($1.filledCounts(of: [StateLayout.incompleteID])[0])
-        }
+        state.incompleteCount = try next.count(.incomplete)
+        state.doubts = try next.doubts()
         state.trouble = nil
         edit(&state)
         try await write { $0.current = state }

@@ -311,6 +311,22 @@ struct LakeTests {
         #expect(attended.health(at: now.advanced(byMilliseconds: 900_000)).cause?.contains("no progress") == true)
     }
 
+    @Test("every query hears of a compacted gap, and every query of the current state of its doubts")
+    mutating func doubts() throws {
+        try switchOn()
+        var (state, doubts) = (LakeCurrent(), StateDoubts())
+        doubts.hasFormerKeys = true
+        state.doubts = doubts
+        try commit {
+            $0.gaps = [.init(partition: 0, from: 1, to: 5, cause: LakeHead.Gap.compactedCause, at: Timestamp(0))]
+            $0.current = state
+        }
+        var entry = try entry
+        entry.table.current = true
+        #expect(entry.queryWarnings.map { $0.contains("delete.retention.ms") } == [true])
+        #expect(entry.currentState?.queryWarnings.map { $0.contains("fields of the key") } == [false, true])
+    }
+
     @Test("the owner and every query hear of a split column")
     mutating func splits() throws {
         try switchOn()

@@ -36,6 +36,23 @@ struct ConnectColumnTests {
         return Record(value: wrapped(event, ["before": row, "after": row, "source": source, "op": text]))
     }
 
+    @Test("the writer tells when change events last had each set of columns")
+    func rowTimes() throws {
+        func event(_ row: String, at time: Int64) -> Record {
+            let source = Self.structure(["version": Self.text, "connector": Self.text, "name": Self.text])
+            let value = Self.wrapped(Self.event, ["before": row, "after": row, "source": source, "op": Self.text])
+            return Record(timestamp: Timestamp(time), value: value)
+        }
+        let records = [
+            event(Self.structure(["name": Self.text, "city": Self.text]), at: 1),
+            event(Self.structure(["name": Self.text, "city": Self.text, "plan": Self.text]), at: 2),
+            event(Self.structure(["city": Self.text, "name": Self.text]), at: 3),
+            Record(timestamp: Timestamp(4), value: Self.wrapped("{}", ["__deleted": Self.text])),
+            Record(timestamp: Timestamp(5), value: Self.wrapped("{}", ["city": Self.text])),
+        ]
+        #expect(try Table().write([Batch(of: records)]).rowTimes.values.sorted() == [2, 3, 4])
+    }
+
     @Test("logical types have their columns, and `_rest` has what those cannot hold")
     func types() throws {
         let cases: [(String, String, String, String)] = [

@@ -284,6 +284,6 @@ extension LakeTableView {
             ]
         }
         return TableView(columns: [.text("Partition"), .text("Offsets"), .text("Cause"), .text("Noticed")], rows: rows)
-            .map { Panel("Gaps", text: "These records left the topic before they were read.", [$0]) }
+            .map { Panel("Gaps", text: "Records at these offsets left the topic before they were read.", [$0]) }
     }
 }
