@@ -50,7 +50,7 @@ jobs:
           - mutants
           - fuzz
           - sanitizers
-          - librdkafka common-programs patterns kafka-differential kafka-tools
+          - librdkafka common-programs patterns database-model kafka-differential kafka-tools
           - oracles contracts lakehouse change-streams
           - current-state client-examples connectors exactly-once-zones
           - machines-maintenance machines-upgrade machines-total-loss machines-failover

@@ -240,6 +240,11 @@ def current_state(run: StageRun, night: Night) -> None:
     run.check(PYTHON, "Tests/System/interop/current-state", *size, "--seed", str(night.seed))
 
 
+def database_model(run: StageRun, night: Night) -> None:
+    size = ["--rounds", "2", "--forms", *sample(night, ["avro", "json", "schemaless", "flattened"])] if night.is_quick else []
+    run.check(PYTHON, "Tests/System/interop/database-model", *size, "--seed", str(night.seed))
+
+
 def lakehouse(run: StageRun, night: Night) -> None:
     pytest(run, *sample(night, files_of_tests("lakehouse")), LAKE_SEEDS=os.environ.get("LAKE_SEEDS", night.size(5, 1)))
 
@@ -379,6 +384,7 @@ GROUPS: Groups = with_installations({
         part("contracts", contracts, 30, Load.WAITING),
         part("patterns", patterns, 60, Load.WAITING),
         part("current-state", current_state, 30, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
+        part("database-model", database_model, 60, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
         part("connectors", interop("connectors"), 20, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
         part("lakehouse", lakehouse, 90, Load.BUSY, MICROMAMBA),
         part("kafka-differential", kafka_differential, 30, Load.BUSY, KAFKA),
