@@ -125,10 +125,16 @@ extension Applications<Draft> {
     public mutating func delete(
         _ user: String, in environment: String, by account: Account
     ) throws -> ClientApplication {
-        var application = try application(user, in: environment, for: account, as: .admin)
+        let application = try application(user, in: environment, for: account, as: .admin)
         try application.requireNotDerived()
         try draft.connectors.requireRights(over: application, account)
-        try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
+        return try remove(application, by: account)
+    }
+
+    /// Like `delete`, for a caller that has checked the account's rights.
+    mutating func remove(_ application: ClientApplication, by account: Account) throws -> ClientApplication {
+        var application = application
+        try draft.workers.reserve(WorkerTopic.names(of: application.user), in: application.environment)
         application.ask(for: .removing)
         put(application)
         try draft.access.endAccess(of: application, by: account)

@@ -15,7 +15,7 @@ public struct ConnectWorker: Row, Hashable {
     fileprivate var password: String?
     /// The CA certificates of the REST port in PEM; nil trusts those of the system.
     public var ca: String?
-    /// The user as which the worker logs in to the cluster, if the platform holds that key.
+    /// The user as which the worker logs in to the cluster, if the registration names it.
     public var application: String?
     /// Where it runs; nil is outside every residency.
     public var region: String?
@@ -73,20 +73,26 @@ extension Connectors {
 
     /// Guards the application of a registered worker, whose key reads the secrets of all its connectors.
     public func requireRights(overKeysOf application: ClientApplication, _ account: Account) throws {
+        guard !account.isPlatformAdmin, let worker = try worker(of: application.tenant, in: application.environment),
+            try worker.application.map({ $0 == application.user }) ?? couldBe(worker, application)
+        else { return }
+        let reads = worker.application == nil ? "may read" : "reads"
+        throw TenancyRefusal.forbidden(
+            needs: "a platform administrator, because the key of \(application.user) \(reads) the secrets of connectors"
+        )
+    }
+
+    /// Whether a worker whose registration names no application could log in as this one.
+    private func couldBe(_ worker: ConnectWorker, _ application: ClientApplication) throws -> Bool {
         let user = application.user
-        guard let worker = try worker(of: application.tenant, in: application.environment) else { return }
-        let reason = "because the key of \(user) reads the secrets of connectors"
-        if let named = worker.application {
-            guard named == user, !account.isPlatformAdmin else { return }
-            throw TenancyRefusal.forbidden(needs: "a platform administrator, \(reason)")
-        }
-        // Any application that has storage may be the worker. A source connector stores only offsets.
-        let hasStorage = try all(WorkerTopic.self, where: "tenant", is: worker.tenant).contains {
+        // A worker may start after its registration, and creates its storage only then.
+        let wasAtHand = application.createdAt < worker.registeredAt || application.createdBy == worker.registeredBy
+        if wasAtHand, application.program.isWorker, try connector(of: application) == nil { return true }
+        // A source connector stores only offsets.
+        return try all(WorkerTopic.self, where: "tenant", is: worker.tenant).contains {
             try $0.environment == worker.environment && $0.users.contains(user)
                 && $0.name != WorkerTopic.Store.offset.topic(of: user) && find(OwnedTopic.self, $0.id) != nil
         }
-        guard hasStorage, try rows.role(of: account, in: worker.tenant) != .admin else { return }
-        throw TenancyRefusal.forbidden(needs: "the role 'admin' in tenant '\(worker.tenant)', \(reason)")
     }
 }
 

@@ -85,8 +85,8 @@ public struct WorkerEntry: Sendable {
     public var warnings: [String] {
         guard worker.application == nil else { return [] }
         return [
-            "The registration names no application, so the team can get the worker's own key, which reads the secrets "
-                + "of connectors and the portal's login. Register it with its application."
+            "The registration names no application, so only platform administrators manage the keys of every "
+                + "application that could be the worker's. Register it with its application."
         ]
     }
 }

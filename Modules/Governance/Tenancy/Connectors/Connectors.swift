@@ -160,8 +160,8 @@ extension Connectors<Draft> {
         delete(connector)
         try draft.notices.end(connector.gapNoticeKey)
         if let status = try status(of: connector) { try noteDeletion(of: status) }
-        guard try find(ClientApplication.self, connector.id) != nil else { return nil }
-        return try draft.applications.delete(connector.user, in: connector.environment, by: account)
+        guard let application = try find(ClientApplication.self, connector.id) else { return nil }
+        return try draft.applications.remove(application, by: account)
     }
 
     /// The end of a hold resumes the sink, so one that a person has halted cannot get a hold.

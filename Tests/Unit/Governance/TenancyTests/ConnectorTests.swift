@@ -45,23 +45,35 @@ struct ConnectorTests {
         #expect(throws: TenancyRefusal.self) { try register() }
     }
 
-    @Test("a registered worker's key needs the team's administrator, or the platform's if it names the application")
+    @Test("a registered worker's key needs a platform administrator, also if the registration names no application")
     mutating func workerKeys() throws {
         let application = try world.act(as: .developer) {
             try $0.applications.create("connect", of: "pay", in: "production", as: .connect, by: $1)
         }
-        try world.see("pay.connect-configs", id: 50)
         func holders(in world: TenancyWorld) -> [TenancyWorld.Person] {
             [.developer, .admin, .platformAdmin].filter {
                 (try? world.rows.connectors.requireRights(overKeysOf: application, world.account($0))) != nil
             }
         }
-        #expect(holders(in: world) == [.admin, .platformAdmin])
+        #expect(holders(in: world) == [.developer, .admin, .platformAdmin])
+        try world.see("pay.connect-configs", id: 50)
+        #expect(holders(in: world) == [.platformAdmin])
         worker.application = application.user
         try register()
         #expect(holders(in: world) == [.platformAdmin])
         #expect(throws: TenancyRefusal.self) {
             try world.act(as: .admin) { try $0.applications.delete("pay.connect", in: "production", by: $1) }
+        }
+    }
+
+    @Test("the team gets no key of a worker that has yet to start")
+    mutating func keysBeforeStart() throws {
+        var application = try world.act(as: .developer) {
+            try $0.applications.create("connect", of: "pay", in: "production", as: .connect, by: $1)
+        }
+        application.createdAt = try register().registeredAt.advanced(byMilliseconds: -1)
+        #expect(throws: TenancyRefusal.self) {
+            try world.rows.connectors.requireRights(overKeysOf: application, world.account(.admin))
         }
     }
 
