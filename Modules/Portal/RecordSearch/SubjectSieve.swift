@@ -68,6 +68,7 @@ package struct SubjectSieve: Sendable {
     /// By origin, and under nil for the topic itself. A topic that does not say where it names people has nil.
     private var namings: [String?: Naming?]
     private var schemas = RecordSchemas()
+    private var encrypted: [SchemaTag: EncryptedFields] = [:]
     package var showsHits = false
 
     package init(key: UInt128, hashes: [UInt128], naming: Naming?, holdsLetters: Bool) {
@@ -75,7 +76,10 @@ package struct SubjectSieve: Sendable {
         indexes = Dictionary(grouping: hashes.indices) { hashes[$0] }
     }
 
-    package mutating func note(_ schema: ParsedSchema?, for missing: RecordSchemas.Missing) {
+    package mutating func note(
+        _ schema: ParsedSchema?, encrypting fields: EncryptedFields? = nil, for missing: RecordSchemas.Missing
+    ) {
+        encrypted[missing.tag] = fields
         schemas.note(schema, for: missing)
     }
 
@@ -141,7 +145,8 @@ package struct SubjectSieve: Sendable {
                     try requireSchemas(of: record)
                     let keys = naming == nil || naming?.source == .key ? reader : self.reader(Naming(.key))
                     let words = RecordWords(schemas: schemas, budget: budget).all(of: record, keys: keys)
-                    next = (subjects(among: words.candidates), false, next.isComplete && words.isComplete)
+                    let isSearched = words.isComplete && !hasEncryptedFields(record)
+                    next = (subjects(among: words.candidates), false, next.isComplete && isSearched)
                 }
                 if budget.refusal != nil { next.isComplete = false }
                 if showsHits, next.isNamed, !next.subjects.isEmpty {
@@ -184,7 +189,9 @@ package struct SubjectSieve: Sendable {
     }
 
     private func reader(_ naming: Naming) -> SubjectReader {
-        SubjectReader(naming.source, versions: naming.versions) { [schemas] tag, _ in schemas.schema(tag) }
+        SubjectReader(naming.source, versions: naming.versions, encrypted: encrypted) { [schemas] tag, _ in
+            schemas.schema(tag)
+        }
     }
 
     private func read(_ record: Record, with reader: SubjectReader) throws(Need) -> ([SharedBytes], Bool) {
@@ -194,6 +201,13 @@ package struct SubjectSieve: Sendable {
         }
         let isSuspect = reading.lacksColumn && !subjects(among: reader.values(inRowOf: record)).isEmpty
         return (reading.subjects, reading.gap == nil && !isSuspect)
+    }
+
+    private func hasEncryptedFields(_ record: Record) -> Bool {
+        !encrypted.isEmpty
+            && [(RecordPart.key, record.key), (.value, record.value)].contains { part, bytes in
+                RecordSchemas.tag(of: part, bytes, headers: record.headers).flatMap { encrypted[$0] } != nil
+            }
     }
 
     private func requireSchemas(of record: Record) throws(Need) {

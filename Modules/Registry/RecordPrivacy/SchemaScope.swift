@@ -145,6 +145,12 @@ extension SchemaScope {
         }
     }
 
+    /// All versions that may describe this part of the topic's records, soft-deleted ones included.
+    func versionsInAnyContext(of part: RecordPart, in image: RegistryImage) -> [SchemaVersion] {
+        Set(subjects(of: part, in: image) + image.contexts.map { subject(of: part, in: $0) }).sorted()
+            .flatMap { image.versions(of: $0, includingDeleted: true) }
+    }
+
     /// The latest version of the topic's own subject, if it can read records without an id.
     ///
     /// Avro cannot: its bytes have neither names nor numbers, so another version would misname a value.

@@ -44,6 +44,8 @@ package final class SubjectReader: Sendable {
         case undecodable
         /// It was decoded, and a field may or may not name the person: one of several, or one that is not at the path.
         case ambiguous
+        /// It was decoded, and a rule of its schema encrypts the field that names the person.
+        case encrypted
     }
 
     package struct Reading: Equatable, Sendable {
@@ -99,12 +101,13 @@ package final class SubjectReader: Sendable {
     ///
     /// - Parameters:
     ///   - versions: Other versions of the topic's schemas, which tell the former and later names of fields.
+    ///   - encrypted: What the rules of each schema encrypt.
     ///   - schema: Nil for a tag that the caller has not looked up, or that names no schema. It is asked again.
     package init(
-        _ source: Source, versions: [ParsedSchema] = [],
+        _ source: Source, versions: [ParsedSchema] = [], encrypted: [SchemaTag: EncryptedFields] = [:],
         schema: @escaping @Sendable (SchemaTag, RecordPart) -> ParsedSchema?
     ) {
-        (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, schema), false)
+        (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, encrypted: encrypted, schema), false)
         hasEarlierPeers = false
         endsColumn = Self.columnEnds(in: source)
         paths = Self.paths(of: source)
@@ -144,11 +147,36 @@ package final class SubjectReader: Sendable {
         return values
     }
 
+    /// Whether any version of the topic's subjects encrypts the subject's field. The row of a table does not say which
+    /// version it has.
+    package var isEncryptedInAnyVersion: Bool {
+        guard case .registry(let image, let scope) = schemas else { return false }
+        let parts: [RecordPart] =
+            switch source {
+            case .key, .stateKey: [.key]
+            case .header: []
+            case .field: RecordPart.allCases
+            }
+        let inspections = paths.map(inspection)
+        return parts.contains { part in
+            scope.versionsInAnyContext(of: part, in: image).contains { version in
+                !version.definition.ruleSet.encryptingRules.isEmpty
+                    && inspections.map(\.plans).contains {
+                        (try? $0.plan(for: .guid(version.guid), of: part)) == nil
+                            || $0.encryptsSubject(.guid(version.guid), of: part)
+                    }
+            }
+        }
+    }
+
     package func read(_ record: Record) -> Reading {
         let loan = borrow()
         defer {
             // The values of the record share the memory of its batch.
-            for inspection in loan.inspections { inspection.begin(notingValues: true) }
+            for inspection in loan.inspections {
+                inspection.begin(notingValues: true)
+                inspection.hasMetEncryptedSubject = false
+            }
             idle.withLock { $0.append(loan) }
         }
         var reading = Reading()
@@ -182,6 +210,9 @@ package final class SubjectReader: Sendable {
                 if lacksAllNames { reading.lacksColumn = true }
                 lacksAllNames = true
             }
+        }
+        if reading.gap == nil || reading.gap == .ambiguous, loan.inspections.contains(where: \.hasMetEncryptedSubject) {
+            reading.gap = .encrypted
         }
         let identifiers = reading.subjects.compactMap(Self.identifier)
         // A key that is itself JSON has been decoded already.

@@ -53,7 +53,7 @@ final class RecordSubjects: SubjectDecoder {
             if reading.lacksColumn { subjects.suspects += readers.bySource[place].values(inRowOf: record) }
             guard reading.gap != nil else { continue }
             subjects.isComplete = false
-            guard reading.gap != .ambiguous, !reading.isGapEmbedded else { continue }
+            guard reading.gap != .ambiguous, reading.gap != .encrypted, !reading.isGapEmbedded else { continue }
             subjects.candidates += UndecodedSubjects.guess(in: record, at: sources[place])
         }
         return subjects

@@ -249,7 +249,9 @@ extension Erasure {
                 "the records of \(scope.name) that could not be decoded\(origin)\(later): \(count), counting each replica",
                 remedy: laterRemedy
                     + "Register their schemas and repeat the order, or trim the topic. For a key with several fields "
-                    + "or a nested field, give its whole path in myelin.erasure.subject=field:PATH.")
+                    + "or a nested field, give its whole path in myelin.erasure.subject=field:PATH. If a schema rule "
+                    + "encrypts the field, name people by a clear pseudonym in the key or a header, and trim the "
+                    + "earlier records.")
         }
     }
 

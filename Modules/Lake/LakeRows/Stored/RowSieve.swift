@@ -60,6 +60,8 @@ package struct RowSieve: Sendable {
     private let keys: SubjectReader
     private let decodes: Bool
     private let masked: MaskedRows
+    /// Whether a row may have ciphertext where it names people.
+    private let mayBeEncrypted: Bool
 
     /// - Parameters:
     ///   - sources: Empty if the topic does not say where it names people.
@@ -84,6 +86,8 @@ package struct RowSieve: Sendable {
         keys = reader(.key)
         self.decodes = decodes
         self.masked = masked
+        let searched = single.isEmpty ? [reader(.field("*"))] : readers.map(\.reader)
+        mayBeEncrypted = searched.contains(where: \.isEncryptedInAnyVersion)
     }
 
     /// The columns that `read` needs.
@@ -146,7 +150,7 @@ package struct RowSieve: Sendable {
             reading.subjects += found.flatMap(\.subjects)
             reading.isBlind = reading.isBlind || found.contains { $0.gap != nil }
         }
-        if reading.subjects.contains(SharedBytes(Spellings.incomplete)) { reading.isBlind = true }
+        if mayBeEncrypted || reading.subjects.contains(SharedBytes(Spellings.incomplete)) { reading.isBlind = true }
         if namesNobody { addWords(of: row, record, to: &reading) }
         return reading
     }

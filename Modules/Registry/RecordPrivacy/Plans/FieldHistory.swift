@@ -104,6 +104,15 @@ struct FieldHistory {
         names[root(of: "\(number)", in: message), default: []].sorted()
     }
 
+    /// For each name, all names of the fields that have had it, in any type.
+    func otherNames(of wanted: Set<String>) -> [String: [String]] {
+        var found: [String: [String]] = [:]
+        for group in names.values where group.count > 1 {
+            for name in group where wanted.contains(name) { found[name, default: []] += group }
+        }
+        return found.mapValues { Set($0).sorted() }
+    }
+
     /// The names by which a path finds a field.
     func maskNames(of field: AvroField, in record: AvroDefinition, _ synonyms: [String: [String]]?) -> [String] {
         [field.name] + field.aliases + (synonyms?[field.name] ?? []) + names(of: field, in: record)

@@ -22,7 +22,9 @@ final class TopicPlans {
     enum Schemas: Sendable {
         case registry(RegistryImage, SchemaScope)
         /// From a caller without an image.
-        case given(versions: [ParsedSchema], @Sendable (SchemaTag, RecordPart) -> ParsedSchema?)
+        case given(
+            versions: [ParsedSchema], encrypted: [SchemaTag: EncryptedFields],
+            @Sendable (SchemaTag, RecordPart) -> ParsedSchema?)
     }
 
     private struct Key: Hashable {
@@ -75,6 +77,8 @@ final class TopicPlans {
     }
     /// From `entries`. Most values have the schema of the one before, and need no lookup.
     private var lastValue: (tag: SchemaTag, plan: Plan, mayHaveTags: Bool)?
+    /// The entries whose records may have ciphertext at the subject's path.
+    private var encrypting: Set<Key> = []
     private var families: [[SubjectName]: Family] = [:]
     private var planByteCount = 0
     var connectSchemas = ConnectSchemaCache()
@@ -132,6 +136,7 @@ final class TopicPlans {
     private func reset() {
         (entries, families, planByteCount, hasNewTagMasks) = ([:], [:], 0, false)
         maskedSchemas = [:]
+        encrypting = []
         matcher = Self.matcher(for: purpose, adding: tagMasks.sorted())
     }
 
@@ -159,6 +164,19 @@ final class TopicPlans {
     func mayHaveTags(_ tag: SchemaTag, of part: RecordPart) -> Bool {
         if case .value = part, let lastValue, lastValue.tag == tag { return lastValue.mayHaveTags }
         return entries[Key(tag: tag, part: part)]?.mayHaveTags == true
+    }
+
+    /// Whether a schema that `plan(for:of:)` was asked for may encrypt the field at the subject's path.
+    func encryptsSubject(_ tag: SchemaTag, of part: RecordPart) -> Bool {
+        !encrypting.isEmpty && encrypting.contains(Key(tag: tag, part: part))
+    }
+
+    private func note(_ fields: EncryptedFields?, in key: Key, _ history: FieldHistory) {
+        guard case .subjects(let path) = purpose, fields?.mayHold(subjectAt: path, history) == true else {
+            encrypting.remove(key)
+            return
+        }
+        encrypting.insert(key)
     }
 
     /// The history that `plan(for:of:)` has last used for a schema of the registry.
@@ -201,13 +219,14 @@ final class TopicPlans {
         let entry: Entry
         switch schemas {
         case .registry(let image, let scope): entry = self.entry(for: key, known, in: image, scope, budget)
-        case .given(let versions, let lookUp):
+        case .given(let versions, let encrypted, let lookUp):
             guard let schema = lookUp(tag, part) else { throw .missingSchema(tag, part) }
             var history = FieldHistory(needsLikeness: !purpose.isMasking)
             for version in versions { history.add(version, isFirstOfSubject: false) }
             history.add(schema, isFirstOfSubject: true)
             history.finish(budget)
             planByteCount += history.byteCount
+            note(encrypted[tag], in: key, history)
             entry = Entry(plan: compile(schema, latest: nil, history, budget), generation: generation)
         }
         if known == nil { planByteCount += 128 }
@@ -247,6 +266,7 @@ final class TopicPlans {
             schema.map { purpose.isMasking ? SensitiveTag.masks(of: $0, version.definition) : [] } ?? [])
         note(tagMasks: masks)
         if let history = family.history, let schema {
+            if !purpose.isMasking { note(EncryptedFields(of: schema, version.definition), in: key, history) }
             plan = compile(schema, latest: latest.flatMap { try? image.parse($0, budget: budget) }, history, budget)
             planByteCount += budget.byteCount
         }

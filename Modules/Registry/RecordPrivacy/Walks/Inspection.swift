@@ -72,6 +72,8 @@ final class Inspection {
     var hasUnknownColumn = false
     /// Whether a connector has written the key, so that it stands for a row.
     var isAboutRow = false
+    /// Whether a schema may have encrypted the subject's field. It outlasts `begin`, so the reader resets it.
+    var hasMetEncryptedSubject = false
     /// Other ways to write the subjects in `values`, such as the number that a decimal's Base64 stands for.
     private(set) var spellings: [Scalar] = []
 
@@ -200,6 +202,7 @@ final class Inspection {
             }
         } catch { throw .undecodable }
         guard budget.refusal == nil else { throw .undecodable }
+        if plans.encryptsSubject(tag, of: part) { hasMetEncryptedSubject = true }
         result.header = header?.slice(from: 0, count: prefixCount)
         return result
     }

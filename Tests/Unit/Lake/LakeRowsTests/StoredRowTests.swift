@@ -130,6 +130,16 @@ struct RowMaskerTests {
 
 @Suite("Whom a row is about")
 struct RowSieveTests {
+    @Test("a row may be about anybody if a rule encrypts the subject's field")
+    func encrypted() throws {
+        let table = Table()
+        let rules = try RuleSet(JSONValue(parsing: #"{"domainRules":[{"name":"encrypt","type":"ENCRYPT"}]}"#))
+        let version = table.register(.avro, avroRecord(["customer": "string"]), rules: rules)
+        let record = Record(key: SharedBytes("c8"), value: try table.encode(#"{"customer":"QUJD"}"#, version))
+        #expect(try table.finding(record, by: .field("customer")) == "blind")
+        #expect(try table.finding(record, by: .key) == "other")
+    }
+
     @Test("keys and headers are read raw and by their schemas")
     func envelopes() throws {
         let table = Table()

@@ -29,13 +29,13 @@ final class Table {
     @discardableResult
     func register(
         _ format: SchemaFormat, _ text: String, under subject: SubjectName = "sales-value",
-        references: [SchemaReference] = []
+        references: [SchemaReference] = [], rules: RuleSet = RuleSet()
     ) -> SchemaVersion {
         let text = format == .protobuf && !text.contains("syntax") ? "syntax = 'proto3'; " + text : text
         let version = SchemaVersion(
             VersionKey(subject, Int32(image.versions(of: subject).count + 1)),
             id: SchemaID(image.lastID(in: subject.context).rawValue + 1),
-            SchemaDefinition(format, text, references: references))
+            SchemaDefinition(format, text, references: references, ruleSet: rules))
         image.replay(.version(version))
         image.position = image.position.next
         return version

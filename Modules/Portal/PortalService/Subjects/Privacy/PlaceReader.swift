@@ -89,7 +89,11 @@ struct PlaceReader {
     /// Throws while the registry does not answer, since the records would else count as undecodable.
     private mutating func lookUp(_ need: SubjectSieve.Need) async throws {
         switch need {
-        case .schema(let missing): sieve.note(try await schema(for: missing), for: missing)
+        case .schema(let missing):
+            guard let (definition, context) = try await definition(for: missing),
+                let schema = try await cluster.schemas.registry.parseIfValid(definition, in: context)
+            else { return sieve.note(nil, for: missing) }
+            sieve.note(schema, encrypting: EncryptedFields(of: schema, definition), for: missing)
         case .origin(let name):
             let id = PrivacyPlace.id(place.request, place.environment, name)
             let known = try await store.read { try $0.find(PrivacyPlace.self, id) }
@@ -101,7 +105,7 @@ struct PlaceReader {
         }
     }
 
-    private func schema(for missing: RecordSchemas.Missing) async throws -> ParsedSchema? {
+    private func definition(for missing: RecordSchemas.Missing) async throws -> (SchemaDefinition, ContextName)? {
         guard try await cluster.schemas.hasRegistry() else { return nil }
         let registry = cluster.schemas.registry
         if case .id(let id) = missing.tag {
@@ -110,12 +114,12 @@ struct PlaceReader {
             let version = try await registry.version(key, includingDeleted: true)
             // An alias has led to another subject's version.
             guard version.id == id, version.subject.context == key.subject.context else { return nil }
-            return try await registry.parseIfValid(version.definition, in: key.subject.context)
+            return (version.definition, key.subject.context)
         }
         for context in contexts {
             let subject = SubjectName(missing.part.subject(of: place.topic).rawValue, in: context)
             if let definition = try await registry.definition(missing.tag, for: subject) {
-                return try await registry.parseIfValid(definition, in: context)
+                return (definition, context)
             }
         }
         return nil

@@ -81,7 +81,8 @@ package struct PrivacyReport: Sendable {
             "records",
             passed: "records that the portal has read and decoded: \(places.reduce(0) { $0 + $1.readCount })",
             unknown: "topics with records that could not be decoded",
-            remedy: "restore their schemas, or name people in the key or a header, and repeat the request",
+            remedy: "restore their schemas, or name people in the key or a header, and repeat the request. If a schema "
+                + "rule encrypts the subject's field, write a clear pseudonym there, and trim the earlier records",
             places.filter { $0.unreadCount > 0 }.map {
                 $0.flaw("has records that could not be decoded: \($0.unreadCount)")
             })
