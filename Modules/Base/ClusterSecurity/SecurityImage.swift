@@ -29,6 +29,8 @@ public struct SecurityImage: Equatable, Sendable {
     private var roles: PersistentDictionary<Principal, [Principal]> = [:]
     public private(set) var entryCount = 0
     private var maskedEntryCount = 0
+    /// The topics that have a `SecretTopic.mark`.
+    private var markedTopics: PersistentDictionary<String, Bool> = [:]
     /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []
     /// None is empty.
@@ -105,6 +107,7 @@ public struct SecurityImage: Equatable, Sendable {
         if !hadPattern || subjects[entry.pattern].isEmpty { sortedPatterns.set(entry.pattern, isMember: count > 0) }
         entryCount += count
         if entry.operation == .readMasked { maskedEntryCount += count }
+        if entry.marksSecretTopic { markedTopics[entry.pattern.name] = count > 0 ? true : nil }
     }
 
     // MARK: Questions
@@ -120,6 +123,25 @@ public struct SecurityImage: Equatable, Sendable {
 
     /// Whether any rule names the operation `readMasked`.
     public var hasMaskedEntries: Bool { maskedEntryCount > 0 }
+
+    /// Whether the resource gives access to passwords, so that a wildcard does not open it. See `SecretTopic`.
+    public func isSecret(_ kind: ResourceKind, _ name: String) -> Bool {
+        if kind == .group { return name.utf8.starts(with: SecretTopic.workerGroupPrefix.utf8) }
+        return kind == .topic && (SecretTopic.isPortals(name) || !markedTopics.isEmpty && markedTopics[name] != nil)
+    }
+
+    /// Whether a portal has granted a masked read of the topic. Only a portal binds rules.
+    public func hasMaskedPortalGrant(on topic: String) -> Bool {
+        hasMaskedEntries
+            && entries(AccessFilter(kind: .topic, name: topic, match: .literal, operation: .readMasked))
+                .contains { bindings[$0] != nil }
+    }
+
+    /// Whether the user is an application of a portal. A derived topic's application has bound rules, and no role.
+    public func isPortalApplication(_ user: Principal) -> Bool {
+        roles[user]?.contains { $0.teamOfRole != nil || $0.name == Self.sendersRole } == true
+            || hasBoundEntries && entries(AccessFilter(principal: user)).contains { bindings[$0] != nil }
+    }
 
     /// Whether any rule, for any principal, covers a resource.
     func hasEntries(covering name: String, _ kind: ResourceKind) -> Bool {

@@ -14,7 +14,7 @@ from harness.portal.api import Pages, Portal
 from harness.portal.command_line import tool_json
 from harness.portal.tenant_clients import Application, Team, answered
 from harness.programs import create
-from harness.waiting import PATIENCE, until
+from harness.waiting import PATIENCE, briefly, until
 
 COMPACT = {"cleanup.policy": "compact"}
 CONNECTOR = {"key": "connector-orders", "value": '{"properties":{"connector.class":"Postgres","password":"made-up-4711"}}'}
@@ -95,3 +95,27 @@ def test_forged_records_only_withhold_a_table(portal: Portal, catalog: OutsideCa
     Pages(portal.address, portal.administrator).submit(f"/topics/{topic}/edit", f"/topics/{topic}/open")
     assert "kept" in table.load().scan().to_arrow()["_value"].to_pylist()
     until(lambda: "current-snapshot-id" in catalog.tables[table.name])
+
+
+def test_a_reader_of_all_topics_gets_neither_a_workers_passwords_nor_the_portals(portal: Portal) -> None:
+    shop = Team(portal, "shop")
+    key = shop.account.post(f"tenants/{shop.name}/applications", {"name": "cdc", "program": "connect"})
+    worker, auditor = Application(shop, answered(key, 201)), Team(portal, "audit").application("reader")
+    settings, offsets = f"{worker.name}-configs", f"{worker.name}-offsets"
+    for topic in (settings, offsets):
+        create(worker.config, topic, COMPACT, 1)
+        assert not worker.write(topic, [CONNECTOR])
+    portal.node.myelin("acl", "allow", "--user", auditor.name, "--operation", "describe,read", "--topic", "*")
+
+    def is_refused(application: Application, topic: str) -> bool:
+        with closing(application.consumer(topic, "check", partition=0)) as consumer:
+            error = until(lambda: consumer.poll(briefly(0.2)), "an answer").error()
+            return bool(error) and error.code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
+
+    assert is_refused(auditor, settings) and is_refused(auditor, "_portal")
+    assert not is_refused(auditor, offsets) and not is_refused(worker, settings)
+
+    # A worker of an earlier release has no mark.
+    portal.node.myelin("acl", "remove", "--role", "myelin-wildcards", "--topic", settings, "--yes")
+    portal.node.restart()
+    until(lambda: settings in portal.node.myelin("acl", "list", "--role", "myelin-wildcards").stdout, "the portal marks the topic")

@@ -32,8 +32,10 @@ struct AccessCheck: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let questions = rules.entries(.allow)
+        // Alter on the cluster lets a rule for all topics open a secret topic.
+        let cluster = ResourcePattern(.cluster, ResourcePattern.clusterName)
         var authorizer = try await node.client.authorizer(
-            knowingAnyOf: Set(questions.map(\.pattern)).map { .covering($0) },
+            knowingAnyOf: Set(questions.map(\.pattern) + [cluster]).map { .covering($0) },
             rolesOf: Set(questions.map(\.principal)).filter { $0.kind == .user }.map(\.name))
         // During a rehearsal the user wants to know what the rules would decide.
         authorizer?.policy.isRehearsal = false

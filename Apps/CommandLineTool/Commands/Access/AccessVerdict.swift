@@ -34,6 +34,11 @@ struct AccessVerdict: Equatable, Sendable {
         // Ask the real authorizer about each part on its own, so that the access logic is not duplicated here.
         var roles = SecurityImage()
         for role in image.roles(of: client.principal) { roles.replay(.roleGranted(role, to: client.principal)) }
+        if image.isSecret(resource.kind, resource.name) {
+            // Whether a wildcard opens it depends on the client's rules for the cluster.
+            let context = image.entries(AccessFilter(kind: .cluster)) + [SecretTopic.mark(of: resource.name)]
+            for entry in context { roles.replay(.entryAdded(entry)) }
+        }
         func allows(_ policy: AccessPolicy = AccessPolicy(), _ entries: AccessControlEntry...) -> Bool {
             var image = roles
             for entry in entries { image.replay(.entryAdded(entry)) }

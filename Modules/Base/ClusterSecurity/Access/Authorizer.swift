@@ -21,7 +21,7 @@ public struct AccessPolicy: Hashable, Sendable {
 /// Decides what a client may do, as a pure function of settings and metadata.
 ///
 /// The rules for the user, for `User:*` and for the user's roles all apply. A deny rule wins over every allow rule, and
-/// access is denied if no rule allows it.
+/// access is denied if no rule allows it. A rule for all topics does not open a `SecretTopic`.
 public struct Authorizer: Sendable {
     public var policy: AccessPolicy
     public var image: SecurityImage
@@ -52,7 +52,21 @@ public struct Authorizer: Sendable {
             }
             if isDenied == true { return false }
         }
-        return isAllowed || policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind)
+        guard isAllowed || policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind) else { return false }
+        guard image.isSecret(kind, name), !SecretTopic.isHarmless(operation) else { return true }
+        return opensSecret(kind, name, to: operation, for: client)
+            || grants(client, .alter, .cluster, ResourcePattern.clusterName)
+    }
+
+    private func opensSecret(
+        _ kind: ResourceKind, _ name: String, to operation: AccessOperation, for client: ClientIdentity
+    ) -> Bool {
+        subjects(of: client).compactMap { image.rights[$0] }.contains { table in
+            table.patterns(covering: name, kind).contains {
+                SecretTopic.isOpened(name, to: operation, by: $0)
+                    && table[$0].have(.allow, .allowing(operation), from: client.host)
+            }
+        }
     }
 
     /// Whether the client's only right to the topic's records is a masked grant. A rehearsal does not widen such a

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Governance
 
 /// Names in a cluster that a tenant's application may use as the tenant's own.
@@ -66,7 +67,7 @@ public struct NameClaim: Hashable, Sendable {
     }
 
     /// What the `group.id` of a tenant's Connect workers begins with.
-    public static func workerGroupPrefix(of tenant: String) -> String { "workers__\(tenant)." }
+    public static func workerGroupPrefix(of tenant: String) -> String { "\(SecretTopic.workerGroupPrefix)\(tenant)." }
 
     /// What the names of a tenant's sink connectors begin with.
     public static func sinkPrefix(of tenant: String) -> String { "\(tenant)__" }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Settings
+
 /// Reserves the name of a storage topic for one Kafka Connect worker, which keeps its connectors' passwords there.
 ///
 /// The row exists before the topic does, and stays until the application, the topic and its remains are all gone.
@@ -45,6 +47,13 @@ public struct WorkerTopic: ProvisionedRow {
     /// Whether a platform administrator can open the topic again, with all that it had.
     public var isWithheld: Bool { withheldFor != nil }
     public var users: [String] { withheldFor ?? [worker] }
+
+    /// Whether the topic may have passwords, in settings or in error traces, and is closed to ACLs for all topics.
+    ///
+    /// The name of a withheld topic does not say what it stores. An unknown worker may itself depend on such an ACL.
+    public var isSecret: Bool {
+        withheldFor.map { !$0.isEmpty } ?? !(UnmirroredTopic.origin(of: name) ?? name).hasSuffix(Store.offset.suffix)
+    }
 
     /// Why nobody else gets its records, as a clause.
     public var reason: String {

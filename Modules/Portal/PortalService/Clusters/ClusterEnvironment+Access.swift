@@ -31,6 +31,12 @@ extension ClusterEnvironment {
         return found
     }
 
+    func rules(of principal: Principal) async throws -> Set<AccessRule> {
+        var found = FoundAccess([])
+        found.add(try await admin.accessRules(.with { $0.principal = principal.description }))
+        return found.rules
+    }
+
     func carryOut(_ change: AccessChange) async throws(RPCError) {
         for step in change.steps {
             switch step {

@@ -41,6 +41,17 @@ struct MirroredRulesTests {
         #expect(narrowed.entries == each && narrowed.narrowed == [read("pay.", .prefixed)])
     }
 
+    @Test("a rule for all topics opens no mirror of a secret topic, and the mark follows without its role")
+    func secrets() {
+        var standby = MirroredRules.Standby(prefix: "", mirrors: ["_portal": "_portal", "a": "a"], others: [])
+        #expect(MirroredRules(from: [read("*")], to: standby).entries == [read("a")])
+        #expect(MirroredRules(from: [read("_portal")], to: standby).entries == [read("_portal")])
+        standby = MirroredRules.Standby(prefix: "dr.", mirrors: ["configs": "dr.configs", "a": "dr.a"], others: [])
+        standby.knowsRole = { _ in false }
+        let rules = MirroredRules(from: [read("*"), SecretTopic.mark(of: "configs")], to: standby)
+        #expect(rules.entries == [read("dr.a"), SecretTopic.mark(of: "dr.configs")] && rules.untranslated.isEmpty)
+    }
+
     @Test("a mirror's unmirrored records keep a prefix whole, unless it would show them to more users than the mirror")
     func tails() {
         var standby = MirroredRules.Standby(prefix: "", mirrors: ["pay.a": "pay.a", "pay.a.x": "pay.a.x"], others: [])

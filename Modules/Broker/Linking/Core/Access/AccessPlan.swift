@@ -122,12 +122,15 @@ package struct AccessPlan {
                 && !copied.contains(CopiedItem($0))
         }
         let byPrincipal = Dictionary(grouping: own, by: \.principal)
+        let administrators = MirroredRules.administrators(by: image.security.entries(AccessFilter(kind: .cluster)))
         return wanted.filter { rule in
             guard rule.pattern.kind == .topic, rule.pattern.isOneName, !image.security.contains(rule) else {
                 return false
             }
             return byPrincipal[rule.principal, default: []].contains {
                 $0.pattern.covers(rule.pattern.name) && $0.on(rule.pattern) == rule
+                    && (administrators.contains(rule.principal)
+                        || $0.applies(to: rule.pattern.name, in: image.security))
             }
         }
     }
@@ -155,6 +158,7 @@ package struct AccessPlan {
                 rule.pattern.isOneName ? mirrors.intersection([rule.pattern.name]) : mirrors.filter(rule.pattern.covers)
             let alone = covered.filter { name in
                 !names.contains(ResourcePattern(.topic, name)) && !wide.contains { $0.pattern.covers(name) }
+                    && rule.applies(to: name, in: security)
             }
             guard let first = alone.min() else { continue }
             round.lacks(
@@ -241,6 +245,14 @@ package struct AccessPlan {
         let shown = names.prefix(20)
         let rest = names.count > shown.count ? " and \(names.count - shown.count) more" : ""
         return shown.joined(separator: ", ") + rest
+    }
+}
+
+extension AccessControlEntry {
+    /// Whether the rule has an effect on a topic that its pattern covers.
+    fileprivate func applies(to topic: String, in security: SecurityImage) -> Bool {
+        permission == .deny || !security.isSecret(.topic, topic)
+            || SecretTopic.isOpened(topic, to: operation, by: pattern)
     }
 }
 

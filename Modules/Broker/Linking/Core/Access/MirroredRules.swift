@@ -63,6 +63,9 @@ package struct MirroredRules {
     package private(set) var unmasked: [AccessControlEntry] = []
 
     private let standby: Standby
+    private let administrators: Set<Principal>
+    /// The source's topics that have a `SecretTopic.mark`.
+    private let markedTopics: Set<String>
     private var foreignDenies: [ForeignRule] = []
     /// The tails that a deny of their mirror does not cover.
     private var unguardedTails: Set<String> = []
@@ -71,12 +74,16 @@ package struct MirroredRules {
 
     package init(from source: [AccessControlEntry], besides omissions: [ForeignRule] = [], to standby: Standby) {
         self.standby = standby
+        let administrators = Self.administrators(by: source)
+        self.administrators = administrators
+        markedTopics = Set(source.filter(\.marksSecretTopic).map(\.pattern.name))
         var (known, foreign): ([AccessControlEntry], [ForeignRule]) = ([], omissions)
         for rule in source.sorted() {
             do throws(AccessRefusal) {
                 try rule.checkForm()
                 known.append(rule)
-                guard rule.principal.kind == .role, !standby.knowsRole(rule.principal.name) else { continue }
+                guard rule.principal.kind == .role, !rule.marksSecretTopic, !standby.knowsRole(rule.principal.name)
+                else { continue }
                 foreign.append(ForeignRule(rule, because: "the role has no members here, and the link copies none"))
             } catch {
                 // Kafka stores a rule whose operation nobody can ask for.
@@ -93,7 +100,6 @@ package struct MirroredRules {
             default: untranslated.append(rule)
             }
         }
-        let administrators = Self.administrators(by: source)
         clusterRights = known.filter {
             $0.pattern.kind == .cluster && $0.permission == .allow && !administrators.contains($0.principal)
         }
@@ -159,10 +165,13 @@ package struct MirroredRules {
         let coversAll = wide.map { wide in covered.allSatisfy { wide.covers($0.mirror) } } ?? false
         let coversOthers = wide.map { reachesBeyondMirrors($0) } ?? true
         let coversFrozen = covered.contains { standby.frozen.contains($0.mirror) }
+        let secrets = covered.filter { SecretTopic.isPortals($0.source) || markedTopics.contains($0.source) }
         for rule in rules where !isFull {
             let denies = restrictions(of: rule)
+            // Under the mirror's name or the link's prefix, the rule would open what it leaves closed at the source.
+            let closed = Set(secrets.filter { leavesClosed(secretTopic: $0.source, rule) }.map(\.mirror))
             // As a pattern, a masked grant would also cover the next mirror, before its masks have been compared.
-            if let wide, coversAll, denies.isEmpty, !rule.isMaskedGrant {
+            if let wide, coversAll, denies.isEmpty, closed.isEmpty, !rule.isMaskedGrant {
                 // A frozen mirror gets no new rule, since the source's denies of its name do not follow either. Nor may
                 // it lose a deny.
                 let isKept = standby.has(rule.on(wide)) && (rule.permission == .deny || !coversOthers)
@@ -173,7 +182,7 @@ package struct MirroredRules {
                 }
             }
             if !pattern.isOneName, rule.permission == .allow { narrowed.append(rule) }
-            for (source, mirror) in covered {
+            for (source, mirror) in covered where !closed.contains(mirror) {
                 guard !rule.isMaskedGrant || standby.masking.contains(mirror) else {
                     unmasked.append(rule.on(ResourcePattern(.topic, mirror)))
                     continue
@@ -183,6 +192,11 @@ package struct MirroredRules {
                     unless: denies.first { $0.pattern?.covers(source) == true })
             }
         }
+    }
+
+    private func leavesClosed(secretTopic topic: String, _ rule: AccessControlEntry) -> Bool {
+        rule.permission == .allow && !administrators.contains(rule.principal)
+            && !SecretTopic.isOpened(topic, to: rule.operation, by: rule.pattern)
     }
 
     /// Adds denies wherever an allow that has stayed a pattern reaches, also for names that have no topic yet.

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 package import Tenancy
 
 extension WorkerTopic: Provisionable {
     /// A reservation consists of access rules alone. The worker creates the topic.
-    package func apply(to environment: ClusterEnvironment) {}
+    package func apply(to environment: ClusterEnvironment) async throws {
+        guard isSecret || isWithheld && state == .removing else { return }
+        try await environment.carryOut(state == .removing ? AccessChange(removed: [mark]) : AccessChange(added: [mark]))
+    }
+
+    fileprivate var mark: AccessRule { AccessRule(SecretTopic.mark(of: name)) }
 
     package var accessScope: AccessScope? { AccessScope(environment: environment, topic: name) }
 }
@@ -35,6 +41,7 @@ extension Provisioner {
             let reserved = try await store.change { try $0.workers.reserve(names, in: name) }
             for row in reserved { try await settle(row) }
         }
+        if teams == nil { try await markSecretTopics(in: environment) }
         let unused = try await store.read {
             try $0.workers.unused(of: teams, in: name).prefix(PortalWorker.batchCount).map(\.name)
         }
@@ -47,5 +54,15 @@ extension Provisioner {
             try unused.compactMap { try rows.find(WorkerTopic.self, OwnedTopic.id(name, $0)) }
         }
         for row in released { try await settle(row) }
+    }
+
+    /// Adds the marks that an earlier release has not set, or that somebody has removed.
+    private func markSecretTopics(in environment: ClusterEnvironment) async throws {
+        let wanted = try await store.read { [name = environment.name] in
+            try $0.all(WorkerTopic.self, where: "environment", is: name).filter { $0.isSecret && $0.state == .ready }
+        }
+        guard !wanted.isEmpty else { return }
+        let found = try await environment.rules(of: SecretTopic.wildcardRole)
+        try await environment.carryOut(AccessChange(added: wanted.map(\.mark).filter { !found.contains($0) }))
     }
 }

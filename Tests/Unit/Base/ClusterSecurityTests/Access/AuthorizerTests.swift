@@ -192,6 +192,52 @@ struct AuthorizerTests {
         #expect(Authorizer(AccessPolicy(), image).allowsAny(client("ann"), .write, .topic) == expected)
     }
 
+    @Test(
+        "only a rule with its name opens a topic with the portal's rows", arguments: ["_portal", "_portal.unmirrored"])
+    func portalRows(topic: String) {
+        let rules = authorizer(
+            "allow all topic * Role:auditors", "allow all topic _* User:ann", "allow read topic \(topic) User:bob",
+            roles: ["ann": ["auditors"], "bob": ["auditors"]])
+        func allowed(to user: String) -> Set<AccessOperation> {
+            Set(ResourceKind.topic.operations.filter { rules.allows(client(user), $0, .topic, topic) })
+        }
+        #expect(allowed(to: "ann") == [.describe, .describeConfigs])
+        #expect(allowed(to: "bob") == [.describe, .describeConfigs, .read])
+        #expect(!rules.allows(client("ann"), .readMasked, .topic, topic))
+        #expect(rules.allows(client("ann"), .read, .topic, "_portal_usage"))
+    }
+
+    @Test("the user of a link reads the portal's rows by its rules for all topics and for the cluster, and needs both")
+    func portalRowsForLinks() {
+        let (read, alter) = ("allow read topic * User:link", "allow alter cluster kafka-cluster User:link")
+        #expect(authorizer(read, alter).allows(client("link"), .read, .topic, "_portal"))
+        #expect(!authorizer(alter).allows(client("link"), .read, .topic, "_portal"))
+        #expect(!authorizer(read, alter, "deny read topic _* User:*").allows(client("link"), .read, .topic, "_portal"))
+        let open = authorizer(alter, policy: AccessPolicy(allowsWithoutEntries: true))
+        #expect(open.allows(client("ann"), .read, .topic, "a") && !open.allows(client("ann"), .read, .topic, "_portal"))
+    }
+
+    @Test("a rule for all groups lets nobody join the group of a Connect worker")
+    func workerGroup() {
+        let rules = authorizer("allow read group * User:ann", "allow read group workers__shop.* User:worker")
+        #expect(
+            ["ann", "worker"].filter { rules.allows(client($0), .read, .group, "workers__shop.cdc") } == ["worker"])
+        #expect(rules.allows(client("ann"), .describe, .group, "workers__shop.cdc"))
+        #expect(rules.allows(client("ann"), .read, .group, "workers"))
+    }
+
+    @Test("a mark closes a topic to rules for all topics, and leaves it open to a prefix")
+    func markedTopic() {
+        var rules = authorizer("allow read topic * User:ann", "allow all topic shop.* User:worker")
+        func readers() -> [String] {
+            ["ann", "worker"].filter { rules.allows(client($0), .read, .topic, "shop.configs") }
+        }
+        rules.image.replay(.entryAdded(SecretTopic.mark(of: "shop.configs")))
+        #expect(readers() == ["worker"])
+        rules.image.replay(.entryRemoved(SecretTopic.mark(of: "shop.configs")))
+        #expect(readers() == ["ann", "worker"])
+    }
+
     @Test("what a client may do to a resource is a bit for each operation, by its number")
     func authorizedOperations() {
         let rules = authorizer("allow read topic a User:ann", "allow alterConfigs topic a User:ann")

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+/// A topic whose records have working passwords: the portal's rows, or a topic that an ACL marks as secret.
+///
+/// An ACL for all topics does not open it, so a right to read everything gives no key that writes. The exception is a
+/// client with Alter on the cluster, such as a cluster link, which could give itself any ACL.
+/// - SeeAlso: docs/guides/security.md
+public enum SecretTopic {
+    /// Stands for the ACLs for all topics. The mark is an ordinary ACL, so links and snapshots carry it.
+    public static let wildcardRole = Principal.role("myelin-wildcards")
+
+    /// The groups of the portal's Connect workers are closed in the same way. A member can become their leader, to
+    /// which the other workers forward the connectors' passwords.
+    public static let workerGroupPrefix = "workers__"
+
+    private static let portalName = InternalTopic.portal.name
+    private static let portalCopyPrefix = portalName + "."
+
+    /// The ACL that makes a topic secret.
+    public static func mark(of topic: String) -> AccessControlEntry {
+        AccessControlEntry(.deny, .all, on: ResourcePattern(.topic, topic), to: wildcardRole)
+    }
+
+    /// Whether the topic has the portal's rows, or those that a failback has saved. It needs no mark.
+    public static func isPortals(_ topic: String) -> Bool {
+        topic.utf8.first == UInt8(ascii: "_") && (topic == portalName || topic.hasPrefix(portalCopyPrefix))
+    }
+
+    /// Whether an allow rule whose pattern covers a secret topic also applies to it.
+    ///
+    /// A Connect worker reaches its topics by its team's prefix, but no prefix is meant for the portal's rows.
+    public static func isOpened(_ topic: String, to operation: AccessOperation, by pattern: ResourcePattern) -> Bool {
+        if isHarmless(operation) { return true }
+        return pattern.match == .literal ? pattern.name != ResourcePattern.wildcard : !isPortals(topic)
+    }
+
+    /// Any other operation could forge records, or send them to a dead-letter topic.
+    static func isHarmless(_ operation: AccessOperation) -> Bool {
+        operation == .describe || operation == .describeConfigs
+    }
+}
+
+extension AccessControlEntry {
+    public var marksSecretTopic: Bool {
+        principal == SecretTopic.wildcardRole && self == SecretTopic.mark(of: pattern.name)
+    }
+}
