@@ -41,6 +41,8 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     case widensMirror(residency: String)
     /// The change would take this away from a topic, and the client lacks Alter on the cluster.
     case weakensProtection(String)
+    /// A Kafka client would take this away from a topic. See `HeldSettings`.
+    case held(String)
     /// A failback reads from `cleanup.policy` whether compaction can have been at work, so that has to stay.
     case awaitsFailback
     /// A client metrics subscription needs a name.
@@ -95,6 +97,8 @@ public struct AlterConfigs: ControllerCommand {
     var isByLink: Bool?
     /// Whether the client may lower a classification, and remove masks and edges of copies. nil means false.
     public var mayWeaken: Bool?
+    /// Whether the request has come through Kafka's admin API. nil means false.
+    public var isByKafkaClient: Bool?
 
     public init(
         _ resources: [(target: ConfigTarget, changes: [Change])], validateOnly: Bool = false,
@@ -113,13 +117,23 @@ public struct AlterConfigs: ControllerCommand {
             state, target, changes throws(AlterConfigRefusal) in
             let names = changes.map(\.name)
             try checkDistinct(names)
-            if target.kind == .brokerLogger { return try state.records(of: changes, onLoggersOf: target.name) }
-            let resource = try state.resource(target)
-            var records = AgreedSettings.yielding(to: names, of: resource, in: state.image)
-            for change in changes {
-                if let record = try state.record(of: change, on: resource) { records.append(record) }
+            if target.kind == .brokerLogger {
+                return ResourceEdit(records: try state.records(of: changes, onLoggersOf: target.name))
             }
-            return isByLink == true ? records : try state.image.checked(records, of: resource, mayWeaken: mayWeaken)
+            let resource = try state.resource(target)
+            let held = isByKafkaClient == true ? state.heldSettings(of: resource) : nil
+            var edit = ResourceEdit(records: AgreedSettings.yielding(to: names, of: resource, in: state.image))
+            for change in changes {
+                if change.operation == .delete, held?.isRepeated(change.name) == true {
+                    edit.withdrawn.append(change.name)
+                    continue
+                }
+                if let record = try state.record(of: change, on: resource) { edit.records.append(record) }
+                if held != nil, change.operation != .delete { edit.declared.append(change.name) }
+            }
+            guard isByLink != true else { return edit }
+            edit.records = try state.image.checked(edit.records, of: resource, mayWeaken: mayWeaken, held)
+            return edit
         }
     }
 }
@@ -127,7 +141,8 @@ public struct AlterConfigs: ControllerCommand {
 /// Replaces all settings of resources by those given (the older AlterConfigs); each resource succeeds or is refused
 /// as a whole.
 ///
-/// A topic keeps the protection and the edges that the request does not name. An empty value removes them.
+/// A topic keeps the protection, the edges and the held settings that the request does not name. An empty value removes
+/// them, unless they are held. Only Kafka's admin API has this request.
 public struct ReplaceConfigs: ControllerCommand {
     public static var name: String { "ReplaceConfigs" }
 
@@ -163,21 +178,35 @@ public struct ReplaceConfigs: ControllerCommand {
             let resource = try state.resource(target)
             let names = configs.map(\.name)
             try checkDistinct(names)
-            var records = AgreedSettings.yielding(to: names, of: resource, in: state.image)
-            for entry in state.image.configEntries(of: resource)
-            where !names.contains(entry.name) && !state.isAgreed(entry.name, on: resource)
-                && !Protection.settingNames.contains(entry.name) && entry.name != CopyOrigin.settingName
-                && entry.name != ForeignIDMarks.settingName && entry.name != Protection.knownColumnsName
-            {
-                records.append(.configRemoved(resource, name: entry.name))
+            let held = state.heldSettings(of: resource)
+            var edit = ResourceEdit(
+                records: AgreedSettings.yielding(to: names, of: resource, in: state.image), declared: names)
+            for (name, _) in state.image.configEntries(of: resource) where !names.contains(name) {
+                if held?.isRepeated(name) == true { edit.withdrawn.append(name) }
+                guard !state.isAgreed(name, on: resource), !Self.keptNames.contains(name), held?.isHeld(name) != true
+                else { continue }
+                edit.records.append(.configRemoved(resource, name: name))
             }
             for config in configs {
                 let change = AlterConfigs.Change(.set, name: config.name, value: config.value)
-                if let record = try state.record(of: change, on: resource) { records.append(record) }
+                if let record = try state.record(of: change, on: resource) { edit.records.append(record) }
             }
-            return try state.image.checked(records, of: resource, mayWeaken: mayWeaken)
+            edit.records = try state.image.checked(edit.records, of: resource, mayWeaken: mayWeaken, held)
+            return edit
         }
     }
+
+    private static let keptNames =
+        Protection.settingNames + [CopyOrigin.settingName, ForeignIDMarks.settingName, Protection.knownColumnsName]
+}
+
+/// What a request does to one resource, before its copies inherit anything.
+private struct ResourceEdit {
+    var records: [MetadataRecord]
+    /// The settings that a Kafka client has given a value, which may be the present one.
+    var declared: [String] = []
+    /// The held settings that a Kafka client no longer declares.
+    var withdrawn: [String] = []
 }
 
 private func checkDistinct(_ names: [String]) throws(AlterConfigRefusal) {
@@ -187,36 +216,20 @@ private func checkDistinct(_ names: [String]) throws(AlterConfigRefusal) {
 
 extension MetadataImage {
     /// Checks what a client may not change although the settings would be valid.
+    ///
+    /// - Parameter held: Nil unless the client uses Kafka's admin API.
     fileprivate func checked(
-        _ records: [MetadataRecord], of resource: ConfigResource, mayWeaken: Bool?
+        _ records: [MetadataRecord], of resource: ConfigResource, mayWeaken: Bool?, _ held: HeldSettings?
     ) throws(AlterConfigRefusal) -> [MetadataRecord] {
         let checked = try checkedForMirror(records, of: resource)
-        guard case .topic(let name) = resource, mayWeaken != true else { return checked }
-        let own = configs(of: resource, after: records).own
-        // In another context the same schema ids can give the masked fields other names. Naming the default context
-        // counts too, because that decides for an id that has two meanings.
-        let context = TopicKey<String>.schemaContext.name
-        if !protection(of: name).maskedFields.isEmpty, own[context] != configValue(context, of: resource) {
-            throw .weakensProtection("the schema context in which the masks are applied")
+        guard case .topic(let name) = resource, mayWeaken != true || held != nil else { return checked }
+        let losses = SettingLoss.all(of: name, in: self, after: configs(of: resource, after: records).own)
+        if mayWeaken != true, let lost = losses.filter(\.needsClusterPermission).sentence {
+            throw .weakensProtection(lost)
         }
-        if LinkedSchemaIDs.isMarkedForeign(name, in: self), own[ForeignIDMarks.settingName]?.lowercased() != "true" {
-            throw .weakensProtection("the mark of foreign schema ids")
+        if let held, let lost = losses.filter({ $0.settingNames.contains(where: held.isHeld) }).sentence {
+            throw .held(lost)
         }
-        if MaskedKeys(setting: own[MaskedKeys.settingName]) == .visible,
-            MaskedKeys(setting: configValue(MaskedKeys.settingName, of: resource)) != .visible
-        {
-            throw .weakensProtection("the check of masked readers' keys")
-        }
-        if own[Protection.knownColumnsName] ?? "" != configValue(Protection.knownColumnsName, of: resource) ?? "" {
-            throw .weakensProtection("the check for renamed columns")
-        }
-        let guarded = [Protection.classificationName, Protection.maskedFieldsName]
-        let weakenings = Protection(settings: own).weakenings(from: protection(of: name))
-        let kept = Set(CopyOrigin.list(own[CopyOrigin.settingName]))
-        let lost =
-            weakenings.filter { guarded.contains($0.settingName) }.map(\.description)
-            + CopyGraph(of: self).entries(of: name).filter { !kept.contains($0) }.map { "the edge \($0)" }
-        guard lost.isEmpty else { throw .weakensProtection(lost.joined(separator: " and ")) }
         return checked
     }
 
@@ -272,7 +285,7 @@ extension ControllerState {
     fileprivate func decideEach<Request>(
         _ resources: [(target: ConfigTarget, Request)], _ validateOnly: Bool, _ groupBounds: GroupBounds?,
         using entropy: inout Entropy,
-        _ decideOne: (ControllerState, ConfigTarget, Request) throws(AlterConfigRefusal) -> [MetadataRecord]
+        _ decideOne: (ControllerState, ConfigTarget, Request) throws(AlterConfigRefusal) -> ResourceEdit
     ) -> Decision<[Result<Done, AlterConfigRefusal>]> {
         let counts = Dictionary(resources.map { ($0.target, 1) }, uniquingKeysWith: +)
         var draft = Draft(self)
@@ -284,7 +297,8 @@ extension ControllerState {
             Result { () throws(AlterConfigRefusal) in
                 guard counts[target] == 1 else { throw .duplicateResource }
                 // An earlier topic of the request may have raised this one's protection.
-                var records = try decideOne(target.kind == .topic ? on(draft.image) : self, target, request)
+                let edit = try decideOne(target.kind == .topic ? on(draft.image) : self, target, request)
+                var records = edit.records
                 if target.kind == .clientMetrics, !subscriptions.contains(target.name) {
                     let countMax = ClientMetricsSubscription.countMax
                     guard subscriptions.count < countMax else { throw .tooManySubscriptions(countMax: countMax) }
@@ -316,6 +330,11 @@ extension ControllerState {
                     } catch {
                         throw .setting(error)
                     }
+                    let held = HeldSettings(of: topic.name, in: draft.image)
+                    records += edit.withdrawn.map(held.record(withdrawing:))
+                    if case let declared = own.filter({ edit.declared.contains($0.key) }), !declared.isEmpty {
+                        records += held.records(declaring: declared, in: draft.image.applying(records))
+                    }
                 }
                 for record in records { draft.add(record) }
                 return Done()
@@ -323,6 +342,10 @@ extension ControllerState {
         }
         draft.reviewEligibleLeaders()
         return Decision(outcome, records: validateOnly ? [] : draft.records.withoutInterimEdges)
+    }
+
+    fileprivate func heldSettings(of resource: ConfigResource) -> HeldSettings? {
+        if case .topic(let name) = resource { HeldSettings(of: name, in: image) } else { nil }
     }
 
     /// Whether this is a broker setting on which the controller and all leaders must agree (KIP-966). They always agree
@@ -450,7 +473,7 @@ extension ControllerState {
         case .broker, .brokerDefaults:
             return image.configValue(definition.name, of: resource)
                 ?? settings.allSources(of: definition.name).first?.value
-        case .clientMetrics, .group, .brokerProposals, .controllerProposals, .agreed:
+        case .clientMetrics, .group, .brokerProposals, .controllerProposals, .agreed, .declarations:
             return image.configValue(definition.name, of: resource) ?? definition.defaultValue
         }
     }

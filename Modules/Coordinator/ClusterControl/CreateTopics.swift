@@ -120,6 +120,8 @@ public struct CreateTopics: ControllerCommand {
     public var validateOnly: Bool
     /// Skips the policy checks for an approved exception. nil, from an earlier version, means false.
     public var ignoresPolicies: Bool?
+    /// See `AlterConfigs.isByKafkaClient`.
+    public var isByKafkaClient: Bool?
 
     public init(_ topics: [NewTopic], validateOnly: Bool = false, ignoresPolicies: Bool = false) {
         self.topics = topics
@@ -132,6 +134,7 @@ public struct CreateTopics: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies ?? false)
+        plan.isByKafkaClient = isByKafkaClient ?? false
         let nameCounts = Dictionary(topics.map { ($0.name, 1) }, uniquingKeysWith: +)
         let outcome = topics.map { topic -> Result<CreatedTopic, CreateTopicRefusal> in
             guard nameCounts[topic.name] == 1 else { return .failure(.duplicate) }
@@ -152,6 +155,7 @@ public struct CreateTopics: ControllerCommand {
 /// The topics of one request that have been accepted so far.
 struct TopicPlan {
     var records: [MetadataRecord] { planned.withoutInterimEdges }
+    var isByKafkaClient = false
     private var planned: [MetadataRecord] = []
     private let state: ControllerState
     /// The image with the names and settings of this request's topics, which may be copies of each other.
@@ -215,7 +219,9 @@ struct TopicPlan {
         }
         record(topic.name, id, replicas, overrides, firstEpoch)
         planned += inherited
+        let held = HeldSettings(of: topic.name, in: named)
         named = created.applying(inherited)
+        if isByKafkaClient { planned += held.records(declaring: own, in: named) }
         if !inherited.isEmpty { overrides = named.configEntries(of: .topic(topic.name)) }
         return CreatedTopic(
             name: topic.name, id: id, partitionCount: Int32(replicas.count),

@@ -19,7 +19,7 @@ public enum Features {
     /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups. Level 10
     /// adds the tier. Level 11 adds links, residency and erasure. Level 12 adds what disaster recovery relies on,
     /// and the protection that copies inherit. Level 13 adds the fitness of brokers, and agreed settings.
-    /// Level 14 adds the roles of teams.
+    /// Level 14 adds the roles of teams, and the settings that are held against Kafka's admin API.
     /// A level can be lowered as long as nothing that it added is in use.
     public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 14)
     /// From this level of `metadata` on a cluster may have several brokers.
@@ -48,6 +48,8 @@ public enum Features {
     public static let fitnessLevel: Int16 = 13
     /// From this level of `metadata` on the portals give the ACLs that a team's applications share to one role.
     static let teamRoleLevel: Int16 = 14
+    /// From this level of `metadata` on the cluster records which protection a Kafka client has set.
+    static let holdLevel: Int16 = 14
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -94,6 +96,9 @@ extension MetadataImage {
 
     /// Whether the portals give a team's ACLs to its role. An older portal would not keep that role up to date.
     public var usesTeamRoles: Bool { featureLevel(Features.metadata.name) >= Features.teamRoleLevel }
+
+    /// Whether Kafka's admin API can weaken only the protection that was set through it.
+    var holdsSettings: Bool { featureLevel(Features.metadata.name) >= Features.holdLevel }
 
     /// Whether every broker understands references to records in the object store.
     public var allowsRelay: Bool { allowsFitness }
@@ -330,6 +335,9 @@ public struct UpdateFeatures: ControllerCommand {
                 for broker in state.image.brokers() where broker.unfitness != nil {
                     decision.records.append(.brokerFitnessChanged(broker.id, epoch: broker.epoch, nil))
                 }
+            }
+            if update.name == Features.metadata.name, update.level < Features.holdLevel {
+                decision.records += HeldSettings.removalOfDeclarations(from: state.image)
             }
             decision.records.append(.featureLevelSet(name: update.name, level: update.level))
             if update.name == Features.metadata.name, current < Features.clusterLevel,

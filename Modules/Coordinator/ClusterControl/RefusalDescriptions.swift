@@ -112,6 +112,9 @@ extension AlterConfigRefusal: CustomStringConvertible {
         case .awaitsFailback:
             "the topic is superseded, and its failback depends on cleanup.policy: change that after 'myelin link failback'"
         case .weakensProtection(let lost): "removing \(lost) needs Alter on the cluster"
+        case .held(let lost):
+            "Kafka's admin API cannot remove \(lost), which the portal or Myelin itself holds: change the topic in the "
+                + "portal, or in an emergency with 'myelin topic alter'"
         case .widensMirror(let residency):
             "the topic is a mirror, and stays in \(residency): change myelin.residency at the source of its link"
         case .agreedByAll(let name):

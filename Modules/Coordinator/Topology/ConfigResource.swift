@@ -17,6 +17,8 @@ public enum ConfigResource: Hashable, Comparable, Sendable {
     case controllerProposals
     /// The values that the controller has chosen from all proposals.
     case agreed
+    /// The settings of a topic whose present values a Kafka client has declared. See `HeldSettings`.
+    case declarations(ofTopic: String)
 
     /// Whether the entries are broker settings that clients have set.
     public var isOfBrokers: Bool {
@@ -27,7 +29,7 @@ public enum ConfigResource: Hashable, Comparable, Sendable {
     public var isOfAgreement: Bool {
         switch self {
         case .brokerProposals, .controllerProposals, .agreed: true
-        case .topic, .broker, .brokerDefaults, .clientMetrics, .group: false
+        case .topic, .broker, .brokerDefaults, .clientMetrics, .group, .declarations: false
         }
     }
 
@@ -39,6 +41,7 @@ public enum ConfigResource: Hashable, Comparable, Sendable {
         case (.clientMetrics(let one), .clientMetrics(let other)): one < other
         case (.group(let one), .group(let other)): one < other
         case (.brokerProposals(let one), .brokerProposals(let other)): one < other
+        case (.declarations(let one), .declarations(let other)): one < other
         default: left.rank < right.rank
         }
     }
@@ -53,6 +56,7 @@ public enum ConfigResource: Hashable, Comparable, Sendable {
         case .brokerProposals: 5
         case .controllerProposals: 6
         case .agreed: 7
+        case .declarations: 8
         }
     }
 }

@@ -17,7 +17,9 @@ struct CreateTopicsHandler {
     func handle(_ request: CreateTopicsRequest, _ context: RequestContext) {
         var quota = MutationGate(context, strictFrom: 6, validateOnly: request.validateOnly, at: shard.now)
         let admission = request.adminOperation.admit(request.newTopics, on: shard, quota: &quota)
-        shard.command(CreateTopics(admission.admitted, validateOnly: request.validateOnly)) { [quota] decided in
+        var command = CreateTopics(admission.admitted, validateOnly: request.validateOnly)
+        command.isByKafkaClient = true
+        shard.command(command) { [quota] decided in
             var response = CreateTopicsResponse()
             response.topics = zip(request.topics, admission.outcomes(decided)).map { topic, outcome in
                 var result = CreateTopicsResponse.CreatableTopicResult()

@@ -27,8 +27,12 @@ struct DescribeConfigsHandler {
                 }
                 let wanted = resource.configurationKeys.map(Set.init)
                 result.errorMessage = nil
-                result.configs = try resource.target.entries(named: wanted, on: shard).map {
-                    DescribeConfigsResponse.DescribeConfigsResourceResult($0, request, version: context.version)
+                let entries = try resource.target.entries(named: wanted, on: shard)
+                let held =
+                    resource.target.kind == .topic ? HeldSettings(of: resource.resourceName, in: shard.image) : nil
+                result.configs = entries.map { entry in
+                    let isHeld = entry.origin == .topic && held?.appearsInherited(entry.name) == true
+                    return .init(entry, isHeld: isHeld, request, version: context.version)
                 }
             } catch {
                 result.errorCode = error.kafkaCode.rawValue
@@ -45,21 +49,26 @@ extension DescribeConfigsRequest.DescribeConfigsResource {
 }
 
 extension DescribeConfigsResponse.DescribeConfigsResourceResult {
-    fileprivate init(_ entry: ConfigEntry, _ request: DescribeConfigsRequest, version: Int16) {
+    /// - Parameter isHeld: Shows the topic's value as a cluster-wide default. It is not shown as read-only, because
+    ///   MirrorMaker 2 would then leave out the masks.
+    fileprivate init(_ entry: ConfigEntry, isHeld: Bool, _ request: DescribeConfigsRequest, version: Int16) {
+        func source(of origin: SettingOrigin) -> Int8 {
+            (isHeld && origin == .topic ? .dynamicDefault : origin).kafkaSource
+        }
         self.init()
         name = entry.name
         value = entry.value?.fittingKafkaString
         readOnly = entry.definition.scope == .readOnly && entry.definition.brokerSettings.isEmpty && !entry.isOfTopic
         // 6 is Kafka's DYNAMIC_BROKER_LOGGER_CONFIG.
-        let source = entry.name == RootLogger.definition.name ? 6 : entry.origin.kafkaSource
-        if version >= 1 { configSource = source } else { isDefault = entry.isDefault }
+        let ownSource = entry.name == RootLogger.definition.name ? 6 : source(of: entry.origin)
+        if version >= 1 { configSource = ownSource } else { isDefault = entry.isDefault || isHeld }
         isSensitive = entry.definition.isSensitive
         if version >= 1, request.includeSynonyms {
             synonyms = entry.synonyms.map {
                 var synonym = DescribeConfigsResponse.DescribeConfigsSynonym()
                 synonym.name = $0.name
                 synonym.value = $0.value.fittingKafkaString
-                synonym.source = $0.origin.kafkaSource
+                synonym.source = source(of: $0.origin)
                 return synonym
             }
         }

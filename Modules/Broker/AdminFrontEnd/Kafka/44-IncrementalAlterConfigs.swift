@@ -23,6 +23,7 @@ struct IncrementalAlterConfigsHandler {
         var command = AlterConfigs(admission.admitted, validateOnly: request.validateOnly, groupBounds: bounds)
         let access = ClientAccess(client: context.connection.client, authorizer: shard.authorizer)
         command.mayWeaken = access.mayWeakenProtection
+        command.isByKafkaClient = true
         shard.command(command) { decided in
             var response = IncrementalAlterConfigsResponse()
             response.responses = zip(request.resources, admission.outcomes(decided)).map { resource, outcome in

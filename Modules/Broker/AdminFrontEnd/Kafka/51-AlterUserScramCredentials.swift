@@ -6,6 +6,7 @@ internal import ControllerNode
 internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Shard
 
@@ -17,10 +18,21 @@ struct AlterUserScramCredentialsHandler {
         let deletions = request.deletions.map { ($0.name, Self.change($0)) }
         let upsertions = request.upsertions.map { ($0.name, Self.change($0)) }
         let wanted = deletions + upsertions
+        let security = shard.image.security
         let admission = Admission(wanted) { wanted throws(AdminRefusal) in
-            if let change = wanted.1 { return change }
+            guard let change = wanted.1 else {
+                throw AdminRefusal(
+                    .unsupportedSASLMechanism, "the mechanism must be SCRAM-SHA-256 (1) or SCRAM-SHA-512 (2)")
+            }
+            // Strimzi's User Operator deletes every password that it has no resource for, and the portal cannot restore
+            // one. The portal issues its keys for this mechanism only.
+            guard change.mechanism == .scramSHA512, security.credential(of: change.user, .scramSHA512) != nil,
+                security.isPortalApplication(.user(change.user))
+            else { return change }
             throw AdminRefusal(
-                .unsupportedSASLMechanism, "the mechanism must be SCRAM-SHA-256 (1) or SCRAM-SHA-512 (2)")
+                .policyViolation,
+                "Kafka's admin API cannot remove or replace the key of '\(change.user)', which the portal holds: "
+                    + "change it in the portal, or in an emergency with 'myelin user'")
         }
         shard.command(AlterScramCredentials(admission.admitted)) { decided in
             var response = AlterUserScramCredentialsResponse()

@@ -45,7 +45,7 @@ extension AlterConfigRefusal: CodedRefusal {
         case .setting, .nullValue, .duplicateConfig, .agreedByAll, .widensMirror, .awaitsFailback: .invalidConfig
         case .otherWay: .invalidConfig
         case .missingName, .invalidGroupID: .invalidRequest
-        case .tooManySubscriptions, .tooManyGroups, .policies: .policyViolation
+        case .tooManySubscriptions, .tooManyGroups, .policies, .held: .policyViolation
         case .levelTooLow: .unsupportedVersion
         }
     }

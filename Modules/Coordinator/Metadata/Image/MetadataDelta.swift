@@ -112,7 +112,9 @@ public struct MetadataDeltaRecorder: Sendable {
         case .partitionCreated(let partition): note(partition.id)
         case .partitionChanged(let change): note(change.id)
         case .topicRemoved(let id): noteRemoval(of: id)
-        case .configSet(let resource, _, _), .configRemoved(let resource, _): configs.insert(resource)
+        case .configSet(let resource, _, _), .configRemoved(let resource, _):
+            configs.insert(resource)
+            if case .topic(let name) = resource { configs.insert(.declarations(ofTopic: name)) }
         case .producerIDsAllocated: break
         case .featureLevelSet(let name, _): features.insert(name)
         case .brokerRegistered(let broker): brokers.insert(broker.id)
@@ -159,7 +161,7 @@ public struct MetadataDeltaRecorder: Sendable {
         topics[id, default: []] = []
         if old.security.hasBoundEntries { hasOtherSecurity = true }
         guard let name = old.topic(id)?.name else { return }
-        configs.insert(.topic(name))
+        configs.formUnion([.topic(name), .declarations(ofTopic: name)])
         // The topic takes its bound rules along.
         let entries = old.security.entries(AccessFilter(kind: .topic, name: name, match: .literal))
         principals.formUnion(entries.map(\.principal))

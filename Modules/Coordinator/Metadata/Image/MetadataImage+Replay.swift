@@ -19,7 +19,10 @@ extension MetadataImage {
         case .configSet(let resource, let name, let value):
             indexConfig(name, of: resource, value)
             configs[resource, default: [:]][name] = value
-        case .configRemoved(let resource, let name): removeConfig(name, of: resource)
+            endDeclaration(of: name, in: resource)
+        case .configRemoved(let resource, let name):
+            removeConfig(name, of: resource)
+            endDeclaration(of: name, in: resource)
         case .producerIDsAllocated(let block): try allocate(block)
         case .featureLevelSet(let name, let level): featureLevels[name] = level == 0 ? nil : level
         case .brokerRegistered(let broker): brokersByID[broker.id] = broker
@@ -99,6 +102,7 @@ extension MetadataImage {
         for name in CopyIndex.settingNames { indexConfig(name, of: .topic(topic.name), nil) }
         copyIndex.note(topic: topic.name, exists: false)
         configs[.topic(topic.name)] = nil
+        configs[.declarations(ofTopic: topic.name)] = nil
         if let key = TopicName.collisionKey(of: topic.name) { namesByCollisionKey[key] = nil }
         capitalizedNames.remove(topic.name)
         sortedTopicNames.set(topic.name, isMember: false)
@@ -119,6 +123,11 @@ extension MetadataImage {
         guard var entries = configs[resource] else { return }
         entries[name] = nil
         configs[resource] = entries.isEmpty ? nil : entries
+    }
+
+    /// A declaration is about one value. If a Kafka client has written the new one, a new declaration follows.
+    private mutating func endDeclaration(of name: String, in resource: ConfigResource) {
+        if case .topic(let topic) = resource { removeConfig(name, of: .declarations(ofTopic: topic)) }
     }
 
     private mutating func setQuota(_ key: QuotaKey, of entity: QuotaEntity, _ limit: Double?) {

@@ -321,6 +321,9 @@ extension ConfigResource {
             fields.integer(3, id)
         case .controllerProposals: fields.integer(1, Int8(7))
         case .agreed: fields.integer(1, Int8(8))
+        case .declarations(let topic):
+            fields.integer(1, Int8(9))
+            fields.text(2, topic)
         }
     }
 
@@ -335,6 +338,7 @@ extension ConfigResource {
         case 6: self = .brokerProposals(try fields.integer(3, default: nil))
         case 7: self = .controllerProposals
         case 8: self = .agreed
+        case 9: self = .declarations(ofTopic: try fields.text(2))
         default: throw fields.invalid(1, Int64(kind))
         }
     }

@@ -44,6 +44,7 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("config-broker-proposal", .configRemoved(.brokerProposals(7), name: "num.partitions")),
     ("config-controller-proposal", .configRemoved(.controllerProposals, name: "num.partitions")),
     ("config-agreed", .configRemoved(.agreed, name: "num.partitions")),
+    ("config-declaration", .configRemoved(.declarations(ofTopic: "payments"), name: "myelin.owner")),
     ("producer-ids", .producerIDsAllocated(ProducerIDsRecord(broker: NodeID(1), next: ProducerID(3000)))),
     ("feature-level", .featureLevelSet(name: "myelin.metadata", level: 1)),
     (

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import KafkaAdminProtocol
 internal import KafkaClient
 internal import KafkaProtocol
@@ -7,6 +8,7 @@ internal import KafkaRouting
 internal import Linking
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import WireProtocol
 
 /// The source of a link, read through its Kafka port.
@@ -101,9 +103,11 @@ struct KafkaSource: SourceCluster {
             }
             for result in response.results {
                 let values = result.configs.compactMap { config in
-                    config.value.map {
-                        (config.name, MirrorSettings.Value(text: $0, isOwn: config.configSource == Self.topicSource))
-                    }
+                    let isHeld =
+                        config.configSource == SettingOrigin.dynamicDefault.kafkaSource
+                        && HeldSettings.names.contains(config.name)
+                    let isOwn = isHeld || config.configSource == Self.topicSource
+                    return config.value.map { (config.name, MirrorSettings.Value(text: $0, isOwn: isOwn)) }
                 }
                 found[result.resourceName] =
                     result.errorCode == 0
