@@ -63,6 +63,15 @@ def test_a_query_with_a_lookup_becomes_a_topic_and_failures_become_dead_letters(
     until(lambda: large.show().get("lag") == 0, facts=large.show)
 
 
+def test_an_edit_keeps_the_scale_of_a_decimal(shop: Team) -> None:
+    orders = Source(shop, "orders", {"amount": {"type": "bytes", "logicalType": "decimal", "precision": 10, "scale": 2}})
+    gross = Derived(shop, "gross", f"SELECT amount * 1.19 AS gross FROM {orders.topic}")
+    refusal = gross.edit(f"SELECT amount * 1.2 AS gross FROM {orders.topic}", 409)["detail"]
+    assert "'gross' would go from 4 to 3 digits" in refusal and "CAST(… AS DECIMAL(13,4))" in refusal
+    gross.edit(f"SELECT CAST(amount * 1.2 AS DECIMAL(13,4)) AS gross FROM {orders.topic}")
+    assert shop.get(f"topics/{gross.topic}/schemas/value")["versionCount"] == 1
+
+
 def test_it_is_paused_edited_replayed_and_deleted(shop: Team) -> None:
     orders = counter(shop, 1)
     copy = Derived(shop, "copy", f"SELECT id FROM {orders.topic}")

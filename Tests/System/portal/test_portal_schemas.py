@@ -82,6 +82,25 @@ def test_a_check_says_whom_a_change_would_break(portal):
     assert (retyped["isAllowed"], retyped["conflictingVersion"]) == (False, 1)
 
 
+def test_another_scale_is_allowed_with_a_warning_to_the_owner_and_the_readers(portal):
+    def amounts(scale):
+        return record(ID, {"name": "total", "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": scale}})
+
+    owner, reader = Team(portal), Team(portal)
+    owner.let_in(reader, "read")
+    owner.register(amounts(2))
+    check = owner.check(amounts(3))
+    assert check["isAllowed"] and "'total' has the scale 2, in the data 3" in check["warnings"][0]
+    assert reader.key["name"] in names(check["breaksReaders"])
+    assert owner.register(amounts(3))["version"] == 2
+
+    def told(team):
+        return [one["text"] for one in team.account.get("notices").json()["items"] if one["type"] == "schema.breaking"]
+
+    until(lambda: told(owner) and told(reader))
+    assert "scale of a decimal" in told(reader)[0]
+
+
 def test_a_confidential_schema_stays_hidden(portal):
     owner, other = Team(portal, classification="confidential"), Team(portal)
     secret = owner.register(record({"name": "diagnosis", "type": "int"}, name="Secret"))

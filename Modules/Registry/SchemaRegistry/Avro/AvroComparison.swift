@@ -22,6 +22,10 @@ struct AvroComparison {
     private var depth = 0
     /// Two schemas of 25,000 fields take 50,000 steps; only contrived ones take the product of their sizes.
     private var stepsLeft = 1 << 20
+    /// The reader's fields that lead to the type at hand.
+    private var fieldNames: [String] = []
+    /// Avro's library does not count these as incompatible, so `compare` does not return them.
+    private(set) var scaleChanges: [ScaleChange] = []
 
     init(reader: [AvroDefinition], writer: [AvroDefinition], budget: WorkBudget) {
         self.budget = budget
@@ -37,7 +41,8 @@ struct AvroComparison {
             return [tooEntangled(at: path)]
         }
         switch (type.form, written.form) {
-        case (.primitive(let type), .primitive(let written)) where type.reads(written):
+        case (.primitive(let primitive), .primitive(let writtenPrimitive)) where primitive.reads(writtenPrimitive):
+            if primitive == .bytes { compareScales(type, written) }
             return []
         case (.array(let element), .array(let written)):
             return compare(element, written, at: "\(path)/items")
@@ -50,6 +55,7 @@ struct AvroComparison {
         case (_, .union(let writtenBranches)):
             return writtenBranches.enumerated().flatMap { compare(type, $1, at: "\(path)/\($0)") }
         case (.named(let place), .named(let writtenPlace)):
+            if case .fixed = reader[place].body { compareScales(type, written) }
             return compare(Pair(reader: place, writer: writtenPlace), at: path)
         default:
             return [mismatch(type, written, at: path)]
@@ -131,8 +137,23 @@ struct AvroComparison {
                 let message = "The field '\(field.name)' and its aliases name several fields of the data."
                 return [reason("NAME_MISMATCH", path, message)]
             }
+            fieldNames.append(field.name)
+            defer { fieldNames.removeLast() }
             return compare(field.type, writtenFields[match].type, at: "\(path)/type")
         }
+    }
+
+    private mutating func compareScales(_ type: AvroType, _ written: AvroType) {
+        guard scaleChanges.count < Self.reasonCountMax,
+            budget.spend(steps: type.stepCount(among: reader) + written.stepCount(among: writer)),
+            case .decimal(let precision, let scale, _)? = AvroLogicalType(of: type, among: reader),
+            case .decimal(_, let writtenScale, _)? = AvroLogicalType(of: written, among: writer), scale != writtenScale,
+            budget.spend(text: fieldNames.reduce(0) { $0 + $1.utf8.count })
+        else { return }
+        scaleChanges.append(
+            ScaleChange(
+                field: fieldNames.joined(separator: "."), readerPrecision: precision, readerScale: scale,
+                writerScale: writtenScale))
     }
 
     private func reason(_ kind: String, _ path: String, _ message: String) -> Incompatibility {

@@ -112,6 +112,7 @@ extension DerivedService {
             return edited
         }
         _ = try await rehearse(decision)
+        try await bound.definition.requireScales(of: present.definition)
         let check = try await schemaService.check(
             bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: request.account)
         if let exposure = check.exposure { throw TenancyRefusal.conflict(.protected, exposure) }

@@ -76,8 +76,11 @@ extension SchemaDiff {
 }
 
 extension ParsedSchema {
-    /// Why this schema cannot read all that `writer` writes, computed on a `WorkLane`.
+    /// Why this schema cannot read all that `writer` writes, or would read other amounts, computed on a `WorkLane`.
     func reasons(againstReading writer: ParsedSchema) async throws -> [Incompatibility] {
-        try await WorkLane.run { incompatibilities(readingDataOf: writer, budget: $0) }
+        try await WorkLane.run { budget in
+            incompatibilities(readingDataOf: writer, budget: budget)
+                + scaleChanges(readingDataOf: writer, budget: budget).map(\.reason)
+        }
     }
 }

@@ -132,7 +132,12 @@ private struct SchemaWatch {
         let earlier = try await registry.version(VersionKey(version.subject, number))
         let old = try await registry.parse(earlier.definition, in: context)
         let new = try await registry.parse(version.definition, in: context)
-        if try await !old.reasons(againstReading: new).isEmpty {
+        let reasons = try await old.reasons(againstReading: new)
+        if reasons.contains(where: { $0.kind == ScaleChange.kind }) {
+            return "breaks readers: it changes the scale of a decimal, so programs that use version \(number) can read "
+                + "wrong amounts without an error. Keep the scale, or add a new field."
+        }
+        if !reasons.isEmpty {
             return "breaks readers: version \(number) cannot read its records. Update them before any writer."
         }
         guard try await !new.reasons(againstReading: old).isEmpty else { return nil }

@@ -78,5 +78,8 @@ extension SchemaCheck {
     var exposures: [Incompatibility] {
         exposure.map { [Incompatibility(kind: "PROTECTION", path: "", message: $0)] } ?? []
     }
-    fileprivate var remarks: [String] { warnings + [raise].compactMap(\.self) }
+    fileprivate var remarks: [String] {
+        let rescaled = readers?.reasons.filter { $0.kind == ScaleChange.kind } ?? []
+        return rescaled.map(\.message) + warnings + [raise].compactMap(\.self)
+    }
 }

@@ -38,6 +38,30 @@ struct AvroCompatibilityTests {
         #expect(reasons.map { $0.path.isEmpty ? $0.kind : "\($0.kind) \($0.path)" } == expected)
     }
 
+    @Test(
+        "a decimal with another scale is compatible, and is found at any depth",
+        arguments: [
+            (#"{"type":"bytes",DECIMAL}"#, "a"), (#"["null",{"type":"fixed","name":"F","size":8,DECIMAL}]"#, "a"),
+            (#"{"type":"array","items":{"type":"map","values":["null",{"type":"bytes",DECIMAL}]}}"#, "a"),
+            (#"["null",{"type":"record","name":"S","fields":[{"name":"b","type":{"type":"bytes",DECIMAL}}]}]"#, "a.b"),
+        ])
+    func scales(type: String, field: String) throws {
+        func schema(precision: Int, scale: Int) throws -> ParsedSchema {
+            let type = type.replacing(
+                "DECIMAL", with: #""logicalType":"decimal","precision":\#(precision),"scale":\#(scale)"#)
+            return try ParsedSchema(
+                .avro, SchemaSource(#"{"type":"record","name":"R","fields":[{"name":"a","type":\#(type)}]}"#))
+        }
+        let (reader, writer) = try (schema(precision: 13, scale: 4), schema(precision: 12, scale: 3))
+        #expect(CompatibilityLevel.fullTransitive.incompatibilities(of: writer, after: reader).isEmpty)
+        let changes = reader.scaleChanges(readingDataOf: writer)
+        #expect(
+            changes.map { "\($0.field) \($0.readerPrecision) \($0.readerScale) \($0.writerScale)" } == [
+                "\(field) 13 4 3"
+            ])
+        #expect(try reader.scaleChanges(readingDataOf: schema(precision: 18, scale: 4)).isEmpty)
+    }
+
     @Test("schemas made to be slow are compared soon, and few of their reasons are told")
     func entangled() throws {
         func schema(_ last: String, count: Int) throws -> AvroSchema {
