@@ -12,6 +12,8 @@ public struct ParseError: Error, Hashable, Sendable, CustomStringConvertible {
         self.path = path
     }
 
+    static let overBudget = ParseError("Reading this takes too much work.")
+
     public var description: String { path.isEmpty ? message : "\(path): \(message)" }
 
     /// Evaluates `part`, and prefixes the path of any error with `step`.

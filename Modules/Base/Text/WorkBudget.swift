@@ -85,7 +85,7 @@ public final class WorkBudget {
 
     /// `spend` for parsers.
     public func require(steps: Int = 1, bytes: Int = 0) throws(ParseError) {
-        guard spend(steps: steps, bytes: bytes) else { throw ParseError("Reading this takes too much work.") }
+        guard spend(steps: steps, bytes: bytes) else { throw .overBudget }
     }
 
     /// Runs a part of the work whose memory is free again when it returns.

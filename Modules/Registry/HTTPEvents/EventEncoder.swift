@@ -31,7 +31,7 @@ public struct EventEncoder: Sendable {
         }
         let content = try request.content(budget)
         guard request.call == .events else {
-            let values = try JSONBody(content, type, budget).records()
+            let values = try JSONBody(content, type, budget).records(failingAlone: true)
             return try Self.collect(values, budget) { value throws(EventRefusal) in
                 Result { () throws(EventRefusal) in
                     try ProxyRecord(value.tree(budget)).encoded(at: now, by: &schemas, rights, budget)

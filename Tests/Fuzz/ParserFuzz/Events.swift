@@ -44,16 +44,11 @@ func checkEvents(_ bytes: SharedBytes) {
     }
 }
 
-/// The syntax check has to agree with the parser, which also refuses repeated names and unpaired surrogates.
+/// HTTP produce takes exactly the objects that the rest of the platform can parse.
 private func checkEventSyntax(_ bytes: SharedBytes) {
     let stored = values(of: EventRequest(.events, topic: "t", query: [:], headers: [:], body: bytes.array))
-    if case .object? = try? JSONValue(parsing: bytes.array) { require(stored.count == 1, "an object is refused") }
-    for value in stored {
-        do { _ = try JSONValue(parsing: value.array) } catch {
-            let isPermitted = error.message.hasPrefix("The object has two") || error.message.hasSuffix("surrogate.")
-            require(isPermitted, "invalid JSON is stored: \(error)")
-        }
-    }
+    if case .object? = try? JSONValue(parsing: bytes) { require(stored.count == 1, "an object is refused") }
+    for value in stored { require((try? JSONValue(parsing: value)) != nil, "invalid JSON is stored") }
 }
 
 private func values(of request: EventRequest, _ image: RegistryImage = RegistryImage()) -> [SharedBytes] {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Primitives
+
 /// A JSON document as it was written: members in order, numbers as text.
 ///
 /// Text is compared byte by byte, unlike `String`, which treats canonically equivalent Unicode as equal. Numbers are
@@ -22,10 +24,19 @@ public enum JSONValue: Sendable {
 
     public init(parsing bytes: some Collection<UInt8>, depthMax: Int = 64, budget: WorkBudget? = nil) throws(ParseError)
     {
-        // The parser copies the bytes, and the strings of the tree are a second copy.
+        let result = unsafe Array(bytes).withUnsafeBytes { buffer in
+            // Proof: a tree copies its texts, so the bytes without an owner do not leave this closure.
+            let lent = unsafe SharedBytes(base: buffer.baseAddress, count: buffer.count, owner: nil)
+            return Result { () throws(ParseError) in try JSONValue(parsing: lent, depthMax: depthMax, budget: budget) }
+        }
+        self = try result.get()
+    }
+
+    package init(parsing bytes: SharedBytes, depthMax: Int = 64, budget: WorkBudget? = nil) throws(ParseError) {
+        // Most callers copy the bytes, and the strings of the tree are a second copy.
         try budget?.require(steps: bytes.count / 16, bytes: 2 * bytes.count)
-        var text = JSONText(Array(bytes), depthMax: depthMax, budget: budget)
-        self = try text.readDocument()
+        var cursor = JSONCursor(bytes, depthMax: depthMax)
+        do { self = try cursor.readDocument(budget) } catch { throw error.error(in: bytes) }
     }
 
     /// What a budget counts for a value in a tree, with the spare room of the array that holds it.

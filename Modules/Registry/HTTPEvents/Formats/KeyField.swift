@@ -27,7 +27,6 @@ struct KeyField {
             guard end == pathBytes.count || end < pathBytes.count && pathBytes[end] == UInt8(ascii: "."),
                 pathBytes.slice(start..<end) == name
             else { return }
-            guard end != found?.end else { throw .malformed("The record has the key's field twice.", field: path) }
             if end > found?.end ?? -1 { found = (value, end) }
         }
         guard let found else { return nil }

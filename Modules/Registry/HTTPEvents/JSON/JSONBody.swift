@@ -37,34 +37,54 @@ struct JSONBody {
     /// The body as exactly one value.
     func value() throws(EventRefusal) -> JSONSlice {
         var cursor = JSONCursor(text)
-        let value = try cursor.readValue()
-        try cursor.finish()
-        return value
+        var names = JSONNames()
+        do {
+            let place = try cursor.checkValue(&names)
+            try cursor.finish()
+            return JSONSlice(bytes: text.slice(place))
+        } catch {
+            throw refusal(for: error)
+        }
     }
 
     /// The elements of one array, or else the values that follow each other, as in JSON lines.
-    func records() throws(EventRefusal) -> [JSONSlice] {
+    ///
+    /// - Parameter failingAlone: Passes a record with a repeated name or an unpaired surrogate, so that it does not
+    ///   stop the others. The caller may only build its `tree`, which refuses it.
+    func records(failingAlone: Bool = false) throws(EventRefusal) -> [JSONSlice] {
         var cursor = JSONCursor(text)
+        var names = JSONNames()
         var values: [JSONSlice] = []
+        func readRecord() throws(EventRefusal) {
+            guard values.count < EventLimits.recordCountMax else {
+                throw .tooLarge("The request has more than \(EventLimits.recordCountMax) records.")
+            }
+            let start = cursor.position
+            do {
+                values.append(JSONSlice(bytes: text.slice(try cursor.checkValue(&names))))
+            } catch {
+                (cursor, names) = (JSONCursor(text, at: start), JSONNames())
+                guard failingAlone, error.isAmbiguity, let place = cursor.skipValue() else {
+                    throw refusal(for: error).about(record: values.count)
+                }
+                values.append(JSONSlice(bytes: text.slice(place)))
+            }
+        }
         guard !cursor.isAtEnd else { throw .malformed("The body is empty. Send a JSON object.") }
         if !cursor.take("[") {
-            while !cursor.isAtEnd { try Self.read(&cursor, into: &values) }
+            while !cursor.isAtEnd { try readRecord() }
         } else if !cursor.take("]") {
-            repeat { try Self.read(&cursor, into: &values) } while cursor.take(",")
-            guard cursor.take("]") else { throw cursor.expected("',' or ']'") }
+            repeat { try readRecord() } while cursor.take(",")
+            guard cursor.take("]") else { throw refusal(for: cursor.expected("',' or ']'")) }
         }
-        try cursor.finish()
+        do { try cursor.finish() } catch { throw refusal(for: error) }
         return values
     }
 
-    private static func read(_ cursor: inout JSONCursor, into values: inout [JSONSlice]) throws(EventRefusal) {
-        guard values.count < EventLimits.recordCountMax else {
-            throw .tooLarge("The request has more than \(EventLimits.recordCountMax) records.")
-        }
-        do {
-            values.append(try cursor.readValue())
-        } catch {
-            throw error.about(record: values.count)
-        }
+    private func refusal(for fault: JSONFault) -> EventRefusal {
+        let error = fault.error(in: text)
+        let place = error.path.isEmpty ? "" : " at \(error.path)"
+        let field: String? = if case .repeatedName(let name, depth: 1) = fault.reason { name } else { nil }
+        return .malformed("The body is not valid JSON\(place). \(error.message)", field: field)
     }
 }

@@ -11,20 +11,20 @@ struct JSONSlice {
     var isObject: Bool { bytes[0] == UInt8(ascii: "{") }
     var isNull: Bool { bytes[0] == UInt8(ascii: "n") }
 
-    /// - Throws: Also for a repeated name or an unpaired surrogate, which the syntax permits.
     func tree(_ budget: WorkBudget) throws(EventRefusal) -> JSONValue {
-        if let content = literalContent { return .string(content.text(in: 0..<content.count)) }
-        if JSONCursor.isDigit(bytes[0]) { return .number(bytes.text(in: 0..<bytes.count)) }
-        do {
-            return try JSONValue(parsing: bytes.array, budget: budget)
-        } catch {
-            throw .malformed(error.message)
+        var cursor = JSONCursor(bytes)
+        switch try? cursor.readToken() {
+        case .string(let string) where !string.hasEscapes: return .string(string.text(in: bytes))
+        case .number(let place): return .number(bytes.text(in: place))
+        default:
+            do { return try JSONValue(parsing: bytes, budget: budget) } catch { throw .malformed(error.message) }
         }
     }
 
     /// Visits the members in their order. A value that is not an object has none.
     ///
-    /// - Parameter path: Lets it skip members whose name does not begin this text, since slices count references.
+    /// - Parameter path: Lets it skip members whose name does not begin this text, since slices count references, and
+    ///   stop after the member whose name is the whole text.
     func forEachMember(
         towards path: SharedBytes? = nil, _ budget: WorkBudget,
         _ visit: (_ name: SharedBytes, JSONSlice) throws(EventRefusal) -> Void
@@ -33,14 +33,13 @@ struct JSONSlice {
     {
         try budget.pay(steps: 1 + bytes.count / 16)
         var cursor = JSONCursor(bytes)
-        guard cursor.take("{"), !cursor.take("}") else { return }
-        repeat {
-            let name = try cursor.readPlace()
-            _ = cursor.take(":")
-            let value = try cursor.readPlace()
-            if let path, !mayBegin(path, nameAt: name) { continue }
-            try visit(JSONSlice(bytes: bytes.slice(name)).content(budget), JSONSlice(bytes: bytes.slice(value)))
-        } while cursor.take(",")
+        guard cursor.take("{") else { return }
+        while let place = cursor.skipItem(), let value = cursor.skipItem() {
+            if let path, !mayBegin(path, nameAt: place) { continue }
+            let name = try JSONSlice(bytes: bytes.slice(place)).content(budget)
+            try visit(name, JSONSlice(bytes: bytes.slice(value)))
+            if name == path { return }
+        }
     }
 
     /// Compares a name up to its first escape.
@@ -55,16 +54,10 @@ struct JSONSlice {
 
     /// The UTF-8 of a string.
     func content(_ budget: WorkBudget) throws(EventRefusal) -> SharedBytes {
-        if let content = literalContent { return content }
+        var cursor = JSONCursor(bytes)
+        if case .string(let string)? = try? cursor.readToken(), !string.hasEscapes {
+            return bytes.slice(string.content)
+        }
         return SharedBytes(try tree(budget).stringValue ?? "")
-    }
-
-    /// The bytes between the quotes of a string that has no escape; nil for any other value.
-    private var literalContent: SharedBytes? {
-        guard bytes[0] == UInt8(ascii: "\"") else { return nil }
-        var cursor = JSONCursor(bytes, at: 1)
-        cursor.skipText()
-        guard cursor.position == bytes.count - 1 else { return nil }
-        return bytes.slice(from: 1, count: bytes.count - 2)
     }
 }

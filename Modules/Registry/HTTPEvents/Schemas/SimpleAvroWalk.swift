@@ -75,12 +75,12 @@ struct SimpleAvroWalk {
     private mutating func writeArray(_ place: Range<Int>, of element: Int) -> Bool {
         var cursor = JSONCursor(json, at: place.lowerBound + 1)
         var count: Int64 = 0
-        while !cursor.take("]"), cursor.readItem() != nil { count += 1 }
+        while cursor.skipItem() != nil { count += 1 }
         guard budget.spend(steps: Int(count) + place.count / 16) else { return false }
         if count > 0 { writer.writeVarint64(count) }
         cursor = JSONCursor(json, at: place.lowerBound + 1)
         for _ in 0..<count {
-            guard let item = cursor.readItem(), write(item, as: element) else { return false }
+            guard let item = cursor.skipItem(), write(item, as: element) else { return false }
         }
         writer.writeVarint64(0)
         return true
@@ -92,10 +92,8 @@ struct SimpleAvroWalk {
         places.append(contentsOf: repeatElement(0..<0, count: fields.count))
         var cursor = JSONCursor(json, at: place.lowerBound + 1)
         var next = fields.lowerBound
-        while !cursor.take("}") {
-            guard let name = cursor.readItem(), let value = cursor.readItem(),
-                let field = field(named: name, among: fields, likely: next), places[shift + field].isEmpty
-            else { return false }
+        while let name = cursor.skipItem(), let value = cursor.skipItem() {
+            guard let field = field(named: name, among: fields, likely: next) else { return false }
             places[shift + field] = value
             next = field + 1
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+public import Text
 
 /// Reads one value in Avro's binary encoding from untrusted bytes, without allocating.
 ///

@@ -29,28 +29,28 @@ package struct ConnectSchemaCache: Sendable {
 
     /// Nil unless `content` is an object with exactly a valid `schema` and a `payload`, in either order.
     package mutating func split(_ content: SharedBytes) -> (schema: ConnectSchema, payload: Range<Int>)? {
-        var scanner = JSONScanner(content)
+        var cursor = JSONCursor(content)
         var schema: ConnectSchema?
         var payload: Range<Int>?
-        guard scanner.take("{") else { return nil }
+        guard cursor.take("{") else { return nil }
         repeat {
-            if schema == nil, scanner.take(exactly: Self.schemaName) {
-                guard scanner.take(":"), let found = readSchema(&scanner, in: content) else { return nil }
+            if schema == nil, cursor.take(exactly: Self.schemaName) {
+                guard cursor.take(":"), let found = readSchema(&cursor, in: content) else { return nil }
                 schema = found
             } else {
-                guard payload == nil, scanner.take(exactly: Self.payloadName), scanner.take(":"),
-                    let found = scanner.skipValue()
+                guard payload == nil, cursor.take(exactly: Self.payloadName), cursor.take(":"),
+                    let found = cursor.skipValue()
                 else { return nil }
                 payload = found
             }
-        } while scanner.take(",")
-        guard let schema, let payload, scanner.take("}"), scanner.isAtEnd else { return nil }
+        } while cursor.take(",")
+        guard let schema, let payload, cursor.take("}"), cursor.isAtEnd else { return nil }
         return (schema, payload)
     }
 
-    private mutating func readSchema(_ scanner: inout JSONScanner, in content: SharedBytes) -> ConnectSchema? {
-        for entry in recent where scanner.take(exactly: entry.text) { return entry.schema }
-        guard let place = scanner.skipValue(), place.count <= Self.textByteCountMax,
+    private mutating func readSchema(_ cursor: inout JSONCursor, in content: SharedBytes) -> ConnectSchema? {
+        for entry in recent where cursor.take(exactly: entry.text) { return entry.schema }
+        guard let place = cursor.skipValue(), place.count <= Self.textByteCountMax,
             content[place.lowerBound] == UInt8(ascii: "{"),
             let entry = entry(for: content.slice(from: place.lowerBound, count: place.count))
         else { return nil }
@@ -61,7 +61,7 @@ package struct ConnectSchemaCache: Sendable {
     private mutating func entry(for text: SharedBytes) -> Entry? {
         if let known = entries[text] { return known }
         let budget = WorkBudget(WorkLimits(stepCountMax: .max, byteCountMax: Self.byteCountMax))
-        guard let document = try? JSONValue(parsing: text.array, budget: budget), let schema = ConnectSchema(document)
+        guard let document = try? JSONValue(parsing: text, budget: budget), let schema = ConnectSchema(document)
         else { return nil }
         if byteCount + budget.byteCount > Self.byteCountMax { self = ConnectSchemaCache() }
         // The text shares the memory of its whole batch.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+public import Text
 
 /// Reads the fields of one Protobuf message from untrusted bytes, without allocating.
 ///

@@ -45,9 +45,12 @@ extension ParsedSchema {
     ///
     /// JSON names its own fields, so it only has to open an object, and is neither parsed nor validated here.
     package func fits(untagged content: SharedBytes) -> Bool {
-        var scanner = JSONScanner(content)
-        let opensObject = scanner.take("{")
-        var isJSON: Bool { opensObject && scanner.take("\"") && JSONScanner.isOneValue(content) }
+        var cursor = JSONCursor(content)
+        let opensObject = cursor.take("{")
+        var isJSON: Bool {
+            var whole = JSONCursor(content)
+            return opensObject && cursor.take("\"") && whole.skipValue() != nil && whole.isAtEnd
+        }
         switch self {
         case .json: return opensObject
         case .avro(let schema):

@@ -26,5 +26,7 @@ extension SharedBytes {
         unsafe withUnsafeBytes { unsafe String(decoding: UnsafeRawBufferPointer(rebasing: $0[range]), as: UTF8.self) }
     }
 
-    package func slice(_ range: Range<Int>) -> SharedBytes { slice(from: range.lowerBound, count: range.count) }
+    @inlinable public func slice(_ range: Range<Int>) -> SharedBytes {
+        slice(from: range.lowerBound, count: range.count)
+    }
 }
