@@ -117,6 +117,9 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         switch (state, unwrapInboundIn(data)) {
         case (.receivingHead, .head(let head)):
             chosen = section?.covers(head.location.target) == true ? section : nil
+            guard head.hasUTF8Target else {
+                return drop(head, 400, "the path or the query is not valid UTF-8", context)
+            }
             guard head.announcedByteCount <= bodyByteCountMax(of: head) else {
                 return refuseBody(of: head, context)
             }

@@ -16,6 +16,9 @@ extension HTTPRequestHead {
     /// Java's client does by default.
     var allowsNextRequest: Bool { isKeepAlive && method != .CONNECT && value(of: "upgrade") == nil }
 
+    /// NIO puts U+FFFD in the place of other bytes, which would make one name of several.
+    var hasUTF8Target: Bool { !uri.unicodeScalars.contains("\u{fffd}") }
+
     /// The first header of this lowercase name. Comparing the lengths first saves most of the time of NIO's look-up.
     private func value(of name: String) -> String? {
         headers.first { $0.name.utf8.count == name.utf8.count && $0.name.lowercasedASCII == name }?.value

@@ -41,7 +41,7 @@ public struct EventEncoder: Sendable {
         let mapping = try EventMapping(request, at: now, &schemas, rights, budget)
         if isBinaryEvent {
             return try Self.collect([content], budget) { content throws(EventRefusal) in
-                .success(try mapping.record(of: CloudEvent(headers: request.headers, body: content)))
+                .success(try mapping.record(of: CloudEvent(binary: request, body: content)))
             }
         }
         return try Self.collect(JSONBody(content, type, budget).records(), budget) { value throws(EventRefusal) in

@@ -39,8 +39,24 @@ public struct EventRequest: Sendable {
     }
 
     /// The headers that every record of the request gets.
-    var keptHeaders: [RecordHeader] {
-        Self.keptHeaderNames.compactMap { name in headers[name].map { RecordHeader(name, $0) } }
+    func keptHeaders() throws(EventRefusal) -> [RecordHeader] {
+        var kept: [RecordHeader] = []
+        for name in Self.keptHeaderNames {
+            if let value = try storedHeader(name) { kept.append(RecordHeader(name, value)) }
+        }
+        return kept
+    }
+
+    /// The value of a header that becomes part of a record.
+    ///
+    /// The HTTP parser has put U+FFFD in the place of bytes that are not UTF-8, so different values could become one.
+    func storedHeader(_ name: String, field: String? = nil) throws(EventRefusal) -> String? {
+        guard let value = headers[name] else { return nil }
+        guard !value.unicodeScalars.contains("\u{fffd}") else {
+            throw .malformed(
+                "The header '\(name)' is not valid UTF-8. Percent-encode its UTF-8, as in 'M%C3%BCller'.", field: field)
+        }
+        return value
     }
 
     /// The decompressed body. The budget pays for one pass over it.

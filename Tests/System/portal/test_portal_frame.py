@@ -259,6 +259,15 @@ def test_a_form_is_carried_out_once(company):
     assert "exists already" in send(token())
 
 
+def test_a_form_in_latin_1_is_refused(company):
+    pages = Pages(company.portal.address, company.shop.account)
+    token = re.search(r'name="csrf" value="(\w+)"', pages.text("/topics/new"))[1]
+    for text in (b"M%FCller", b"M\xfcller"):
+        form = f"csrf={token}&team={company.shop.name}&name=latin&description=".encode() + text
+        answer = pages.session.post(f"{pages.address}/topics/new", data=form)
+        assert answer.status_code == 400 and "not valid UTF-8" in answer.text
+
+
 def test_enter_sends_the_form_and_takes_no_proposal(company, browser):
     visit(browser, company, company.shop.account, "/topics/new")
     browser.fill("#name", "Returns!")

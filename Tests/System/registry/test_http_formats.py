@@ -2,6 +2,7 @@
 """What is sent over HTTP is read by the CloudEvents SDK and by Confluent's deserializers."""
 
 import json
+import socket
 from contextlib import closing
 from datetime import UTC, datetime
 from decimal import Decimal
@@ -72,6 +73,22 @@ def test_cloud_events_arrive_as_the_sdk_would_have_produced_them(node: Node, top
         assert (record.key(), record.value()) == (b"k", produced.value)
         read = kafka.from_kafka_event(kafka.KafkaMessage(dict(record.headers()), record.key(), record.value()))
         assert (read.get_attributes(), read.get_data()) == (event.get_attributes(), event.get_data())
+
+
+def test_text_in_latin_1_is_refused_where_it_would_be_stored(node: Node, topic: str, events: str) -> None:
+    name = "Müller".encode("latin-1")
+    event: dict[str, Any] = {"ce-specversion": "1.0", "ce-id": "1", "ce-source": "/shop", "ce-type": "visit", "user-agent": name}
+    refused = requests.post(events, json={}, headers=event | {"ce-subject": name}, timeout=PATIENCE)
+    assert (refused.status_code, refused.json()["field"]) == (400, "subject")
+    post(f"{events}?key=subject", json={}, headers=event | {"ce-subject": "Müller".encode()})
+    assert stored(node, topic, 1)[0].key().decode() == "Müller"
+
+    # Client libraries would percent-encode the path.
+    with socket.create_connection(("127.0.0.1", node.registry_port), PATIENCE) as connection:
+        body = json.dumps({"schema": '"int"'}).encode()
+        connection.sendall(b"POST /subjects/%b/versions HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: %d\r\n\r\n%b" % (name, len(body), body))
+        with connection.makefile("rb") as answer:
+            assert answer.readline().startswith(b"HTTP/1.1 400")
 
 
 @pytest.mark.parametrize("kind, schema, sent, expected", [

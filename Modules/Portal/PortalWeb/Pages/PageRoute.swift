@@ -4,7 +4,10 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
 internal import PortalService
+internal import Primitives
+internal import SchemaRegistry
 internal import Tenancy
+internal import Text
 
 /// A page, or the target of a form.
 struct PageRoute: Sendable {
@@ -88,7 +91,14 @@ extension Request {
     func form() async throws -> FormValues { FormValues(try await formText()) }
 
     /// The listener has bounded the body.
-    fileprivate func formText() async throws -> String { String(buffer: try await body.collect(upTo: .max)) }
+    fileprivate func formText() async throws -> String {
+        let bytes = SharedBytes(Array(buffer: try await body.collect(upTo: .max)))
+        // Browsers send UTF-8, as the pages ask, but a script may not.
+        guard [bytes, bytes.percentDecoded ?? .empty].allSatisfy({ $0.isUTF8(in: 0..<$0.count) }) else {
+            throw Problem(.badRequest, "the form is not valid UTF-8")
+        }
+        return bytes.text(in: 0..<bytes.count)
+    }
 }
 
 extension PortalPages {

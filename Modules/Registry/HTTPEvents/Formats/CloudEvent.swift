@@ -21,15 +21,16 @@ struct CloudEvent {
         headers["ce-specversion"] != nil || headers["ce-type"] != nil || headers["ce-id"] != nil
     }
 
-    init(headers: [String: String], body: SharedBytes) throws(EventRefusal) {
-        for (name, value) in headers.filter({ $0.key.hasPrefix("ce-") }).sorted(by: { $0.key < $1.key }) {
-            let unquoted = Self.unquoted(value)
+    init(binary request: EventRequest, body: SharedBytes) throws(EventRefusal) {
+        for header in request.headers.keys.filter({ $0.hasPrefix("ce-") }).sorted() {
+            let name = String(header.dropFirst(3))
+            let unquoted = Self.unquoted(try request.storedHeader(header, field: name) ?? "")
             guard let text = String(validating: (unquoted.percentDecoded ?? unquoted).array, as: UTF8.self) else {
-                throw .malformed("The header '\(name)' is not percent-encoded UTF-8.", field: String(name.dropFirst(3)))
+                throw .malformed("The header '\(header)' is not percent-encoded UTF-8.", field: name)
             }
-            try add(String(name.dropFirst(3)), text)
+            try add(name, text)
         }
-        if let type = headers["content-type"] { attributes["datacontenttype"] = type }
+        if let type = try request.storedHeader("content-type") { attributes["datacontenttype"] = type }
         data = body.isEmpty ? nil : body
         try checkAttributes()
     }

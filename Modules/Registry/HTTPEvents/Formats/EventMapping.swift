@@ -28,7 +28,7 @@ struct EventMapping {
         } else {
             keyField = nil
         }
-        keptHeaders = request.keptHeaders
+        keptHeaders = try request.keptHeaders()
         self.now = now
         self.budget = budget
     }

@@ -41,8 +41,9 @@ enum ProxyPart {
             do throws(EventRefusal) {
                 let schema = try schemas.chosen(choice, for: part, rights, budget)
                 guard let data else { return (nil, ProxyEncoding(schema.version)) }
-                // This API takes Avro's JSON encoding, in which a string holds the bytes of a decimal.
-                let bytes = try schema.encoded(data, at: [part.rawValue, "data"], decimalStrings: .bytes, budget)
+                // This API takes Avro's JSON encoding, in which a string holds the bytes of a decimal. But people also
+                // write amounts in quotes.
+                let bytes = try schema.encoded(data, at: [part.rawValue, "data"], decimalStrings: .undecided, budget)
                 return (bytes, ProxyEncoding(schema.version))
             } catch {
                 throw .malformed(error.message, field: error.field ?? part.rawValue)

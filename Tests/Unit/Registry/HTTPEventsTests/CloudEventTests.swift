@@ -29,6 +29,16 @@ struct CloudEventTests {
         #expect(refusal(try topic.post("", headers: headers)) == "400 0 x")
     }
 
+    @Test("an attribute whose bytes the HTTP parser has replaced is refused")
+    func replacedBytes() throws {
+        func subject(_ text: String) throws -> String? {
+            let headers = binary.merging(["ce-subject": text]) { $1 }
+            return try topic.post("", query: ["key": "subject"], headers: headers).first?.key?.string
+        }
+        #expect(refusal(try subject("M\u{fffd}ller") as Any) == "400 0 subject")
+        #expect(try ["Müller", "M%C3%BCller", "%EF%BF%BD"].map(subject) == ["Müller", "Müller", "\u{fffd}"])
+    }
+
     @Test("a batch becomes one structured record for each event")
     func batches() throws {
         let events = [event(#","partitionkey":"k""#), event()]

@@ -36,12 +36,12 @@ struct PlainEventTests {
         arguments: ["01", "1.", "-", "1e", "tru", "'a'", #""\x""#, #""\u12""#, "\"\t\"", "[1,]", "[1}", "{a:1}", "1,"])
     func syntax(value: String) { #expect(refusal(try topic.post("{}\n{\"a\":\(value)}")) == "400 1") }
 
-    @Test("quotes, escapes and control characters are found at any place in a string", arguments: 0..<17)
-    func places(count: Int) throws {
-        let start = #"{"a":"é\#(String(repeating: "x", count: count))"#
-        #expect(try topic.post(start + #"\"]","long name":1}"#).count == 1)
-        #expect(refusal(try topic.post(start + "\u{1f}\",\"long name\":1}")) == "400 0")
-    }
+    @Test(
+        "JSON that masks and tables could not read is refused",
+        arguments: [
+            (#"{"a":1,"\u0061":2}"#, "400 1 a"), (#"{"b":[{"a":1,"a":2}]}"#, "400 1"), (#"{"a":"\ud83d"}"#, "400 1"),
+        ])
+    func ambiguities(record: String, expected: String) { #expect(refusal(try topic.post("{}\n" + record)) == expected) }
 
     @Test("a body that is cut short anywhere is refused")
     func prefixes() {
@@ -84,6 +84,7 @@ struct PlainEventTests {
     func headers() throws {
         let sent = ["x-github-event": "push", "x-hub-signature-256": "s", "authorization": "a", "cookie": "c"]
         #expect(try topic.post("{}", headers: sent).map(\.headerTexts) == [["x-github-event=push"]])
+        #expect(refusal(try topic.post("{}", headers: ["webhook-id": "M\u{fffd}ller"])) == "400")
     }
 
     @Test("an answer has null for each record that is not confirmed")

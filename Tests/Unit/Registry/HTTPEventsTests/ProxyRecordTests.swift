@@ -56,6 +56,25 @@ struct ProxyRecordTests {
         ])
     func refusals(members: String) { #expect(refusal(try send("{\"value\":{\(members)}}")) == "400 0 value") }
 
+    @Test("a decimal is a number or bytes, and a string that a person could have typed is refused")
+    func decimals() throws {
+        topic.register(.avro, #"{"type":"bytes","logicalType":"decimal","precision":18,"scale":2}"#)
+        for data in ["12.50", #""\u0004â""#] {
+            #expect(try send(#"{"value":{"data":\#(data)}}"#).record.value?.array.suffix(2) == [0x04, 0xe2])
+        }
+        for data in [#""12.50""#, #""12""#, #""12,50 EUR""#, #""""#] {
+            #expect(refusal(try send(#"{"value":{"data":\#(data)}}"#)) == "400 0 value.data")
+        }
+    }
+
+    @Test("a repeated name or an unpaired surrogate fails only its record, and bad syntax fails the request")
+    func ambiguities() throws {
+        let good = #"{"value":{"data":1}}"#
+        let body = #"{"value":{"data":1,"data":2}}\#(good){"key":{"type":"STRING","data":"\ud83d"}} \#(good)"#
+        #expect(try topic.results(of: request(body)).map { (try? $0.get()) != nil } == [false, true, false, true])
+        #expect(refusal(try topic.results(of: request(good + #"{"value":1 2}"#))) == "400 1")
+    }
+
     @Test("a schema that the sender may not read looks like one that does not exist")
     func hiddenSchemas() {
         topic.rights = SchemaRights(hasTopic: { _ in false }, mayDescribe: { $1 == "sales" })
