@@ -50,9 +50,9 @@ jobs:
           - mutants
           - fuzz
           - sanitizers
-          - librdkafka common-programs patterns database-model kafka-differential kafka-tools
+          - librdkafka common-programs patterns kafka-differential kafka-tools
           - oracles contracts lakehouse change-streams
-          - current-state client-examples connectors exactly-once-zones
+          - current-state database-model client-examples connectors exactly-once-zones
           - machines-maintenance machines-upgrade machines-total-loss machines-failover
           - kubernetes-upgrade kubernetes-broker-down kubernetes-total-loss kubernetes-failover
           - kubernetes-maintenance kubernetes-overlays kubernetes-policies manifests
