@@ -35,7 +35,8 @@ enum PortalCheck {
             let cause = found.topics[topic] == nil ? "the source shows no topic" : "there is no mirror yet of"
             round.lacks(
                 resource, "the standby lacks the portal's rows: \(cause) '\(topic)'",
-                remedy: "Check that a portal keeps its rows in the source, and that the link's user may read them.")
+                remedy: "Check that a portal keeps its rows in the source, and that the link's user may read them: "
+                    + "by an ACL that names \(topic), or by a wildcard together with Alter on the cluster.")
             return false
         }
         return true
