@@ -18,6 +18,9 @@ public class FlinkRunner {
                 Matcher setting = SETTING.matcher(part.strip());
                 if (setting.matches()) {
                     flink.getConfig().set(setting.group(1), setting.group(2));
+                } else if (part.strip().startsWith("DESCRIBE ")) {
+                    flink.from(part.strip().substring("DESCRIBE ".length())).getResolvedSchema().getColumns()
+                        .forEach(column -> System.out.println("column `" + column.getName() + "` " + column.getDataType()));
                 } else {
                     flink.executeSql(part).await();
                 }
