@@ -202,7 +202,7 @@ extension DoctorService {
     /// nil if no topic uses the object store.
     func tierFacts() async -> TierFacts? {
         let image = await node.image()
-        guard image.usesStore else { return nil }
+        guard usesStore(image) else { return nil }
         let detour: RelayDetour? = await node.ask { shard, reply in reply(shard.relay.detour) }
         let hazards = await StoreCheckService(node: node).storeHazards(withinMilliseconds: 5_000)
         let status = await TierStatusService(node: node).ownTierStatus(of: nil)
@@ -211,12 +211,11 @@ extension DoctorService {
 
     /// A check must not pass a store that nothing has asked.
     func unusedStoreError() async -> RPCError? {
-        await node.image().usesStore ? nil : await StoreCheckService(node: node).listingError(withinMilliseconds: 5_000)
+        guard !usesStore(await node.image()) else { return nil }
+        return await StoreCheckService(node: node).listingError(withinMilliseconds: 5_000)
     }
-}
 
-extension MetadataImage {
-    fileprivate var usesStore: Bool { hasTiers || RelaySwitch.isOnForAnyTopic(in: self) }
+    private func usesStore(_ image: MetadataImage) -> Bool { image.hasTiers || RelaySwitch.isOnForAnyTopic(in: image) }
 }
 
 /// Finds records with a timestamp in the future, checking one partition per turn of the loop.

@@ -2,8 +2,8 @@
 
 /// The heartbeats of a Debezium source, which tell a quiet database from a connector that is stuck.
 ///
-/// In PostgreSQL, a heartbeat writes a message to the log. Reading that moves the offset and the replication slot, which
-/// would otherwise keep all changes of other tables. In MySQL, a heartbeat is only a record in a topic.
+/// In PostgreSQL, a heartbeat writes a message to the log. Reading that moves the offset and the replication slot,
+/// which would otherwise keep all changes of other tables. In MySQL, a heartbeat is only a record in a topic.
 public struct SourceHeartbeat: Equatable, Sendable {
     static let intervalSetting = "heartbeat.interval.ms"
     static let querySetting = "heartbeat.action.query"
@@ -36,8 +36,8 @@ public struct SourceHeartbeat: Equatable, Sendable {
         return (isInSnapshot ? written.filter { $0 != topic } : []) + (movesOffset ? [] : [topic])
     }
 
-    /// What the portal adds to a team's settings. A transformation would get the heartbeats too, and might fail on them or
-    /// route them into a topic with data, so that needs the team's own interval.
+    /// What the portal adds to a team's settings. A transformation would get the heartbeats too, and might fail on them
+    /// or route them into a topic with data, so that needs the team's own interval.
     static func defaults(for product: DatabaseProduct, beside settings: [String: String]) -> [String: String] {
         let isWanted = settings[intervalSetting].map { $0 != "0" } ?? (settings["transforms"] == nil)
         guard isWanted, streams(settings) else { return [:] }

@@ -19,7 +19,8 @@ final class SourceSchema {
     private(set) var isAllBytes = false
     /// For a change event, the names that its rows can have.
     private(set) var rowColumns: [String]?
-    /// For a change event in an envelope or flattened, a digest of the names that the schema gives to its row's columns.
+    /// For a change event in an envelope or flattened, a digest of the names that the schema gives to its row's
+    /// columns.
     private(set) lazy var rowDigest = namesOfRow.map {
         CRC32C.checksum(of: Array($0.sorted().joined(separator: "\n").utf8))
     }

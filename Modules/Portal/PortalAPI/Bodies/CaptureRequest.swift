@@ -9,7 +9,8 @@ package struct CaptureRequest: APIBody {
     package var password: String?
     /// `schema.table`, or a table of PostgreSQL's schema `public` or of MySQL's `database`.
     package var tables: [String]
-    /// Whether tables of PostgreSQL with a primary key get `REPLICA IDENTITY FULL` too. Absent: as before, or else true.
+    /// Whether tables of PostgreSQL with a primary key get `REPLICA IDENTITY FULL` too. Absent: as before, or else
+    /// true.
     package var wholeRows: Bool?
     /// Whether each topic gets a table with its current state. Absent: true if the platform has tables.
     package var current: Bool?

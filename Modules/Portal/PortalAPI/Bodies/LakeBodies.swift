@@ -45,8 +45,8 @@ package struct LakeTableView: APIBody {
         package init(name: String, type: String) { (self.name, self.type) = (name, type) }
     }
 
-    /// Offsets that left the topic before they were read, from `from` up to but without `to`. With the cause `compacted`,
-    /// only some of them did.
+    /// Offsets that left the topic before they were read, from `from` up to but without `to`. With the cause
+    /// `compacted`, only some of them did.
     package struct Gap: Codable, Sendable {
         package var partition: Int32
         package var from, to: Int64

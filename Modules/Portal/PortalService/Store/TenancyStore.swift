@@ -5,7 +5,7 @@ internal import Ledger
 package import Logging
 internal import OrderedCollections
 internal import PortalAPI
-internal import Primitives
+package import Primitives
 package import RowStore
 package import Tenancy
 
@@ -133,7 +133,7 @@ extension Job {
 package struct StoredRows: Rows {
     let rows: TableRows
     /// When they were read.
-    let now: Timestamp
+    package let now: Timestamp
 
     package func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? {
         try rows.document(R.kind, id).map { try Self.decode(type, $0) }

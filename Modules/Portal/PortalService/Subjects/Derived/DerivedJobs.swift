@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import MaskedReading
 internal import Primitives
+internal import RegistryClient
+internal import RowStore
+internal import SchemaRegistry
 internal import Tenancy
 
 package enum DerivedJobs {
-    package static let all = [preparing, notices, health, InheritedKeySchemas.job]
+    package static let all = [preparing, notices, health, keySchemas]
 
     /// A running derived topic cannot halt while these stay the same. Its worker reports a grant that has expired.
     private struct Circumstances: Equatable {
@@ -53,6 +57,36 @@ package enum DerivedJobs {
                 try await portal.store.changeIfNeeded { try $0.derived.judge(derived.id, by: byName[derived.group]) }
             }
             return Job.rest(afterHandling: count + 50 * due.count)
+        }
+    }
+    .woken(by: [.any(DerivedTopic.self)])
+
+    /// Passes on later versions of the inputs' key schemas, also to the outputs that earlier releases have made.
+    static let keySchemas = Job("derived keys", seconds: 2, in: .eachEnvironment) { portal, cluster in
+        let schemas = InheritedKeySchemas(cluster: cluster)
+        var settled: (rows: Int64, registry: Offset)?
+        return { _ in
+            guard cluster.health.answers else { return .zero }
+            let position = try await portal.store.read {
+                try $0.rows.position(of: [DerivedTopic.kind, TopicAccess.kind])
+            }
+            let registry = try await cluster.registryCopy.latest()
+            guard position != settled?.rows || registry.position != settled?.registry else { return .zero }
+            let all = try await portal.store.read {
+                try $0.all(DerivedTopic.self, where: "environment", is: cluster.name)
+            }
+            var failure: (any Error)?
+            for derived in all where !InheritedKeySchemas.missing(in: derived, registry).isEmpty {
+                // The input may belong to another team by now, whose schemas the output's readers must not see.
+                guard try await portal.store.read({ try $0.derived.obstacle(to: derived, at: $0.now) }) == nil else {
+                    continue
+                }
+                // One output must not hold up the others.
+                do { try await schemas.give(to: derived) } catch { failure = error }
+            }
+            if let failure { throw failure }
+            settled = (position, registry.position)
+            return Job.rest(afterHandling: all.count)
         }
     }
     .woken(by: [.any(DerivedTopic.self)])

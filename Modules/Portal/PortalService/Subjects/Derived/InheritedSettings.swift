@@ -17,7 +17,8 @@ enum InheritedSettings {
         var settings = input.overrides.filter { copiedSettings.contains($0.key) }
         // A compacted input keeps records of any age.
         if input.retentionMilliseconds == nil { settings[timeSetting] = "-1" }
-        // Records age before the query reads them, so no limit for the past is wide enough, and the cluster may have one.
+        // Records age before the query reads them, so no limit for the past is wide enough, and the cluster may have
+        // one.
         let unlimited = "\(Int64.max)"
         if input.overrides[pastSetting] != nil || input.settings[pastSetting, default: unlimited] != unlimited {
             settings[pastSetting] = unlimited
