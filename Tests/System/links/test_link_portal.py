@@ -109,11 +109,13 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
 
 
 def test_a_link_whose_user_has_only_wildcards_and_alter_mirrors_the_portal(own_site: Callable[..., links.Site]) -> None:
-    source, target = own_site("eu-west", secure=True, settings=QUICK), own_site("eu-north", settings=QUICK)
+    # A standalone node that requires TLS for RPC has no portal.
+    source = own_site("eu-west", secure=True, settings=QUICK | {"myelin.rpc.tls": "accepted"})
+    target = own_site("eu-north", settings=QUICK)
     SitePortal(source).account()
     source.add_user("link")
     source.myelin("acl", "allow", "--user", "link", "--operation", "read,describe-configs", "--topic", "*", "--group", "*")
-    source.myelin("acl", "allow", "--user", "link", "--operation", "alter,describe-configs", "--cluster-resource")
+    source.myelin("acl", "allow", "--user", "link", "--operation", "alter,describe-configs", "--whole-cluster")
     flags = ("--source", source.link_address, "--source-config", str(source.properties("link")))
     target.myelin("link", "create", "dr", *flags, "--topics", "*", "--portal")
     until(lambda: links.mirror(target, "dr", "_portal"), "the mirror exists")

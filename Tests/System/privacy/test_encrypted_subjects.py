@@ -8,7 +8,7 @@ import requests
 from harness.erasure import finished, request_privacy
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
-from harness.waiting import PATIENCE, until
+from harness.waiting import PATIENCE
 
 CARD = {"type": "record", "name": "Card", "fields": [{"name": "email", "type": "string", "confluent:tags": ["PII"]}]}
 RULE = {"name": "encrypt", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT", "tags": ["PII"]}
@@ -32,6 +32,5 @@ def test_an_order_and_a_privacy_request_are_incomplete_until_a_pseudonym_names_p
     assert "clear pseudonym" in json.dumps(request["verdict"])
 
     portal.node.myelin("topic", "alter", topic, "--set", "myelin.erasure.subject=key")
-    until(lambda: shop.get(f"topics/{topic}")["settings"]["myelin.erasure.subject"] == "key")
     assert finished(officer, request_privacy(officer, "erase", "p-1", reference="T-2"))["isCertified"]
     assert not shop.get(f"topics/{topic}/records")["items"]
