@@ -31,6 +31,14 @@ def test_the_portal_creates_and_keeps_the_schema_history_of_mysql(portal: Portal
     assert "does not fit" in answered(team.call("PUT", "crm/postgresql", FORM), 409)["detail"]
 
 
+def test_the_form_refuses_a_table_whose_topic_a_policy_forbids(portal: Portal, team: Team) -> None:
+    answered(team.admin.post(f"tenants/{team.name}/topics", {"name": "crm.public.order_items", "partitions": 1}), 201)
+    portal.node.myelin("policy", "set", team.name, "name={tenant}.[a-z.-]+", "--topics", f"{team.name}.*")
+    refusal = answered(team.call("PUT", "crm/postgresql", FORM | {"tables": ["customers", "Orders"]}), 422)["detail"]
+    assert f"'{team.name}.crm.public.Orders' breaks the policy" in refusal and not team.worker.connectors
+    answered(team.call("PUT", "crm/postgresql", FORM | {"tables": ["customers", "order_items"]}))
+
+
 def test_an_old_debezium_is_refused_and_then_keeps_a_warning(team: Team) -> None:
     team.worker.version = "3.1.1.Final"
     assert "skipped-changes" in answered(team.call("PUT", "crm/postgresql", FORM), 409)["detail"] and not team.worker.connectors

@@ -18,6 +18,10 @@ extension DatabaseSource {
                 ["Access denied for user"], "password",
                 "is wrong, or the server has no user '\(user)' for the worker's host"
             ),
+            (
+                ["SHOW BINARY LOG STATUS", "REPLICATION CLIENT"], "user",
+                "may not read changes: run \(replicationGrant)"
+            ),
             (["is not allowed to connect"], "host", "does not admit the worker: create the user for the worker's host"),
             (
                 ["Communications link failure", "timed out"], "host",
@@ -27,15 +31,11 @@ extension DatabaseSource {
     }
 
     var mysqlRemedies: [RemedyRule] {
-        let account = "'\(user.replacing("\\", with: "\\\\").replacing("'", with: "''"))'"
-        return [
+        [
             (
                 ["Access denied", "command denied", "'LOCK TABLES' privilege"],
                 "The user may not read these tables or their changes. Run this as an administrator of the database.",
-                [
-                    "GRANT RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO \(account);",
-                    "GRANT SELECT, LOCK TABLES ON `\(database)`.* TO \(account);",
-                ]
+                ["\(replicationGrant);", "GRANT SELECT, LOCK TABLES ON `\(database)`.* TO \(account);"]
             ),
             (
                 ["binlog_format", "binlog_row_image"],
@@ -58,5 +58,11 @@ extension DatabaseSource {
                 []
             ),
         ]
+    }
+
+    private var account: String { "'\(user.replacing("\\", with: "\\\\").replacing("'", with: "''"))'" }
+
+    private var replicationGrant: String {
+        "GRANT RELOAD, SHOW DATABASES, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO \(account)"
     }
 }

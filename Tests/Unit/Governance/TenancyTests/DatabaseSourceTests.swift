@@ -44,6 +44,8 @@ struct DatabaseSourceTests {
     func mysql() throws {
         let source = try #require(DatabaseSource(try connector(.mysql)))
         #expect(source.tables == ["shop.a"] && source.port == 3306 && !source.logsWholeRows)
+        let denied = source.refusal(ofLogin: "MySQL version 8.4.2 should support SHOW BINARY LOG STATUS but it failed.")
+        #expect(String(describing: denied).contains("REPLICATION CLIENT ON *.*"))
         for (database, table) in [("shop", "other.a"), ("shop,other", "a"), ("sh.*", "a")] {
             #expect(throws: TenancyRefusal.self) {
                 try DatabaseSource(

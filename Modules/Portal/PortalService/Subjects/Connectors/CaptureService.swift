@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
+internal import AdminProtocol
 package import PortalAPI
 package import Tenancy
 
@@ -29,7 +31,8 @@ package struct CaptureService: SubjectService {
         _ asked: CaptureRequest, from product: DatabaseProduct, as name: String, of tenant: String,
         in environment: String?, by account: Account
     ) async throws -> ConnectorEntry {
-        let environment = try self.environment(environment).name
+        let cluster = try self.environment(environment)
+        let environment = cluster.name
         let earlier = try await store.read { rows in
             _ = try rows.connectors.worker(of: tenant, in: environment, for: account, as: .developer)
             try rows.connectors.check(name: name)
@@ -44,6 +47,8 @@ package struct CaptureService: SubjectService {
             hasNeverRun = try await self.hasNeverRun(earlier)
             try check(source, after: earlier, hasNeverRun: hasNeverRun)
         }
+        try await requireTopicNames(
+            of: source, under: earlier?.connector?.topicPrefix ?? "\(tenant).\(name)", in: cluster)
         var config = source.config(
             ofConnector: Connector.id(environment, "\(tenant).\(name)"), after: earlier?.connector?.config)
         config["database.password"] = asked.password
@@ -110,6 +115,22 @@ package struct CaptureService: SubjectService {
     private func hasNeverRun(_ entry: ConnectorEntry) async throws -> Bool {
         guard let connector = entry.connector, [.failed, .waiting].contains(entry.state) else { return false }
         return try await tables(of: connector).allSatisfy { $0.stage == .awaitsTopic }
+    }
+
+    /// Debezium creates a topic at its table's first row. If a policy refused the name then, the connector would fail,
+    /// and leave a slot that keeps the database's log.
+    private func requireTopicNames(of source: DatabaseSource, under prefix: String, in cluster: ClusterEnvironment)
+        async throws
+    {
+        for topic in source.tables.map({ "\(prefix).\($0)" }) {
+            guard try await !provisioner.isCatalogued(topic, in: cluster),
+                let violation = try await cluster.admin.testTopic(name: topic).first(where: { $0.subject == "name" })
+            else { continue }
+            throw TenancyRefusal.invalid(
+                field: "tables",
+                "has a table whose \(violation.message). Ask the platform's administrators to allow that name",
+                validValue: "")
+        }
     }
 
     /// Debezium reads existing rows only at its first start, so a later table would silently lack them.

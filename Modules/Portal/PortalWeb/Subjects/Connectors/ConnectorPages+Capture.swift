@@ -102,7 +102,7 @@ extension ConnectorPages {
             .name(
                 "user", "User", values,
                 help:
-                    "It needs \(isPostgres ? "REPLICATION" : "SELECT on the tables"). If it lacks another permission, the next page has the SQL that grants it."
+                    "It needs \(isPostgres ? "REPLICATION" : "SELECT on the tables"). If it lacks another permission, the portal shows the SQL that grants it."
             ),
             .secret(
                 "password", "Password",
