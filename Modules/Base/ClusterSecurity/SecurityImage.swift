@@ -29,8 +29,8 @@ public struct SecurityImage: Equatable, Sendable {
     private var roles: PersistentDictionary<Principal, [Principal]> = [:]
     public private(set) var entryCount = 0
     private var maskedEntryCount = 0
-    /// The topics that have a `SecretTopic.mark`.
-    private var markedTopics: PersistentDictionary<String, Bool> = [:]
+    /// The number of rules that make each topic secret.
+    private var markedTopics: PersistentDictionary<String, Int> = [:]
     /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []
     /// None is empty.
@@ -107,7 +107,10 @@ public struct SecurityImage: Equatable, Sendable {
         if !hadPattern || subjects[entry.pattern].isEmpty { sortedPatterns.set(entry.pattern, isMember: count > 0) }
         entryCount += count
         if entry.operation == .readMasked { maskedEntryCount += count }
-        if entry.marksSecretTopic { markedTopics[entry.pattern.name] = count > 0 ? true : nil }
+        for topic in entry.secretTopics {
+            let markCount = (markedTopics[topic] ?? 0) + count
+            markedTopics[topic] = markCount > 0 ? markCount : nil
+        }
     }
 
     // MARK: Questions

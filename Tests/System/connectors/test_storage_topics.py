@@ -6,7 +6,7 @@ from contextlib import closing
 
 import pytest
 from confluent_kafka import KafkaError
-from confluent_kafka.admin import AdminClient
+from confluent_kafka.admin import AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType
 
 from harness.lake.outside_catalog import OutsideCatalog
 from harness.lake.workers import PROMPT, Table
@@ -105,7 +105,7 @@ def test_a_reader_of_all_topics_gets_neither_a_workers_passwords_nor_the_portals
     for topic in (settings, offsets):
         create(worker.config, topic, COMPACT, 1)
         assert not worker.write(topic, [CONNECTOR])
-    portal.node.myelin("acl", "allow", "--user", auditor.name, "--operation", "describe,read", "--topic", "*")
+    portal.node.myelin("acl", "allow", "--user", auditor.name, "--operation", "describe,read", "--topic", "*", "--topic", f"{shop.name}.*")
 
     def is_refused(application: Application, topic: str) -> bool:
         with closing(application.consumer(topic, "check", partition=0)) as consumer:
@@ -114,6 +114,10 @@ def test_a_reader_of_all_topics_gets_neither_a_workers_passwords_nor_the_portals
 
     assert is_refused(auditor, settings) and is_refused(auditor, "_portal")
     assert not is_refused(auditor, offsets) and not is_refused(worker, settings)
+
+    admin = AdminClient({"bootstrap.servers": portal.node.bootstrap})
+    every_rule = AclBindingFilter(ResourceType.TOPIC, settings, ResourcePatternType.LITERAL, None, None, AclOperation.ANY, AclPermissionType.ANY)
+    assert admin.delete_acls([every_rule])[every_rule].exception(PATIENCE).args[0].code() == KafkaError.POLICY_VIOLATION
 
     # A worker of an earlier release has no mark.
     portal.node.myelin("acl", "remove", "--role", "myelin-wildcards", "--topic", settings, "--yes")

@@ -34,8 +34,11 @@ struct AccessCheck: ParsableCommand, NodeCommand {
         let questions = rules.entries(.allow)
         // Alter on the cluster lets a rule for all topics open a secret topic.
         let cluster = ResourcePattern(.cluster, ResourcePattern.clusterName)
+        // The unmirrored records of a secret topic are secret too.
+        let origins = questions.compactMap { UnmirroredTopic.origin(of: $0.pattern.name) }
+            .map { ResourcePattern(.topic, $0) }
         var authorizer = try await node.client.authorizer(
-            knowingAnyOf: Set(questions.map(\.pattern) + [cluster]).map { .covering($0) },
+            knowingAnyOf: Set(questions.map(\.pattern) + origins + [cluster]).map { .covering($0) },
             rolesOf: Set(questions.map(\.principal)).filter { $0.kind == .user }.map(\.name))
         // During a rehearsal the user wants to know what the rules would decide.
         authorizer?.policy.isRehearsal = false

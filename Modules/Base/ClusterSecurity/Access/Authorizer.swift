@@ -61,9 +61,10 @@ public struct Authorizer: Sendable {
     private func opensSecret(
         _ kind: ResourceKind, _ name: String, to operation: AccessOperation, for client: ClientIdentity
     ) -> Bool {
-        subjects(of: client).compactMap { image.rights[$0] }.contains { table in
-            table.patterns(covering: name, kind).contains {
-                SecretTopic.isOpened(name, to: operation, by: $0)
+        subjects(of: client).contains { subject in
+            guard let table = image.rights[subject] else { return false }
+            return table.patterns(covering: name, kind).contains {
+                SecretTopic.isOpened(name, to: operation, of: subject, by: $0)
                     && table[$0].have(.allow, .allowing(operation), from: client.host)
             }
         }

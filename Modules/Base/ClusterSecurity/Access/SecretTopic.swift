@@ -4,8 +4,9 @@ internal import Primitives
 
 /// A topic whose records have working passwords: the portal's rows, or a topic that an ACL marks as secret.
 ///
-/// An ACL for all topics does not open it, so a right to read everything gives no key that writes. The exception is a
-/// client with Alter on the cluster, such as a cluster link, which could give itself any ACL.
+/// An ACL for all topics or for another team's prefix does not open it, so a right to read everything gives no key that
+/// writes. The exception is a client with Alter on the cluster, such as a cluster link, which could give itself any
+/// ACL.
 /// - SeeAlso: docs/guides/security.md
 public enum SecretTopic {
     /// Stands for the ACLs for all topics. The mark is an ordinary ACL, so links and snapshots carry it.
@@ -30,10 +31,19 @@ public enum SecretTopic {
 
     /// Whether an allow rule whose pattern covers a secret topic also applies to it.
     ///
-    /// A Connect worker reaches its topics by its team's prefix, but no prefix is meant for the portal's rows.
-    public static func isOpened(_ topic: String, to operation: AccessOperation, by pattern: ResourcePattern) -> Bool {
+    /// A Connect worker reaches its topics by the prefix of its own team, to whose other applications the portal denies
+    /// them. No prefix is meant for the portal's rows.
+    public static func isOpened(
+        _ topic: String, to operation: AccessOperation, of principal: Principal, by pattern: ResourcePattern
+    ) -> Bool {
         if isHarmless(operation) { return true }
-        return pattern.match == .literal ? pattern.name != ResourcePattern.wildcard : !isPortals(topic)
+        if pattern.match == .literal { return pattern.name != ResourcePattern.wildcard }
+        if pattern.kind == .group { return pattern.name.hasPrefix(workerGroupPrefix) }
+        guard principal.kind == .user, !isPortals(topic), let dot = principal.name.firstIndex(of: ".") else {
+            return false
+        }
+        // A link may have put its own prefix in front of the team's.
+        return ("." + pattern.name).hasSuffix("." + principal.name[...dot])
     }
 
     /// Any other operation could forge records, or send them to a dead-letter topic.
@@ -45,5 +55,10 @@ public enum SecretTopic {
 extension AccessControlEntry {
     public var marksSecretTopic: Bool {
         principal == SecretTopic.wildcardRole && self == SecretTopic.mark(of: pattern.name)
+    }
+
+    /// The topics that the rule makes secret. What a failback saves of a topic is as secret as the topic.
+    public var secretTopics: [String] {
+        marksSecretTopic ? [pattern.name, UnmirroredTopic.name(of: pattern.name)] : []
     }
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Settings
 public import Primitives
 
 /// The tie between a topic of this cluster and a topic at the source of a link.

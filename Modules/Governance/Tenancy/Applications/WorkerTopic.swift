@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Settings
+internal import Primitives
 
 /// Reserves the name of a storage topic for one Kafka Connect worker, which keeps its connectors' passwords there.
 ///

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
-internal import Settings
 
 // Storage topics whose names the portal has not handed out. The evidence for them is a team's word, or records that
 // any writer can forge. So they are closed like the others, but nothing is deleted or revoked.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Settings
 
 /// The storage topics of Kafka Connect's workers. Whatever hands out a topic's records asks here first.
 public struct Workers<Base: Rows>: TenancySubject {

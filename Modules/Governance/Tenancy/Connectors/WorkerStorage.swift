@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Settings
+internal import Primitives
 
 /// A worker whose connectors the portal learns from its storage topics, which needs no route to the worker.
 public struct WorkerStorage: Hashable, Sendable {

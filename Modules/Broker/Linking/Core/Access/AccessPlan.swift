@@ -252,7 +252,7 @@ extension AccessControlEntry {
     /// Whether the rule has an effect on a topic that its pattern covers.
     fileprivate func applies(to topic: String, in security: SecurityImage) -> Bool {
         permission == .deny || !security.isSecret(.topic, topic)
-            || SecretTopic.isOpened(topic, to: operation, by: pattern)
+            || SecretTopic.isOpened(topic, to: operation, of: principal, by: pattern)
     }
 }
 

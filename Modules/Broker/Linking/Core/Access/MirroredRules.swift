@@ -64,7 +64,7 @@ package struct MirroredRules {
 
     private let standby: Standby
     private let administrators: Set<Principal>
-    /// The source's topics that have a `SecretTopic.mark`.
+    /// The source's topics that a `SecretTopic.mark` closes.
     private let markedTopics: Set<String>
     private var foreignDenies: [ForeignRule] = []
     /// The tails that a deny of their mirror does not cover.
@@ -76,7 +76,7 @@ package struct MirroredRules {
         self.standby = standby
         let administrators = Self.administrators(by: source)
         self.administrators = administrators
-        markedTopics = Set(source.filter(\.marksSecretTopic).map(\.pattern.name))
+        markedTopics = Set(source.flatMap(\.secretTopics))
         var (known, foreign): ([AccessControlEntry], [ForeignRule]) = ([], omissions)
         for rule in source.sorted() {
             do throws(AccessRefusal) {
@@ -196,7 +196,7 @@ package struct MirroredRules {
 
     private func leavesClosed(secretTopic topic: String, _ rule: AccessControlEntry) -> Bool {
         rule.permission == .allow && !administrators.contains(rule.principal)
-            && !SecretTopic.isOpened(topic, to: rule.operation, by: rule.pattern)
+            && !SecretTopic.isOpened(topic, to: rule.operation, of: rule.principal, by: rule.pattern)
     }
 
     /// Adds denies wherever an allow that has stayed a pattern reaches, also for names that have no topic yet.

@@ -219,23 +219,28 @@ struct AuthorizerTests {
 
     @Test("a rule for all groups lets nobody join the group of a Connect worker")
     func workerGroup() {
-        let rules = authorizer("allow read group * User:ann", "allow read group workers__shop.* User:worker")
+        let rules = authorizer(
+            "allow read group * User:ann", "allow read group w* User:ann",
+            "allow read group workers__shop.* User:worker")
         #expect(
             ["ann", "worker"].filter { rules.allows(client($0), .read, .group, "workers__shop.cdc") } == ["worker"])
         #expect(rules.allows(client("ann"), .describe, .group, "workers__shop.cdc"))
         #expect(rules.allows(client("ann"), .read, .group, "workers"))
     }
 
-    @Test("a mark closes a topic to rules for all topics, and leaves it open to a prefix")
-    func markedTopic() {
-        var rules = authorizer("allow read topic * User:ann", "allow all topic shop.* User:worker")
-        func readers() -> [String] {
-            ["ann", "worker"].filter { rules.allows(client($0), .read, .topic, "shop.configs") }
-        }
+    @Test(
+        "a mark leaves a topic and its unmirrored records open only to the prefix of a user's own team",
+        arguments: ["shop.configs", "shop.configs.unmirrored"])
+    func markedTopic(topic: String) {
+        var rules = authorizer(
+            "allow read topic * User:ann", "allow read topic shop.* User:bob", "allow read topic shop.* User:hop.audit",
+            "allow all topic shop.* User:shop.cdc")
+        let users = ["ann", "bob", "hop.audit", "shop.cdc"]
+        func readers() -> [String] { users.filter { rules.allows(client($0), .read, .topic, topic) } }
         rules.image.replay(.entryAdded(SecretTopic.mark(of: "shop.configs")))
-        #expect(readers() == ["worker"])
+        #expect(readers() == ["shop.cdc"])
         rules.image.replay(.entryRemoved(SecretTopic.mark(of: "shop.configs")))
-        #expect(readers() == ["ann", "worker"])
+        #expect(readers() == users)
     }
 
     @Test("what a client may do to a resource is a bit for each operation, by its number")

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
-
 /// The topic in which a failback saves the records that only its origin has.
 public enum UnmirroredTopic {
     private static let suffix = ".unmirrored"
