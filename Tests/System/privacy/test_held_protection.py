@@ -128,3 +128,14 @@ def test_kafkas_api_neither_deletes_nor_replaces_a_key_of_the_portal(portal: Por
     assert refusals(shop.till.name) == [KafkaError.POLICY_VIOLATION] * 2
     assert refusals("ann") == [None, None]
     assert not shop.till.write(shop.topic, [{"value": "{}"}])
+    second = UserScramCredentialUpsertion(shop.till.name, ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), b"made up")
+    assert "holds its keys" in str(admin.alter_user_scram_credentials([second])[shop.till.name].exception(PATIENCE))
+
+
+def test_a_rotation_also_ends_a_password_that_the_user_had_for_the_other_mechanism(portal: Portal) -> None:
+    shop = Team(portal, "shop")
+    user = shop.application("till").name
+    portal.node.myelin("user", "password", user, "--generate")
+    assert shop.account.post(f"applications/{user}/key").ok
+    found = super_user(portal).describe_user_scram_credentials([user])[user].result(PATIENCE)
+    assert [one.mechanism for one in found.scram_credential_infos] == [ScramMechanism.SCRAM_SHA_512]

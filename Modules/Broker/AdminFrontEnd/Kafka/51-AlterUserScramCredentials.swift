@@ -25,14 +25,15 @@ struct AlterUserScramCredentialsHandler {
                     .unsupportedSASLMechanism, "the mechanism must be SCRAM-SHA-256 (1) or SCRAM-SHA-512 (2)")
             }
             // Strimzi's User Operator deletes every password that it has no resource for, and the portal cannot restore
-            // one. The portal issues its keys for this mechanism only.
-            guard change.mechanism == .scramSHA512, security.credential(of: change.user, .scramSHA512) != nil,
+            // one. The portal issues its keys for SCRAM-SHA-512, and would not list a password for the other mechanism.
+            guard change.mechanism == .scramSHA512 || change.credential != nil,
+                security.credential(of: change.user, .scramSHA512) != nil,
                 security.isPortalApplication(.user(change.user))
             else { return change }
             throw AdminRefusal(
                 .policyViolation,
-                "Kafka's admin API cannot remove or replace the key of '\(change.user)', which the portal holds: "
-                    + "change it in the portal, or in an emergency with 'myelin user'")
+                "Kafka's admin API cannot add, remove or replace a key of '\(change.user)', because the portal holds "
+                    + "its keys: change them in the portal, or in an emergency with 'myelin user'")
         }
         shard.command(AlterScramCredentials(admission.admitted)) { decided in
             var response = AlterUserScramCredentialsResponse()

@@ -21,6 +21,7 @@ struct ClusterApplications: ClusterPart {
             try await admin.alterRole(SecurityImage.sendersRole, adding: [application.user])
         }
         guard !key.replacesOthers else {
+            try await removePassword(of: application, for: .scramSHA256)
             return try await admin.setPassword(password, of: application.user, for: .scramSHA512, webhookSecret: secret)
         }
         do throws(RPCError) {
@@ -41,10 +42,12 @@ struct ClusterApplications: ClusterPart {
 
     /// Removes every password of the application's user, also those that an operator has set.
     func removeKeys(of application: ClientApplication) async throws {
-        for mechanism in SaslMechanism.scram {
-            try await cluster.ignoring(.notFound) { () async throws(RPCError) in
-                try await admin.removePassword(of: application.user, for: mechanism)
-            }
+        for mechanism in SaslMechanism.scram { try await removePassword(of: application, for: mechanism) }
+    }
+
+    private func removePassword(of application: ClientApplication, for mechanism: SaslMechanism) async throws {
+        try await cluster.ignoring(.notFound) { () async throws(RPCError) in
+            try await admin.removePassword(of: application.user, for: mechanism)
         }
     }
 }
