@@ -126,8 +126,8 @@ struct AvroPlainReader {
                 if DecimalStrings.looksTyped(text) { hasDoubts = true }
                 guard !(refusesDoubts && DecimalStrings.looksTyped(text)) else {
                     throw ParseError(
-                        "\(value.excerpt) could be a number, or the bytes of a decimal in Avro's JSON encoding. "
-                            + "Write a decimal without quotes, such as 12.50.")
+                        "\(value.excerpt) could be a number, Base64, or the bytes of a decimal in Avro's JSON "
+                            + "encoding. Write a decimal without quotes, such as 12.50.")
                 }
                 if DecimalStrings.isBinary(text) { decimalStrings = .bytes }
             }

@@ -11,14 +11,15 @@ public enum DecimalStrings: Sendable {
     /// decides for `bytes`.
     case undecided
 
-    /// Whether the text is a number in some notation, or a note such as `N/A` or `12 EUR`.
+    /// Whether the text could be a number in some notation, a note such as `N/A` or `12 EUR`, or Base64, in which
+    /// Connect's JSON writes a decimal.
     static func looksTyped(_ text: String) -> Bool {
         let (characters, signs) = (text.unicodeScalars, "0123456789+-.,'_/()%$£¥ \u{a0}\t\r\n".unicodeScalars)
         // Many small amounts are one or two letters.
         guard characters.count > 2 else {
             return text.isEmpty || characters.allSatisfy(signs.contains) && characters.contains(where: isDigit)
         }
-        return characters.allSatisfy { signs.contains($0) || $0.isASCII && $0.properties.isAlphabetic }
+        return characters.allSatisfy { signs.contains($0) || (0x20...0x7e).contains($0.value) }
     }
 
     /// Whether the text has a control character other than white space.

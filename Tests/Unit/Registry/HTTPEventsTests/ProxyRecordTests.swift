@@ -56,13 +56,13 @@ struct ProxyRecordTests {
         ])
     func refusals(members: String) { #expect(refusal(try send("{\"value\":{\(members)}}")) == "400 0 value") }
 
-    @Test("a decimal is a number or bytes, and a string that a person could have typed is refused")
+    @Test("a decimal is a number or bytes, and a string that could be Base64 or typed by a person is refused")
     func decimals() throws {
         topic.register(.avro, #"{"type":"bytes","logicalType":"decimal","precision":18,"scale":2}"#)
         for data in ["12.50", #""\u0004â""#] {
             #expect(try send(#"{"value":{"data":\#(data)}}"#).record.value?.array.suffix(2) == [0x04, 0xe2])
         }
-        for data in [#""12.50""#, #""12""#, #""12,50 EUR""#, #""""#] {
+        for data in [#""12.50""#, #""12""#, #""12,50 EUR""#, #""""#, #""BOI=""#, #""AA==""#, #""<0.01""#] {
             #expect(refusal(try send(#"{"value":{"data":\#(data)}}"#)) == "400 0 value.data")
         }
     }
