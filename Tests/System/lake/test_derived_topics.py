@@ -71,6 +71,11 @@ def test_an_edit_keeps_the_scale_of_a_decimal(shop: Team) -> None:
     gross.edit(f"SELECT CAST(amount * 1.2 AS DECIMAL(13,4)) AS gross FROM {orders.topic}")
     assert shop.get(f"topics/{gross.topic}/schemas/value")["versionCount"] == 1
 
+    gross.edit(f"SELECT amount FROM {orders.topic}")
+    refusal = gross.edit(f"SELECT amount, amount * 1.2 AS gross FROM {orders.topic}", 409)["detail"]
+    assert "'gross' would go from 4 to 3 digits" in refusal and "CAST(… AS DECIMAL(13,4))" in refusal
+    gross.edit(f"SELECT amount, amount * 1.19 AS gross FROM {orders.topic}")
+
 
 def test_it_is_paused_edited_replayed_and_deleted(shop: Team) -> None:
     orders = counter(shop, 1)

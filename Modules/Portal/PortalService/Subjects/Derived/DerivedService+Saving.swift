@@ -112,9 +112,9 @@ extension DerivedService {
             return edited
         }
         _ = try await rehearse(decision)
-        try await bound.definition.requireScales(of: present.definition)
         let check = try await schemaService.check(
             bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: request.account)
+        try await bound.definition.requireScales(of: present, in: request.cluster)
         if let exposure = check.exposure { throw TenancyRefusal.conflict(.protected, exposure) }
         guard let objection = check.objection else { return decision }
         throw TenancyRefusal.conflict(
