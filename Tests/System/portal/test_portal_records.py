@@ -156,6 +156,12 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     producer.abort_transaction(PATIENCE)
 
 
+def test_headers_whose_names_differ_only_in_their_unicode_form_are_refused(portal):
+    team = Team(portal)
+    answer = team.account.post(f"topics/{team.topic}/records", {"value": "open", "headers": {"\u00e9": "1", "e\u0301": "2"}})
+    assert problem(answer, 422)["field"].startswith("headers.")
+
+
 def test_a_test_record_follows_its_key(portal):
     team = Team(portal, partitions=3)
     producer = Producer(team.key["clientConfig"])

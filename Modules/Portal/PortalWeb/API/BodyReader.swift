@@ -38,6 +38,7 @@ struct BodyReader<Body: APIBody>: Sendable {
             AuditedRequests.note(fields: members.map { ($0.name, $0.value.stringValue ?? $0.value.text) })
         }
         if let error = schema.validate(value).first { throw problem(error, value) }
+        try requireDistinctNames(in: value, at: [])
         do {
             return try JSONDecoder().decode(Body.self, from: Data(bytes))
         } catch DecodingError.dataCorrupted(let context), DecodingError.typeMismatch(_, let context) {
@@ -50,6 +51,26 @@ struct BodyReader<Body: APIBody>: Sendable {
                 throw Problem(.unprocessableContent, "the body cannot be read: is one of its numbers too large?")
             }
             throw Problem(field: field, "cannot be read", validValue: example(field))
+        }
+    }
+
+    /// Swift's dictionaries take canonically equivalent Unicode for one key, so the decoder would drop a member.
+    private func requireDistinctNames(in value: JSONValue, at path: [String]) throws {
+        switch value {
+        case .null, .boolean, .number, .string: break
+        case .array(let elements):
+            for element in elements { try requireDistinctNames(in: element, at: path) }
+        case .object(let members):
+            var names: Set<String> = []
+            for member in members {
+                let place = path + [member.name]
+                guard names.insert(member.name).inserted else {
+                    throw Problem(
+                        field: place.joined(separator: "."), "is given twice, in different Unicode forms",
+                        validValue: nil)
+                }
+                try requireDistinctNames(in: member.value, at: place)
+            }
         }
     }
 
