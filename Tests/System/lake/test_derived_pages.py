@@ -31,8 +31,9 @@ def orders(portal: Portal) -> Source:
 @pytest.mark.long
 def test_a_query_is_failing_while_most_records_become_dead_letters(portal: Portal, orders: Source) -> None:
     team = orders.team
-    derived = Derived(team, "priced", f"SELECT id, cents::INT AS cents FROM {orders.topic}")
-    orders.write({"id": number, "note": "", "cents": "many"} for number in range(10))
+    derived = Derived(team, "priced", f"SELECT id, cents::INT AS cents FROM {orders.topic} WHERE note <> 'skip'")
+    # The records that the query filters out do not count.
+    orders.write({"id": number, "note": "skip" if number % 4 else "", "cents": "many"} for number in range(40))
     until(lambda: derived.dead_letter_topic in team.account.get("notices").text, "the notice", derived.show)
     assert (derived.show()["state"], derived.show()["health"]["state"]) == ("running", "failing")
     assert ">Failing<" in Pages(portal.address, team.account).text(f"/teams/{team.name}/derived-topics/priced")

@@ -50,7 +50,7 @@ public struct DerivedStatus: Row, Hashable {
     public var begunPartitions: [Int32] = []
     /// The latest ones.
     public private(set) var jumps: [Jump] = []
-    /// Of the input records since the last edit. A failure is a dead letter.
+    /// Of the input records since the last edit that gave a row or a dead letter, which is a failure.
     public var outcomes: RecentOutcomes?
     /// What portals have found in the offsets of its group; nil while it keeps up.
     var progress: FlowProgress?

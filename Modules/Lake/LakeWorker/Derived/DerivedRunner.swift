@@ -47,7 +47,7 @@ actor DerivedRunner {
     private var mark: DerivedGuard.Mark?
     private var renewAt: Instant
     private var sliceByteCount = 1 << 20
-    /// The committed input records that the status does not count yet, and the dead letters among them.
+    /// The committed records with an outcome that the status does not count yet, and the dead letters among them.
     private var unreported: (total: Int64, failed: Int64) = (0, 0)
     private var reportAt: Instant
     /// As of the last round.
@@ -174,9 +174,12 @@ actor DerivedRunner {
         for slice in slices where committed.contains(slice.index) {
             guard let output = outputs[slice.index] else { continue }
             let letterCount = output.recordCount(in: derived.deadLetterTopic)
-            count(output.recordCount(in: derived.topic), in: MetricCatalogue.derivedRecords)
+            let rowCount = output.recordCount(in: derived.topic)
+            count(rowCount, in: MetricCatalogue.derivedRecords)
             count(letterCount, in: MetricCatalogue.derivedLetters)
-            unreported.total += max(slice.recordCount(before: output.next.offset), letterCount)
+            // A record that the query filters out is no success, and one that gives many rows is only one.
+            let otherCount = max(slice.recordCount(before: output.next.offset) - letterCount, 0)
+            unreported.total += letterCount + min(rowCount, otherCount)
             unreported.failed += letterCount
         }
     }
