@@ -27,6 +27,7 @@ def test_an_order_and_a_privacy_request_are_incomplete_until_a_pseudonym_names_p
     order = portal.node.myelin("erase", "start", "--topic", topic, "--subject=ann@example.com", "--yes", "--wait", "--output", "json", check=False)
     (gap,) = [check for check in json.loads(order.stdout)["verdict"]["checks"] if check["result"] != "passed"]
     assert gap["name"] == f"undecoded:{topic}" and "clear pseudonym" in gap["remedy"]
+    until(lambda: any(one["type"] == "erasure.incomplete" and "clear pseudonym" in one["text"] for one in shop.get("notices")["items"]))
     request = finished(officer, request_privacy(officer, "erase", "ann@example.com", reference="T-1"))
     assert (request["state"], request["isCertified"]) == ("incomplete", False)
     assert "clear pseudonym" in json.dumps(request["verdict"])

@@ -54,14 +54,18 @@ public struct Erasure: Row, Hashable {
 
 extension Erasure {
     /// What the notice of its certificate says after the order's name.
-    fileprivate var ending: String {
-        let ending = result == "passed" ? "has its certificate." : "has ended, but is incomplete: its page says why."
+    fileprivate func ending(remedies: [String]) -> String {
+        let isComplete = result == "passed"
+        let gaps = ["has ended, but is incomplete: its page says why."] + remedies.prefix(3)
+        let ending = isComplete ? "has its certificate." : gaps.joined(separator: " ")
         // A privacy request asks every topic for its people, and most have none of them.
         guard !order.hasPrefix(Self.privacyPrefix) else { return "\(ending) A privacy request has ordered it." }
         if let foundCount, foundCount > 0, foundCount < subjectCount {
-            return "\(ending) Records were found for only \(foundCount) of them: check how the other keys are written."
+            // A gap can be why people were not found, so an incomplete order does not blame the keys.
+            let advice = isComplete ? ": check how the other keys are written" : ""
+            return "\(ending) Records were found for only \(foundCount) of them\(advice)."
         }
-        return erasedRecordCount == 0
+        return isComplete && erasedRecordCount == 0
             ? "\(ending) No record of theirs was found here: check how the keys are written." : ending
     }
 }
@@ -104,6 +108,7 @@ public struct ErasureCertificate: Row, Hashable {
 extension NoticeType {
     public static let erasureOrdered = Self(rawValue: "erasure.ordered")
     public static let erasureCertified = Self(rawValue: "erasure.certified")
+    public static let erasureIncomplete = Self(rawValue: "erasure.incomplete")
 }
 
 /// Erasures of personal data, and their certificates.
@@ -199,9 +204,11 @@ extension Erasures<Draft> {
     }
 
     /// Keeps the certificate of an open order, and tells the tenant that has ordered it and the topic's owner.
+    ///
+    /// - Parameter remedies: Those of the checks that have not passed, as sentences.
     public mutating func certify(
         _ certificate: ErasureCertificate, hash: String, result: String, erasedRecordCount: Int64, at time: Timestamp,
-        query: String
+        query: String, remedies: [String] = []
     ) throws {
         guard var erasure = try find(Erasure.self, certificate.id), erasure.state != .certified else { return }
         (erasure.state, erasure.certifiedAt, erasure.certificateHash) = (.certified, time, hash)
@@ -215,11 +222,13 @@ extension Erasures<Draft> {
         if let owner = try newOwner(after: erasure) {
             recipients.append((key: "certificate/\(erasure.id)/\(owner)", tenant: owner))
         }
+        let type: NoticeType = result == "passed" ? .erasureCertified : .erasureIncomplete
+        let ending = erasure.ending(remedies: remedies)
         for (key, tenant) in recipients {
             try draft.notices.announce(
                 Notice(
-                    .erasureCertified, key: key, to: .team(tenant), about: erasure.topic,
-                    text: "The erasure of \(erasure.people) from \(erasure.topic) \(erasure.ending)",
+                    type, key: key, to: .team(tenant), about: erasure.topic,
+                    text: "The erasure of \(erasure.people) from \(erasure.topic) \(ending)",
                     path: "/erasures/\(erasure.order)\(query)"))
         }
     }

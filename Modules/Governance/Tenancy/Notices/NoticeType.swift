@@ -76,6 +76,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .copyStopped: "Copy stopped"
         case .erasureOrdered: "People are being erased"
         case .erasureCertified: "Erasure certified"
+        case .erasureIncomplete: "Erasure incomplete"
         case .sinkRefused: "Sink outside a residency"
         case .sinkErasureDue: "Erase people in a sink"
         case .sinkForgotten: "Sink emptied"

@@ -70,8 +70,23 @@ struct ErasureTests {
             try $0.erasures.certify(
                 certificate, hash: "5e", result: result, erasedRecordCount: 3, at: $0.now, query: "")
         }
-        let text = try #require(try world.rows.all(Notice.self, where: "type", is: "erasure.certified").first).text
+        let text = try #require(try world.rows.all(Notice.self, where: "type", is: "erasure.incomplete").first).text
         #expect(text.contains("incomplete") && text.contains("only 1") && !text.contains("certificate"))
+    }
+
+    @Test("an incomplete order that found nobody gives the remedy for its gap, and does not blame the keys")
+    func remedy() throws {
+        var world = try TenancyWorld()
+        let erasure = try world.rows.decide { try $0.erasures.note(Self.order(of: "pay.orders"), query: "") }
+        let certificate = ErasureCertificate(id: erasure.id, text: "Done", limits: [])
+        try world.rows.decide {
+            try $0.erasures.certify(
+                certificate, hash: "5e", result: "unknown", erasedRecordCount: 0, at: $0.now, query: "",
+                remedies: ["Use a clear pseudonym."])
+        }
+        let notice = try #require(try world.rows.all(Notice.self, where: "type", is: "erasure.incomplete").first)
+        #expect(notice.type.headline == "Erasure incomplete")
+        #expect(notice.text.hasSuffix("its page says why. Use a clear pseudonym."))
     }
 
     @Test("a topic's new owner sees its orders and hears of their end, but not those of an earlier topic of its name")

@@ -97,13 +97,26 @@ private struct ErasureWatch {
         let certified = try await environment.admin.erasureCertificate(order.id)
         let certificate = try ErasureCertificate(certified, id: erasure.id)
         let sinks = certified.verdict.checks.compactMap { SinkErasure.sink(ofCheck: $0.name) }
+        let remedies = VerdictView(certified.verdict).remedies
         try await worker.store.change {
             try $0.sinks.request(erasure, of: sinks, query: query)
             try $0.erasures.certify(
                 certificate, hash: certified.certificateHash, result: VerdictResult(certified.verdict.result).rawValue,
                 erasedRecordCount: certified.erasedRecordCount,
-                at: certified.certifiedAt ?? $0.now, query: query)
+                at: certified.certifiedAt ?? $0.now, query: query, remedies: remedies)
         }
+    }
+}
+
+extension VerdictView {
+    /// Those of the checks that have not passed, as sentences and each once.
+    fileprivate var remedies: [String] {
+        var sentences: [String] = []
+        for check in checks where check.result != .passed && !check.remedy.isEmpty {
+            let sentence = check.remedy.asSentence
+            if !sentences.contains(sentence) { sentences.append(sentence) }
+        }
+        return sentences
     }
 }
 
