@@ -17,6 +17,18 @@ extension DerivedTopics {
         return condition
     }
 
+    /// Why the current states that a query joins may differ from their sources. No sentence names a column.
+    public func lookupWarnings(of derived: DerivedTopic) throws -> [String] {
+        var warnings: [String] = []
+        for lookup in derived.definition.lookups {
+            guard let head = try rows.lake.entry(named: lookup.table, in: derived.environment)?.head else { continue }
+            var sentences = head.current?.warnings ?? []
+            if let gap = head.gapWarning { sentences.append(gap) }
+            warnings += sentences.map { "The lookup \(lookup.table) has a warning. \($0)" }
+        }
+        return warnings
+    }
+
     public func health(of derived: DerivedTopic, in condition: DerivedProgress) throws -> FlowHealth {
         switch condition.state {
         case .paused: return FlowHealth(.paused)

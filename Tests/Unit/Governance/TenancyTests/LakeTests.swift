@@ -327,6 +327,23 @@ struct LakeTests {
         #expect(entry.currentState?.queryWarnings.map { $0.contains("fields of the key") } == [false, true])
     }
 
+    @Test("a derived topic has the warnings of the current state that it joins")
+    mutating func lookupWarnings() throws {
+        try switchOn()
+        try keepState(true)
+        let source = DerivedSource(
+            table: "pay.orders_current", topic: "pay.orders", topicID: try #require(try entry.topic.topicID),
+            schema: "{}")
+        let definition = DerivedDefinition(query: "", input: source, lookups: [source], columns: [], schema: "{}")
+        let derived = DerivedTopic("joined", of: "pay", in: "production", definition, by: "", at: Timestamp(1))
+        #expect(try portal.rows.derived.lookupWarnings(of: derived).isEmpty)
+        var state = LakeCurrent()
+        state.skippedCount = 2
+        try commit { $0.current = state }
+        let warnings = try portal.rows.derived.lookupWarnings(of: derived)
+        #expect(warnings.map { $0.contains("pay.orders_current") && $0.contains("no key") } == [true])
+    }
+
     @Test("the owner and every query hear of a split column")
     mutating func splits() throws {
         try switchOn()

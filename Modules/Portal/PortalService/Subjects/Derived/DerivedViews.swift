@@ -13,6 +13,7 @@ extension DerivedTopicView {
         self.init(derived, columns: columns, state: condition.state, cause: condition.cause ?? health.failure)
         self.health = health
         warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
+        warnings += try rows.derived.lookupWarnings(of: derived)
         warnings += try InheritedSettings.warnings(of: derived, in: rows)
     }
 }
