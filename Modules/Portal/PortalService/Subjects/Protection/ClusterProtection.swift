@@ -44,6 +44,28 @@ struct ClusterProtection: ClusterPart {
         for outcome in try await admin.alterTopics(alterations) { refusals[outcome.name] = outcome.error?.message }
         return refusals
     }
+
+    /// Like `add`, but sends each setting of a refused topic again on its own. A policy that forbids a classification
+    /// then does not hold back the masks.
+    ///
+    /// - Returns: Why the cluster has refused a setting, by topic.
+    func addAsFarAsAllowed(
+        _ additions: [(topic: String, settings: [String: String])]
+    ) async throws(RPCError) -> [String: String] {
+        var refusals = try await add(additions)
+        var partsBySetting: [String: [(topic: String, settings: [String: String])]] = [:]
+        for (topic, settings) in additions where settings.count > 1 && refusals[topic] != nil {
+            refusals[topic] = nil
+            for (name, value) in settings {
+                partsBySetting[name, default: []].append((topic: topic, settings: [name: value]))
+            }
+        }
+        for (_, parts) in partsBySetting.sorted(by: { $0.key < $1.key }) {
+            let refused = try await add(parts)
+            refusals.merge(refused) { first, _ in first }
+        }
+        return refusals
+    }
 }
 
 extension Admin.ClusterInfoResponse {

@@ -110,7 +110,7 @@ package struct ProtectionService: SubjectService {
                     .filter { !$0.settings.isEmpty }
             }
             guard !repairs.isEmpty, try await environment.protection.isAllowed() else { continue }
-            refusals.merge(try await environment.protection.add(repairs)) { $1 }
+            refusals.merge(try await environment.protection.addAsFarAsAllowed(repairs)) { $1 }
             try await provisioner.refresh(repairs.map(\.topic), in: environment)
         }
         return refusals

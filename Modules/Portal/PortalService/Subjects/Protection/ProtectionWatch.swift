@@ -6,6 +6,19 @@ internal import Primitives
 internal import Settings
 internal import Tenancy
 
+/// A cluster has refused the protection that the rows ask for.
+private struct ProtectionRefusal: Error, CustomStringConvertible {
+    /// The first of the refused topics by name.
+    let topic: String
+    let reason: String
+    let topicCount: Int
+
+    var description: String {
+        let topics = topicCount == 1 ? "topic '\(topic)'" : "\(topicCount) topics, such as '\(topic)'"
+        return "the cluster refuses the protection of \(topics): \(reason)"
+    }
+}
+
 /// Compares the protection of one cluster's topics with the rows, in each round of the reconciliation.
 struct ProtectionWatch {
     /// After this time the portal tries again what the cluster has refused.
@@ -23,6 +36,12 @@ struct ProtectionWatch {
     init(worker: PortalWorker, environment: ClusterEnvironment) {
         self.worker = worker
         self.environment = environment
+    }
+
+    /// Fails for as long as a refusal stands, also between the retries, so that the job shows as failing.
+    func checkNothingIsRefused() throws {
+        guard let first = refusals.min(by: { $0.key < $1.key }) else { return }
+        throw ProtectionRefusal(topic: first.key, reason: first.value, topicCount: refusals.count)
     }
 
     /// What needs a review although neither the rows nor the topics have changed.
@@ -45,6 +64,7 @@ struct ProtectionWatch {
         // A broker of an earlier release lists no protection.
         guard environment.health.info.allowsProtection else {
             reviewedRegion = nil
+            refusals = [:]
             return
         }
         let settings = Dictionary(topics.map { ($0.name, Dictionary($0.protection)) }) { $1 }

@@ -64,6 +64,56 @@ struct ReconciliationTests {
         }
     }
 
+    @Test("masks return although a policy refuses the classification, and the job fails until the policy is gone")
+    func refusedProtection() async throws {
+        try await TestPortal.with { portal, root in
+            let (client, round) = (portal.node.client, portal.worker.rounds(of: .reconciliation))
+            let (classification, masks) = ("myelin.classification", "myelin.masked.fields")
+            func value(of name: String, in topic: String) async throws -> String? {
+                try await client.alterTopic(topic, validateOnly: true).configs.first { $0.name == name }?.value
+            }
+            func alter(_ topic: String, _ settings: [String: String]) async throws {
+                let configs = settings.map { name, value in
+                    Admin.ConfigAlteration.with { ($0.name, $0.operation, $0.value) = (name, .set, value) }
+                }
+                _ = try await client.alterTopic(topic, configs: configs)
+            }
+            try await portal.decideOnShop(by: root)
+            for name in ["cards", "people"] {
+                try await portal.store.change { draft in
+                    var plan = TopicPlan(name: name)
+                    plan.classification = .personal
+                    plan.maskedFields = ["email"]
+                    _ = try draft.topics.create(plan, of: "pay", in: "production", by: root)
+                }
+            }
+            try await portal.provision()
+            try await portal.run(.health)
+            try await round()
+
+            var policy = Admin.TopicPolicy()
+            policy.name = "classes"
+            policy.rules = [Admin.PolicyRule.with { ($0.subject, $0.constraint) = (classification, "open|internal") }]
+            try await client.alterPolicies(setting: [policy])
+            try await alter("pay.cards", [classification: "internal", masks: "other"])
+            for _ in 0..<3 {
+                await #expect(throws: (any Error).self) { try await round() }
+                #expect(try await value(of: masks, in: "pay.cards") == "other,email")
+                portal.pass(seconds: 25)
+            }
+            #expect(portal.service.platform.health.map(\.state) == [.degraded])
+
+            try await alter("pay.people", [masks: "other"])
+            await #expect(throws: (any Error).self) { try await round() }
+            #expect(try await value(of: masks, in: "pay.people") == "other,email")
+
+            try await client.alterPolicies(removing: [policy.name])
+            portal.pass(seconds: 30)
+            try await round()
+            #expect(try await value(of: classification, in: "pay.cards") == "personal")
+        }
+    }
+
     @Test("a job that keeps failing shows in the health, in the doctor and in a notice, until it works again")
     func failing() async throws {
         try await TestPortal.with { portal, root in

@@ -51,6 +51,7 @@ struct Reconciler {
         }
         try await repair()
         if let fault { throw fault }
+        try protection.checkNothingIsRefused()
     }
 
     private mutating func readNews() async throws {
