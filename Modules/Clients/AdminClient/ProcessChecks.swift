@@ -93,9 +93,10 @@ struct ProcessChecks {
     }
 
     private func failing(_ job: Admin.FailingJob) -> Admin.Finding {
-        Admin.Finding(
+        let reason = job.reason.hasSuffix(".") ? job.reason : job.reason + "."
+        return Admin.Finding(
             check: Admin.NodeReport.processesCheck, .error, "portal job \(job.name)",
-            "This background job keeps failing in environment '\(job.environment)': \(job.reason).",
+            "This background job keeps failing in environment '\(job.environment)': \(reason)",
             "Remove the cause. The portal retries the job by itself, and logs each new error.")
     }
 

@@ -35,13 +35,13 @@ struct ProcessChecksTests {
         doctor(reports).findings.map { "\($0.check) \($0.severity)" }
     }
 
-    @Test("a job of a portal that keeps failing is an error, with its reason")
-    func failingJob() {
+    @Test("a job of a portal that keeps failing is an error, with its reason", arguments: ["", "."])
+    func failingJob(ending: String) {
         var response = Admin.DoctorResponse()
-        let job = Admin.FailingJob.with { ($0.name, $0.reason) = ("reconciliation", "the cluster has too many ACLs") }
+        let job = Admin.FailingJob.with { ($0.name, $0.reason) = ("reconciliation", "too many ACLs" + ending) }
         NodeChecks([report(.broker)], failingJobs: [job]).add(Admin.NodeReport.checkNames, to: &response)
         #expect(response.findings.map { "\($0.subject) \($0.severity)" } == ["portal job reconciliation error"])
-        #expect(response.findings.allSatisfy { $0.summary.contains(job.reason) })
+        #expect(response.findings.allSatisfy { $0.summary.hasSuffix(": too many ACLs.") })
     }
 
     @Test("a large disk is judged by its share")
