@@ -9,14 +9,15 @@ from contextlib import closing
 import pytest
 import requests
 from confluent_kafka import KafkaError
+from confluent_kafka.admin import AdminClient
 
 from harness import links
 from harness.cluster import Cluster
 from harness.portal.api import PASSWORD, Account, Pages
 from harness.portal.regions import SitePortal
-from harness.portal.tenant_clients import Team, answered, values
+from harness.portal.tenant_clients import Application, Team, answered, values
 from harness.portal.webhook_senders import Sender
-from harness.waiting import briefly, until
+from harness.waiting import PATIENCE, briefly, until
 
 QUICK = {"myelin.portal.password.cost": 4}
 numbers = itertools.count()
@@ -59,6 +60,7 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
     shop, reports = Team(primary, "shop"), Team(primary, "reports")
     orders, refunds, drafts = shop.topic("orders"), shop.topic("refunds"), shop.topic("drafts", description="Not mirrored")
     till, daily = shop.application("till"), reports.application("daily")
+    deleted, revoked, rotated = (shop.application(name).name for name in ("deleted", "revoked", "rotated"))
     grants = {topic: shop.grant(daily, topic) for topic in (orders, refunds, drafts)}
     for topic in grants:
         assert till.write(topic, values(1)) == []
@@ -92,13 +94,20 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
     answered(shop.account.post(f"requests/{grants[refunds]}/revoke"))
     assert is_refused(daily, refunds) and len(read(daily, orders, 2)) == 2
     late = shop.application("late")
+    assert shop.account.call("DELETE", f"applications/{deleted}").ok and shop.account.call("DELETE", f"applications/{revoked}/key").ok
+    renewed = Application(shop, answered(shop.account.post(f"applications/{rotated}/key"), 201))
 
     old.start()
     primary.until_refuses("another cluster has taken over")
     switch(new, "failback")
     primary.until_refuses("this portal is a standby")
+    # The keys that have ended on the new primary end here too. The drill names the ACL that is left.
+    admin = AdminClient(old.client)
+    until(lambda: not {deleted, revoked} & set(admin.describe_user_scram_credentials().result(PATIENCE)), "they end")
+    old.myelin("acl", "remove", "--user", deleted, "--yes")
     switch(old, "promote")
-    primary.serve([shop, reports], [till, daily, late])
+    primary.serve([shop, reports], [till, daily, late, renewed])
+    assert renewed.write(refunds, values(1)) == []
     standby.until_refuses("another cluster has taken over")
     assert late.write(orders, values(1)) == [] and len(read(daily, orders, 3)) == 3
     assert [granted(shop, topic) for topic in grants] == [[daily.name], [], [daily.name]]

@@ -65,6 +65,14 @@ struct AccessDuty: LinkDuty {
             }
             request = request.continued(after: last)
         }
+        var entries = entries
+        // The portal may have replaced a role by its members' own rules between the two readings.
+        let held = Set(roles.values.joined())
+        if entries.contains(where: { $0.principal.teamOfRole != nil && !held.contains($0.principal.name) }),
+            case .listed(let later, _) = try await source.accessRules()
+        {
+            entries = Array(Set(entries).union(later))
+        }
         if let rules = TeamRoleRules(entries, rolesByUser: roles, in: round.image.security) { return rules.entries }
         round.fails(
             "",

@@ -52,7 +52,7 @@ struct UsersDuty: LinkDuty {
         if !copiesRules { rules.checkEnforcement(by: settings.accessPolicy, in: &round) }
         if copies {
             check.take(export.users, hasOnlyPasswords: sourceHasOnlyPasswords)
-            try await copyUsers(in: &round, on: host)
+            try await copyUsers(rules: copiesRules ? check.rules : [], in: &round, on: host)
         }
         check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
         if !isMyelin, case .listed = rules, let policy = settings.accessPolicy {
@@ -87,8 +87,8 @@ struct UsersDuty: LinkDuty {
         }
     }
 
-    private func copyUsers(in round: inout LinkRound, on host: LinkHost) async throws {
-        let plan = UsersPlan(export.users, under: host.broker.settings.accessPolicy, in: &round)
+    private func copyUsers(rules: [AccessControlEntry], in round: inout LinkRound, on host: LinkHost) async throws {
+        let plan = UsersPlan(export.users, rules: rules, under: host.broker.settings.accessPolicy, in: &round)
         guard round.applies else { return plan.reportChanges(in: &round) }
         try await host.own(plan.gained, .users, of: round.link)
         // A role may be denied something, so a user has its roles for as long as it has a password.

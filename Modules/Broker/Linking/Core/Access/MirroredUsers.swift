@@ -27,13 +27,24 @@ package struct MirroredUsers {
     /// - Parameters:
     ///   - copied: The fingerprints of what the link has written.
     ///   - adoptsRoles: Whether a membership that both clusters have becomes the link's.
+    ///   - adoptsApplications: Whether the applications of this cluster's portal follow the source, which runs that
+    ///     portal now. Otherwise a key that has ended there would still work here.
+    ///   - lingering: Memberships that stay for now, even if the source has ended them.
     package init(
         from source: [Admin.ExportedUser], to security: SecurityImage, administrators: Administrators,
-        copied: Set<CopiedItem>, adoptsRoles: Bool
+        copied: Set<CopiedItem>, adoptsRoles: Bool, adoptsApplications: Bool = false, lingering: Set<Membership> = []
     ) {
         let present = Dictionary(
             uniqueKeysWithValues: security.users().map { (Principal.user($0), security.passwords(of: $0)) })
         let held = security.roleMembers().flatMap { user, roles in roles.map { Membership(user: user, role: $0) } }
+        var copied = copied
+        if adoptsApplications {
+            let applications = Set(Array(present.keys) + held.map(\.user))
+                .filter { security.isPortalApplication($0) && !administrators.include($0) }
+            copied.formUnion(present.keys.filter(applications.contains).map(CopiedItem.init(user:)))
+            let inTeams = held.filter { applications.contains($0.user) && Principal.role($0.role).teamOfRole != nil }
+            copied.formUnion(inTeams.map(CopiedItem.init(membership:)))
+        }
         var (wanted, protected) = ([Principal: Passwords](), Set<Principal>())
         var roles: [Membership: Bool] = [:]
         for exported in source where !exported.isAdministrator {
@@ -63,7 +74,8 @@ package struct MirroredUsers {
             fingerprint: CopiedItem.init(user:))
         memberships = CopyPlan(
             wanted: roles, present: Dictionary(uniqueKeysWithValues: held.map { ($0, true) }),
-            copied: copied.filter { !$0.isOfUser }, adopts: adoptsRoles, fingerprint: CopiedItem.init(membership:))
+            copied: copied.filter { !$0.isOfUser }, adopts: adoptsRoles, isFrozen: lingering.contains,
+            fingerprint: CopiedItem.init(membership:))
         self.protected = protected.sorted()
     }
 }

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
+internal import Primitives
 
 /// The passwords and roles that a link has to set and remove.
 struct UsersPlan {
@@ -15,12 +16,22 @@ struct UsersPlan {
     let gained: [CopiedItem]
     let lost: [CopiedItem]
 
-    init(_ users: [Admin.ExportedUser], under policy: AccessPolicy?, in round: inout LinkRound) {
+    /// - Parameter rules: The source's, read after `users`; none if the link does not copy them.
+    init(
+        _ users: [Admin.ExportedUser], rules: [AccessControlEntry], under policy: AccessPolicy?,
+        in round: inout LinkRound
+    ) {
         let security = round.image.security
+        let hasPortalMoved = round.mirrors.contains {
+            $0.topic.name == InternalTopic.portal.name && $0.tie.generation > 0
+        }
+        let mirrors = Dictionary(round.mirrors.map { ($0.tie.sourceTopic, $0.topic.name) }) { first, _ in first }
         let plan = MirroredUsers(
             from: users, to: security,
             administrators: Administrators(in: security, by: policy),
-            copied: round.copiedItems(.users), adoptsRoles: round.hasSwappedRoles)
+            copied: round.copiedItems(.users), adoptsRoles: round.hasSwappedRoles,
+            adoptsApplications: hasPortalMoved,
+            lingering: TeamRoleRules.memberships(standingInFor: rules, on: mirrors, in: security))
         round.checkedCount = users.count { !$0.isAdministrator }
         Self.report(plan, users, in: &round)
         logins = plan.passwords.removals.map { ($0, [:]) } + plan.passwords.writes.map { ($0.key, $0.value) }
