@@ -8,7 +8,7 @@ import requests
 from harness.erasure import finished, request_privacy
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, until
 
 CARD = {"type": "record", "name": "Card", "fields": [{"name": "email", "type": "string", "confluent:tags": ["PII"]}]}
 RULE = {"name": "encrypt", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT", "tags": ["PII"]}

@@ -133,9 +133,9 @@ def test_kafkas_api_neither_deletes_nor_replaces_a_key_of_the_portal(portal: Por
 
 
 def test_a_rotation_also_ends_a_password_that_the_user_had_for_the_other_mechanism(portal: Portal) -> None:
-    shop = Team(portal, "shop")
+    shop, admin = Team(portal, "shop"), super_user(portal)
     user = shop.application("till").name
     portal.node.myelin("user", "password", user, "--generate")
     assert shop.account.post(f"applications/{user}/key").ok
-    found = super_user(portal).describe_user_scram_credentials([user])[user].result(PATIENCE)
+    found = admin.describe_user_scram_credentials([user])[user].result(PATIENCE)
     assert [one.mechanism for one in found.scram_credential_infos] == [ScramMechanism.SCRAM_SHA_512]
