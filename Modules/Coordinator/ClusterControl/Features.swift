@@ -47,7 +47,7 @@ public enum Features {
     /// From this level of `metadata` on every node takes part in surviving a lasting fault of one broker.
     public static let fitnessLevel: Int16 = 13
     /// From this level of `metadata` on the portals give the ACLs that a team's applications share to one role.
-    static let teamRoleLevel: Int16 = 14
+    public static let teamRoleLevel: Int16 = 14
     /// From this level of `metadata` on the cluster records which protection a Kafka client has set.
     static let holdLevel: Int16 = 14
 

@@ -129,6 +129,8 @@ extension Admin {
         public var allowsDowngrade = false  // field 2
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 3
+        /// After a downgrade, the client waits until the portals have removed the roles of teams.
+        public var awaitsTeamRoles = false  // field 4
         public init() {}
     }
 

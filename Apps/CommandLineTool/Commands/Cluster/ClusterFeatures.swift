@@ -44,14 +44,15 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
             return try context.show(FeatureListReport(features: features), as: common.output)
         }
         var features = try await node.client.updateFeatures(
-            updates, allowsDowngrade: allowDowngrade, validateOnly: true)
+            updates, allowsDowngrade: allowDowngrade, awaitsTeamRoles: true, validateOnly: true)
         let list = set.map { "\($0.key) to level \($0.value)" }.joined(separator: ", ")
         if confirmation.validateOnly {
             context.console.note("would set \(list)".printable)
         } else {
             try context.confirm(
                 ["This sets \(list), for every node of the cluster."], "Change the levels?", unless: confirmation.yes)
-            features = try await node.client.updateFeatures(updates, allowsDowngrade: allowDowngrade)
+            features = try await node.client.updateFeatures(
+                updates, allowsDowngrade: allowDowngrade, awaitsTeamRoles: true)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
         if allowDowngrade, !confirmation.validateOnly { try await node.awaitEndOfTeamRoles(features, in: context) }

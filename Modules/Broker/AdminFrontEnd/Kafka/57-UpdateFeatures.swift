@@ -31,7 +31,7 @@ struct UpdateFeaturesHandler {
             guard case .success(let outcomes) = validated, outcomes.allSatisfy({ $0.refusal == nil }) else {
                 return respond(request, context, validated)
             }
-            check(FeatureDowngrade(updates, in: shard.image)) { refusal in
+            check(updates) { refusal in
                 if let refusal {
                     return respond(request, context, refusal.kafkaCode, refusal.description, outcomes: [])
                 }
@@ -42,8 +42,9 @@ struct UpdateFeaturesHandler {
     }
 
     /// Lists the groups through this broker's RPC service, which asks the other brokers too.
-    private func check(_ downgrade: FeatureDowngrade?, then reply: @escaping (AdminRefusal?) -> Void) {
-        guard let downgrade else { return reply(nil) }
+    private func check(_ updates: [FeatureUpdate], then reply: @escaping (AdminRefusal?) -> Void) {
+        if let refusal = FeatureDowngrade.refusalForTeamRoles(of: updates, in: shard.image) { return reply(refusal) }
+        guard let downgrade = FeatureDowngrade(updates, in: shard.image) else { return reply(nil) }
         let unknown = AdminRefusal(.coordinatorNotAvailable, "the groups that a downgrade would stop cannot be listed")
         guard let server = KafkaService.of(shard).rpcServer else { return reply(unknown) }
         var broker = ClientIdentity(host: "", listener: "")

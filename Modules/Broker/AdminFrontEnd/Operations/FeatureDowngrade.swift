@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import ClusterControl
+internal import ClusterSecurity
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
@@ -17,6 +18,20 @@ struct FeatureDowngrade {
     init?(_ updates: [FeatureUpdate], in image: MetadataImage) {
         let isLowered = updates.contains { $0.name == Features.metadata.name && $0.level < Features.groupLevel }
         guard isLowered, image.allowsNewGroups else { return nil }
+    }
+
+    /// For a client that does not wait until the portals have removed the roles of teams. An earlier release that is
+    /// started meanwhile would never revoke what the roles allow.
+    static func refusalForTeamRoles(of updates: [FeatureUpdate], in image: MetadataImage) -> AdminRefusal? {
+        let isLowered = updates.contains { $0.name == Features.metadata.name && $0.level < Features.teamRoleLevel }
+        guard isLowered, image.usesTeamRoles,
+            image.security.roleMembers().contains(where: { $0.roles.contains { Principal.role($0).teamOfRole != nil } })
+        else { return nil }
+        return AdminRefusal(
+            .invalidUpdateVersion,
+            "\(Features.metadata.name): the roles of teams need level \(Features.teamRoleLevel), and this tool would "
+                + "not wait until the portal has replaced them",
+            remedy: "Lower the level with the 'myelin' tool of the brokers' release.")
     }
 
     func refusal(given answer: Admin.GroupListResponse) -> AdminRefusal? {

@@ -107,7 +107,8 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             return try context.show(FeatureListReport(features: info.features), as: common.output)
         }
         let list = updates.map { "\($0.name) to level \($0.level)" }.joined(separator: ", ")
-        var features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback, validateOnly: true)
+        var features = try await node.client.updateFeatures(
+            updates, allowsDowngrade: rollback, awaitsTeamRoles: true, validateOnly: true)
         if confirmation.validateOnly {
             context.console.note("would set \(list)".printable)
         } else {
@@ -115,7 +116,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             try context.confirm(
                 ["This sets \(list) for the whole cluster.\(consequence)"], "Change the levels?",
                 unless: confirmation.yes)
-            features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback)
+            features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback, awaitsTeamRoles: true)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
         if rollback, !confirmation.validateOnly { try await node.awaitEndOfTeamRoles(features, in: context) }
@@ -150,7 +151,8 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         -> RPCError?
     {
         do throws(RPCError) {
-            _ = try await node.client.updateFeatures([update], allowsDowngrade: true, validateOnly: true)
+            _ = try await node.client.updateFeatures(
+                [update], allowsDowngrade: true, awaitsTeamRoles: true, validateOnly: true)
             return nil
         } catch {
             guard error.code == .refused else { throw error }

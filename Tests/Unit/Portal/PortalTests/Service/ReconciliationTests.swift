@@ -52,10 +52,16 @@ struct ReconciliationTests {
         try await TestPortal.with { portal, root in
             try await fill(portal, by: root)
             let round = portal.worker.rounds(of: .reconciliation)
+            try await round()
+            let lowering = Admin.FeatureUpdate.with { ($0.name, $0.level) = ("myelin.metadata", 13) }
+            let refusal = await #expect(throws: RPCError.self, "an earlier tool would not wait for the portal") {
+                try await portal.node.client.updateFeatures([lowering], allowsDowngrade: true)
+            }
+            #expect("\(refusal as Any)".contains("roles of teams"))
             for (level, principal) in [(Int32(13), "User:web.shop"), (14, "Role:\(Self.role)")] {
                 try await round()
                 let update = Admin.FeatureUpdate.with { ($0.name, $0.level) = ("myelin.metadata", level) }
-                _ = try await portal.node.client.updateFeatures([update], allowsDowngrade: true)
+                _ = try await portal.node.client.updateFeatures([update], allowsDowngrade: true, awaitsTeamRoles: true)
                 portal.pass(seconds: 60)
                 try await round()
                 #expect(try await deniedPrincipals(portal) == [principal])
