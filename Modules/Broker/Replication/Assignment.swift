@@ -13,6 +13,8 @@ public struct Assignment: Hashable, Sendable {
     public var inSyncCountMin: Int
     /// Replicas whose broker is fenced or shutting down: the controller would refuse them (KIP-841).
     public var ineligible: [NodeID]
+    /// Replicas whose broker is known to be faulty, and without which enough healthy members stay in sync.
+    public var dispensable: [NodeID] = []
     /// Whether an election has put all new replicas of a reassignment in sync while the reassignment is still open. The
     /// controller completes it when the leader confirms the in-sync set, which the leader does once it has the records
     /// of the departing replicas.

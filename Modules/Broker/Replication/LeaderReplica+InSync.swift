@@ -78,12 +78,14 @@ extension LeaderReplica {
 
     private func isLagging(_ follower: FollowerProgress, at now: Instant) -> Bool {
         guard assignment.inSync.contains(follower.node) else { return false }
-        let hasRefused = follower.refusesSince.map { isOverdue($0, at: now) } ?? false
-        return hasRefused || reached(follower) < logEnd && isOverdue(follower.lastCaughtUp, at: now)
+        let hasRefused = follower.refusesSince.map { isOverdue(follower, since: $0, at: now) } ?? false
+        return hasRefused || reached(follower) < logEnd && isOverdue(follower, since: follower.lastCaughtUp, at: now)
     }
 
-    private func isOverdue(_ since: Instant?, at now: Instant) -> Bool {
-        (since ?? Instant(nanoseconds: 0)).advanced(byMilliseconds: settings.lagMillisecondsMax) <= now
+    private func isOverdue(_ follower: FollowerProgress, since: Instant?, at now: Instant) -> Bool {
+        let isDispensable = assignment.dispensable.contains(follower.node)
+        let limit = isDispensable ? settings.dispensableLagMillisecondsMax : settings.lagMillisecondsMax
+        return (since ?? Instant(nanoseconds: 0)).advanced(byMilliseconds: limit) <= now
     }
 
     private func mayJoin(_ follower: FollowerProgress, at now: Instant) -> Bool {

@@ -11,5 +11,9 @@ public struct ReplicationSettings: Hashable, Sendable {
     /// `write.caching`: what followers have in their files counts as replicated before it is on stable storage.
     public var countsUnsynchronized = false
 
+    /// The lag limit of a dispensable member. A transaction writes to several partitions in turn, and would otherwise
+    /// wait the full time at each of them for one broker whose fault is known.
+    var dispensableLagMillisecondsMax: Int64 { lagMillisecondsMax / 5 }
+
     public init() {}
 }

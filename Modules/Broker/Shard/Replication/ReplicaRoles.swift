@@ -79,7 +79,7 @@ struct ReplicaRoles {
         var replication = ReplicationSettings()
         replication.lagMillisecondsMax = shard.limits.replicaLagMilliseconds
         replication.countsUnsynchronized = partition.settings.writeCaching
-        let assignment = partition.assignment(image, ineligible: ineligible(for: partition, image))
+        let assignment = assignment(of: partition, image)
         partition.lead(in: image.leaderEpoch, assignment, replication, at: shard.now)
         shard.usage?.beginCounting(partition)
         shard.replicator.lead(partition)
@@ -97,7 +97,7 @@ struct ReplicaRoles {
     /// Updates a leader whose replicas, in-sync set or settings changed within the same epoch.
     private func reassign(_ partition: Partition, _ image: PartitionImage) {
         shard.replicator.metrics.visitCount += 1
-        let assignment = partition.assignment(image, ineligible: ineligible(for: partition, image))
+        let assignment = assignment(of: partition, image)
         let now = shard.now
         let before = partition.leadership?.replica.assignment.inSync.count ?? assignment.inSync.count
         let caches = partition.settings.writeCaching
@@ -108,6 +108,25 @@ struct ReplicaRoles {
         shard.replicator.metrics.inSyncChanged(from: before, to: assignment.inSync.count)
         shard.replicator.lead(partition)
         if assignment.awaitsConfirmation { shard.replicator.consider(partition) }
+    }
+
+    private func assignment(of partition: Partition, _ image: PartitionImage) -> Assignment {
+        var assignment = partition.assignment(image, ineligible: ineligible(for: partition, image))
+        assignment.dispensable = dispensable(for: partition, image)
+        return assignment
+    }
+
+    /// The members whose fault stops replication, if the healthy ones would suffice after a demotion. A slow broker is
+    /// none of them, because it would catch up, rejoin and be dropped again.
+    private func dispensable(for partition: Partition, _ image: PartitionImage) -> [NodeID] {
+        let members = image.inSyncReplicas
+        let healthyCount = members.count { !shard.image.isFaulty($0) }
+        guard healthyCount < members.count, healthyCount >= max(2, partition.settings.inSyncReplicasMin) else {
+            return []
+        }
+        return members.filter { id in
+            shard.image.fault(of: id).map { $0.delaysReplication && $0 != .diskSlow } ?? false
+        }
     }
 
     /// Replicas that the controller would not take into an in-sync set (KIP-841).

@@ -71,7 +71,10 @@ enum LastingFault: String, CaseIterable, Sendable {
     }
 
     /// Returns the nodes that may be blamed: the machine's own, and for a bridge also the peer that it has lost.
-    func strike(_ machine: Machine, among everyone: [NodeAddress]) -> [NodeAddress] {
+    ///
+    /// - Parameter receivesRecords: Whether its peers send it large records. If not, a path that is narrow only towards
+    ///   it would lose nothing.
+    func strike(_ machine: Machine, among everyone: [NodeAddress], receivesRecords: Bool = true) -> [NodeAddress] {
         let world = machine.world
         let network = machine.network
         let own = [machine.address]
@@ -86,7 +89,7 @@ enum LastingFault: String, CaseIterable, Sendable {
         case .journalSlow: machine.journalLatency = world.streams.disk.span(.milliseconds(350), .milliseconds(800))
         case .wrongMTU:
             let direction = world.streams.network.index(below: 3)
-            if direction != 0 { network.narrow(own, peers) }
+            if direction != 0 || !receivesRecords { network.narrow(own, peers) }
             if direction != 1 { network.narrow(peers, own) }
         case .recordsLost:
             network.narrow(own, peers, sparingCalls: true)

@@ -33,6 +33,13 @@ extension LivenessScene {
         return healthy.isEmpty ? nil : world.streams.workload.pick(healthy)
     }
 
+    /// Whether the machine follows a partition of the writers.
+    private func isBusyFollower(_ machine: Machine) -> Bool {
+        partitions.compactMap { id(of: $0).flatMap(image.partition) }.contains {
+            address($0.leader) != machine.address && $0.replicas.map(address).contains(machine.address)
+        }
+    }
+
     /// Waits until the cluster is whole, and has served each client since. A broker may still be in its quiet period.
     func addHealing() {
         var lastTrouble: Nanoseconds = 0
@@ -80,7 +87,8 @@ extension LivenessScene {
             guard let machine = victim() else { return false }
             world.tell("\(machine.address): \(fault.rawValue)")
             struckAt = world.now
-            let blamable = fault.strike(machine, among: machines.map(\.address) + clients.map(\.process.address))
+            let everyone = machines.map(\.address) + clients.map(\.process.address)
+            let blamable = fault.strike(machine, among: everyone, receivesRecords: isBusyFollower(machine))
             strikes.append((fault, blamable))
             suspects = strikes.flatMap(\.suspects)
             return true
