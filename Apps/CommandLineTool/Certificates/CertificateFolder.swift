@@ -28,7 +28,7 @@ struct CertificateFolder {
 
     /// Has the authority that this one replaces, for as long as both are trusted.
     var former: CertificateFolder {
-        CertificateFolder(path: Self.target(of: revocationPath).parentFolder + "/former")
+        CertificateFolder(path: parentFolder(of: Self.target(of: revocationPath)) + "/former")
     }
 
     /// Links to the files of another folder's authority. Copies would let the two revocation lists drift apart.

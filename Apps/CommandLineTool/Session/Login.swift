@@ -89,7 +89,7 @@ extension Login {
     private var trustPath: String? {
         if let ca { return ca == Self.systemAuthorities ? nil : ca }
         // `myelin certs` writes ca.pem next to the certificates.
-        let beside = certificate.map { $0.parentFolder }.map { $0.isEmpty ? "." : $0 }
+        let beside = certificate.map(parentFolder).map { $0.isEmpty ? "." : $0 }
         return beside.map { $0 + "/ca.pem" }.flatMap { FileManager.default.fileExists(atPath: $0) ? $0 : nil }
     }
 

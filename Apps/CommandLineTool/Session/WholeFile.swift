@@ -12,7 +12,7 @@ enum WholeFile {
     static func write(_ bytes: [UInt8], to path: String, mode: mode_t = 0o600) throws {
         let temporary = "\(path).\(getpid())"
         do {
-            let folder = path.parentFolder
+            let folder = parentFolder(of: path)
             if !folder.isEmpty {
                 try FileManager.default.createDirectory(
                     atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])

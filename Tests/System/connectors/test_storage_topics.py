@@ -6,7 +6,14 @@ from contextlib import closing
 
 import pytest
 from confluent_kafka import KafkaError
-from confluent_kafka.admin import AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType
+from confluent_kafka.admin import (
+    AclBindingFilter,
+    AclOperation,
+    AclPermissionType,
+    AdminClient,
+    ResourcePatternType,
+    ResourceType,
+)
 
 from harness.lake.outside_catalog import OutsideCatalog
 from harness.lake.workers import PROMPT, Table

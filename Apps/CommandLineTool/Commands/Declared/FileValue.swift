@@ -60,7 +60,7 @@ struct FileValue {
     /// The scalar as the path of a file, which is relative to the YAML file's folder.
     func path(_ name: String) throws -> String {
         let path = try text(name).replacing("\\", with: "/")
-        let folder = file.parentFolder
+        let folder = parentFolder(of: file)
         return path.hasPrefix("/") || folder.isEmpty ? path : "\(folder)/\(path)"
     }
 

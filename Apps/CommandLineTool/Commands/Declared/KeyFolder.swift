@@ -23,7 +23,7 @@ struct KeyFolder: Sendable {
         guard !path.isEmpty else { throw Failure.usage("--keys needs the name of a folder") }
         let absolute = URL(filePath: path).standardizedFileURL.path
         var present = absolute
-        while access(present, F_OK) != 0, errno == ENOENT { present = present.parentFolder }
+        while access(present, F_OK) != 0, errno == ENOENT { present = parentFolder(of: present) }
         guard access(present + "/", W_OK | X_OK) == 0 else {
             throw Failure.usage(
                 "the keys cannot be written to \(path): \(systemText(errno))",

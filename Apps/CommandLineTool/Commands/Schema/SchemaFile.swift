@@ -52,7 +52,7 @@ struct SchemaFile {
     /// - Parameter isNew: Whether it is held to all rules, as a schema that is about to be registered.
     func parse(with options: SchemaFileOptions, isNew: Bool, in context: CommandEnvironment) throws -> ParsedSchema {
         var source = SchemaSource(text, isNew: isNew)
-        let folder = name.parentFolder
+        let folder = parentFolder(of: name)
         var pending = [(text: text, folder: folder)]
         var missing: Set<String> = []
         while let next = pending.popLast(), source.references.count <= SchemaLimits().referenceCountMax {
@@ -64,7 +64,7 @@ struct SchemaFile {
                 }
                 let text = try TextFile(path, in: context).text
                 source.references[reference] = text
-                pending.append((text, path.parentFolder))
+                pending.append((text, parentFolder(of: path)))
             }
         }
         do {

@@ -7,13 +7,13 @@ import Testing
 struct ParentFolderTests {
     @Test("a bare name has no folder, however short it is", arguments: ["", "k", "é", ".", "k/", "key.pem"])
     func bareName(path: String) {
-        #expect(path.parentFolder.isEmpty)
+        #expect(parentFolder(of: path).isEmpty)
     }
 
     @Test(
         "a path loses its last component, and the root stays",
         arguments: [("./k", "."), ("é/k", "é"), ("a/b//c/", "a/b"), ("/k", "/"), ("/", "/"), ("//", "/")])
     func lastComponent(path: String, folder: String) {
-        #expect(path.parentFolder == folder)
+        #expect(parentFolder(of: path) == folder)
     }
 }
