@@ -5,7 +5,7 @@ package import Tenancy
 package import Text
 
 extension DerivedState: Choice {
-    /// The state for people, who must not read "running" of a query that is failing.
+    /// The state that pages and the tool show. For a running query, an alarm of its health replaces "running".
     package func word(with health: FlowHealth?) -> String {
         (self == .running ? health?.alarm?.rawValue : nil) ?? rawValue
     }

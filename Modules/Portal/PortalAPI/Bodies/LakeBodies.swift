@@ -117,7 +117,7 @@ package struct LakeTableView: APIBody {
         self.lagSeconds = lagSeconds
     }
 
-    /// The state for people, who must not read "current" of a table that is failing.
+    /// The state that pages and the tool show: "failing" for a failing table that is neither stopped nor withheld.
     package var shownState: String {
         health?.state == .failing && state != .stopped && state != .withheld ? "failing" : state.rawValue
     }
