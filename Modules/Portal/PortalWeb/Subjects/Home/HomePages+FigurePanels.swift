@@ -15,7 +15,7 @@ extension HomePages {
         let isCut = figures.topics.count == TeamFigures.topicCountMax
         let traffic = Fact(
             fact: "Records",
-            figure: figures.rateUnit.words(figures.traffic),
+            figure: Throughput(figures.traffic).text,
             meaning: "into \(isCut ? "the first" : "your") \(topicCount)", detailsHref: TopicPath.list)
 
         let groupCount = Words.count(Int64(figures.groups.count), "consumer group")
@@ -37,14 +37,13 @@ extension HomePages {
     }
 
     func topicsPanel(_ figures: TeamFigures) -> Panel? {
-        let unit = figures.rateUnit
         let rows = figures.topics.prefix(Self.rowCountMax).map { topic, activity -> [TableView.Cell] in
             [
                 .init(
                     topic.name, note: tags(in: topic.environment).first,
                     href: href(TopicPath.page(topic.name), in: topic.environment)),
                 .init(
-                    unit.cellText(activity),
+                    Throughput(activity).text,
                     note: activity.writtenAt.map { "written \(TimeText($0).ago)" }),
             ]
         }
@@ -55,7 +54,6 @@ extension HomePages {
     }
 
     func sourcesPanel(_ figures: TeamFigures) -> Panel? {
-        let unit = figures.rateUnit
         let rows = figures.sources.map { source -> [TableView.Cell] in
             let (users, topic) = (source.applications, href(TopicPath.page(source.name), in: source.environment))
             let tags = (source.product?.stateTags ?? []) + Tag.breach(source.isInBreach)
@@ -65,7 +63,7 @@ extension HomePages {
                     note: "with \(users.prefix(3).joined(separator: ", "))\(users.count > 3 ? " and more" : "")",
                     href: source.product == nil ? topic : ProductPath.page(source.name),
                     tags: tags + environmentTags(source.environment)),
-                .init(unit.cellText(source.activity)),
+                .init(Throughput(source.activity).text),
             ]
         }
         let link = rows.count == TeamFigures.sourceCountMax ? PageLink("All requests", RequestPath.list) : nil
@@ -105,12 +103,6 @@ extension HomePages {
             ]
         }
         return TableView(["Team", "This month"], rows: rows).map { Panel(title: "Your teams", table: $0) }
-    }
-}
-
-extension TeamFigures {
-    fileprivate var rateUnit: RateUnit {
-        RateUnit(topics.prefix(HomePages.rowCountMax).map(\.activity) + sources.map(\.activity))
     }
 }
 

@@ -168,7 +168,7 @@ extension Fact {
         self =
             activity.map {
                 Fact(
-                    fact: "Records written", figure: RateUnit([$0]).words($0),
+                    fact: "Records written", figure: Throughput($0).text,
                     meaning: $0.period.map { "the average of \($0.length)" } ?? "in the last hour")
             }
             ?? Fact(unknown: "Records written")

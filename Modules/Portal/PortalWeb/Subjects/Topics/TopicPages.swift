@@ -46,13 +46,12 @@ struct TopicPages: SubjectPages {
             query, from: list.start, atMost: list.count, for: visit.account)
 
         let isFiltered = ["search", "team", "environment", "tag", "mine"].contains { values.filled($0) != nil }
-        let unit = RateUnit(found.items.compactMap(\.activity))
         let table = ListView(
             list,
             columns: [
                 .text("Topic", sortKey: "name"), .figure("Records", sortKey: "rate"), .figure("Size", sortKey: "size"),
                 .figure("Last record", sortKey: "written"),
-            ], rows: found.items.map { cells($0, unit) }, total: total, filters: topicFilters(values),
+            ], rows: found.items.map(cells), total: total, filters: topicFilters(values),
             empty: isFiltered
                 ? "No topic matches. The search finds words of names, descriptions, schema fields and tags."
                 : "There are no topics yet. A topic holds records of one kind, such as every paid order.")
@@ -77,7 +76,7 @@ struct TopicPages: SubjectPages {
         return filters + [.checkbox("mine", "Only mine", isOn: values.filled("mine") != nil)]
     }
 
-    private func cells(_ entry: CatalogueEntry, _ unit: RateUnit) -> [TableView.Cell] {
+    private func cells(_ entry: CatalogueEntry) -> [TableView.Cell] {
         let (topic, activity) = (entry.topic, entry.activity)
         var notes = topic.description.isEmpty ? [] : [topic.description]
         if !topic.name.hasPrefix("\(topic.tenant).") {
@@ -91,7 +90,7 @@ struct TopicPages: SubjectPages {
                 topic.name, note: notes.isEmpty ? nil : notes.joined(separator: " · "),
                 href: entry.product.map { ProductPath.page($0.name) } ?? href(topic),
                 tags: (product.map { [$0] } ?? []) + tags(topic, isRetiring: entry.isRetiring)),
-            .init(unit.cellText(activity)),
+            .init(activity.map { Throughput($0).text } ?? "–"),
             .init(activity?.size.map(Words.size) ?? "–", note: activity?.tieredByteCount.map { _ in "object store" }),
             .init(activity?.writtenAt.map { TimeText($0).ago } ?? "–"),
         ]

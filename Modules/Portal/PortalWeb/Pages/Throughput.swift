@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalService
+
+/// How many records, requests or bytes pass in a second. Every page shows its rates in this one unit.
+package struct Throughput: Sendable {
+    package let perSecond: Double
+
+    /// A negative or undefined value counts as 0.
+    package init(perSecond: Double) { self.perSecond = perSecond > 0 ? min(perSecond, 1e18) : 0 }
+
+    package init(_ count: Int64, perSeconds seconds: Int64) {
+        self.init(perSecond: Double(count) / Double(max(1, seconds)))
+    }
+
+    /// The records that are written to a topic.
+    package init(_ activity: TopicActivity) { self.init(activity.recordsPerHour, perSeconds: 3_600) }
+
+    /// The number alone: `3,712`, `4.5`, `0.02`, `< 0.01` or `0`.
+    package var figure: String {
+        guard perSecond < 9.95 else { return Words.grouped(Int64(perSecond.rounded())) }
+        guard perSecond >= 0.01 else { return perSecond == 0 ? "0" : "< 0.01" }
+        let hundredths = perSecond < 1 ? Int((perSecond * 100).rounded()) : Int((perSecond * 10).rounded()) * 10
+        let whole = hundredths / 100
+        let fraction = hundredths % 100
+        guard fraction > 0 else { return "\(whole)" }
+        return "\(whole).\(fraction / 10)" + (fraction % 10 == 0 ? "" : "\(fraction % 10)")
+    }
+
+    /// `3,712/s`
+    package var text: String { "\(figure)/s" }
+
+    /// `3,712 records/s`
+    package func text(of things: String) -> String { "\(figure) \(things)/s" }
+
+    /// `161 kB/s`, `1.9 MB/s`
+    package var byteText: String {
+        perSecond > 0 && perSecond < 1 ? "< 1 B/s" : "\(Words.size(Int64(perSecond.rounded())))/s"
+    }
+}
