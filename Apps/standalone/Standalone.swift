@@ -67,6 +67,10 @@ struct Standalone: AsyncParsableCommand {
     @Flag(help: "Run without the portal and its tables, as tests of a Kafka client may. The node then starts faster.")
     var noPortal = false
 
+    /// The file in which `make demo` hands over its made-up people and their password.
+    @Option(help: .private)
+    var demoPeople: String?
+
     @OptionGroup var declared: DeclarationOptions
     @OptionGroup var options: SettingOptions
     @OptionGroup var check: CheckOption
@@ -109,6 +113,11 @@ struct Standalone: AsyncParsableCommand {
             var portal = try PortalSettings(settings, cluster: "\(rpc)", dataDirectory: folder.path + "/portal")
             let path = URL(fileURLWithPath: folder.path).absoluteURL.standardized.path
             portal.standaloneFolder = path
+            if let demoPeople, portal.isLocalOnly {
+                try portal.offerDemoPeople(from: demoPeople)
+            } else if demoPeople != nil {
+                log.logger.warning("other machines can reach the portal, so the demo's people need their password")
+            }
             let tools = try Self.lakeTools(settings, in: path, log: log.events)
             let clusters = try ConnectedCluster.Address.all(in: settings, first: "\(rpc)", RPCCredentials())
             do {

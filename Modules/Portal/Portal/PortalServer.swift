@@ -60,7 +60,7 @@ public struct PortalServer: Sendable {
             messenger: messenger, lake: lake, features: Feature.all.map(\.services), logger: logger)
         let site = PortalSite(
             service: service, subjects: Subject.all, address: settings.address, provider: settings.identityProvider,
-            proxies: settings.trustedProxies, banner: settings.banner)
+            proxies: settings.trustedProxies, banner: settings.banner, demo: settings.demo)
         do {
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import PortalService
+internal import PortalWeb
 internal import Settings
 public import Transport
 
@@ -44,6 +45,8 @@ public struct PortalSettings: Sendable {
     var lake: BrokerSettings?
     /// The data folder of a standalone node, which has the lake unless a setting names another.
     public var standaloneFolder: String?
+    /// Nil on every node but that of `make demo`.
+    var demo: DemoPeople?
 
     public init(host: String, port: Int, dataDirectory: String, environments: [EnvironmentSettings]) {
         precondition(!environments.isEmpty, "a portal without a cluster")

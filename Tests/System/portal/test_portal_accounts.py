@@ -100,7 +100,7 @@ def test_manage_users_and_reset_a_password(portal, browser):
     look(browser, "password-link")
     visit(browser, portal, None, link)
     browser.fill("#newPassword", NEW_PASSWORD)
-    browser.click("=Set it")
+    browser.click("=Set password")
     assert logs_in(portal, leaver.email, NEW_PASSWORD) and not logs_in(portal, leaver.email, PASSWORD)
 
     person = f"accounts/{quote(leaver.email)}"
@@ -133,7 +133,7 @@ def test_a_forgotten_password_is_mailed_and_tells_strangers_nothing(portal, brow
         visit(browser, portal, None, "sign-in")
         browser.click("=Forgot your password?")
         browser.fill("#email", email.upper())
-        browser.click("=Mail me the link")
+        browser.click("=Send reset link")
         answers.append(browser.text().replace(email.upper(), ""))
     assert answers[0] == answers[1] and "on its way" in answers[0]
     mail.wait_for(account.email, "password")
@@ -147,7 +147,7 @@ def test_a_forgotten_password_is_mailed_and_tells_strangers_nothing(portal, brow
 
     browser.open(link_in(mail.wait_for(account.email)))
     browser.fill("#newPassword", NEW_PASSWORD)
-    browser.click("=Set it")
+    browser.click("=Set password")
     assert answered(portal.administrator.get(f"accounts/{account.email}"))["account"]["isProved"]
     assert logs_in(portal, account.email, NEW_PASSWORD)
     for page in ("sign-in", "forgotten-password"):

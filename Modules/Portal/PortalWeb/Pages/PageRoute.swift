@@ -23,7 +23,7 @@ package struct PageRoute: Sendable {
     {
         PageRoute(method: .get, path: path, show: show) { pages, request, context in
             guard let session = try await pages.frame.identity.signedIn(request) else {
-                return .redirect(to: AccountPath.signIn.with("next", request.uri.string))
+                return .redirect(to: await pages.frame.identity.entrance().with("next", request.uri.string))
             }
             let visit = Visit(request.uri.string, of: path, session, context)
             return try await pages.response(show(visit), visit)

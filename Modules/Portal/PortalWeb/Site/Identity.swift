@@ -16,6 +16,8 @@ package struct Session: Sendable {
     /// Every form sends it back in its field `csrf`, so that no other site can send one. Its end differs for each
     /// page, by which `Submissions` tells a form that is sent twice from two forms with the same values.
     package let csrfToken: String
+    /// The people to whom this browser may switch; nil outside the demo.
+    let demoPeople: [DemoPeople.Person]?
 }
 
 /// Issues session cookies and recognizes browsers by them.
@@ -28,6 +30,14 @@ struct Identity: Sendable {
     let usesTLS: Bool
     /// Whether people can also sign in at `AccountPath.providerSignIn`.
     let hasProvider: Bool
+    private let demo: DemoPeople?
+
+    init(service: SelfService, usesTLS: Bool, hasProvider: Bool, demo: DemoPeople?) {
+        self.service = service
+        self.usesTLS = usesTLS
+        self.hasProvider = hasProvider
+        self.demo = demo
+    }
 
     private var sessionName: String { usesTLS ? "__Host-session" : "session" }
     private var visitorName: String { usesTLS ? "__Host-visitor" : "visitor" }
@@ -38,7 +48,19 @@ struct Identity: Sendable {
             let (token, account) = try await service.accounts.holder(of: cookie, .session)
         else { return nil }
         let csrfToken = Self.csrfToken(cookie) + Secret.random(count: Self.pageMarkLength)
-        return Session(account: account, token: token.id, cookie: cookie, csrfToken: csrfToken)
+        return Session(
+            account: account, token: token.id, cookie: cookie, csrfToken: csrfToken,
+            demoPeople: demo(for: request)?.people)
+    }
+
+    /// Nil unless this is the demo's node and the request comes from its own machine.
+    func demo(for request: Request) -> DemoPeople? { DemoPeople.isLocal(request) ? demo : nil }
+
+    /// Where a browser without a session is sent: to registration on a new node, and otherwise to the sign-in.
+    func entrance() async -> PagePath {
+        // The sign-in page needs no rows, so it also serves while the store is unavailable.
+        guard !hasProvider, (try? await service.accounts.firstAccount()) != nil else { return AccountPath.signIn }
+        return AccountPath.register
     }
 
     /// The cookie of a new session; nil when the email is unknown or the password wrong.

@@ -15,6 +15,7 @@ package struct PortalSite: Sendable {
     private let provider: IdentityProviderSettings?
     private let proxies: TrustedProxies
     private let banner: String?
+    private let demo: DemoPeople?
 
     /// - Parameters:
     ///   - address: Where browsers reach the portal; nil if that is where it listens.
@@ -22,17 +23,18 @@ package struct PortalSite: Sendable {
     ///   - banner: A line of plain text at the top of the pages.
     package init(
         service: SelfService, subjects: [Subject], address: String?, provider: IdentityProviderSettings?,
-        proxies: TrustedProxies, banner: String? = nil
+        proxies: TrustedProxies, banner: String? = nil, demo: DemoPeople? = nil
     ) {
         (self.service, self.address, self.provider, self.proxies) = (service, address, provider, proxies)
         self.subjects = subjects
         self.banner = banner
+        self.demo = demo
     }
 
     package func listen(host: String, port: Int, tls: TLSContext?) async throws -> HTTPListener {
         let identity = Identity(
             service: service, usesTLS: tls != nil || address?.hasPrefix("https://") == true,
-            hasProvider: provider != nil)
+            hasProvider: provider != nil, demo: demo)
         let frame = PageFrame(service: service, identity: identity, subjects: subjects, banner: banner)
         let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
         router.add(middleware: SecurityHeaders())

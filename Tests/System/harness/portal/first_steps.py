@@ -16,7 +16,7 @@ def register(browser, portal, name):
     browser.fill("#name", name)
     browser.fill("#email", f"{name.lower()}@example.com")
     browser.fill("#password", PASSWORD)
-    browser.click("=Create the account")
+    browser.click("=Create account")
     assert "Your first record, in three steps" in browser.text()
 
 

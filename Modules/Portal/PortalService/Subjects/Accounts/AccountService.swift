@@ -14,6 +14,25 @@ package struct AccountService: SubjectService {
 
     package static let passwordLengthMin = 10
 
+    /// What the first person to register becomes.
+    package enum FirstAccount: Sendable {
+        case administrator
+        /// Only the address of `myelin.portal.first.admin` may register.
+        case namedAdministrator
+    }
+
+    /// Nil unless the portal has no account yet, and the next one that registers becomes its administrator.
+    package func firstAccount() async throws -> FirstAccount? {
+        guard state.signInRules.admins.isEmpty, state.signInRules.adminGroups.isEmpty else { return nil }
+        // A node that has applied a declaration has an account of its own, as which no person can sign in.
+        let accounts = try await store.read { try $0.page(Account.self, atMost: 2) }
+        guard accounts.allSatisfy({ $0.email == Account.nodeAddress }) else { return nil }
+        return switch state.registration {
+        case .open: .administrator
+        case .closed(let firstAdmin): firstAdmin == nil ? nil : .namedAdministrator
+        }
+    }
+
     /// - Parameter host: Numeric address of the client.
     package func register(name: String, email: String, password: String, from host: String) async throws -> Account {
         let admins = state.signInRules.admins + state.signInRules.adminGroups

@@ -3,7 +3,8 @@
 extension Door {
     static let examples = [
         Door(
-            form: .example, next: "/topics", hasProvider: true, question: "New here?", other: "Create an account",
+            form: .example, next: "/topics", hasProvider: true, people: PersonChoice.examples[0].html,
+            question: "No account yet?", other: "Create an account",
             otherHref: AccountPath.register, forgottenHref: AccountPath.forgottenPassword, remark: "Were you invited?")
     ]
 }

@@ -14,6 +14,8 @@ struct Door: PageContent {
     var next: String?
     var hasProvider = false
     var providerHref = AccountPath.providerSignIn
+    /// The HTML of the demo's `PersonChoice`.
+    var people: String?
     var question = ""
     var other: String?
     var otherHref: PagePath
@@ -33,7 +35,7 @@ struct AccountPages: SubjectPages {
             .open(.get, AccountPath.signIn) { request, _ in
                 try await show(signInDoor(FormValues(request.uri.query ?? "")), request)
             },
-            .open(.post, AccountPath.signIn, signIn),
+            .open(.post, AccountPath.signIn) { try await signIn($0, $1) },
             .open(.get, AccountPath.register) { request, _ in
                 try await show(registrationDoor(FormValues(request.uri.query ?? "")), request)
             },
@@ -54,6 +56,9 @@ struct AccountPages: SubjectPages {
         var door = door
         let visitor = frame.identity.visitor(request)
         door.form.csrf = visitor.csrfToken
+        if door.form.action == AccountPath.signIn, let demo = frame.identity.demo(for: request) {
+            door.people = PersonChoice(demo.people, csrf: visitor.csrfToken, next: door.next).html
+        }
         var response = try await frame.response(PageView(door.form.heading, at: .none, door), for: nil, status: status)
         if let cookie = visitor.cookie { response.setCookie(cookie) }
         return response
@@ -68,18 +73,19 @@ struct AccountPages: SubjectPages {
             submit: "Sign in")
         return Door(
             form: form, next: Self.safe(values["next"]), hasProvider: frame.identity.hasProvider,
-            providerHref: AccountPath.providerSignIn.with("next", Self.safe(values["next"])), question: "New here?",
+            providerHref: AccountPath.providerSignIn.with("next", Self.safe(values["next"])),
+            question: "No account yet?",
             other: service.accounts.allowsRegistration ? "Create an account" : nil,
             otherHref: AccountPath.register.with("next", Self.safe(values["next"])),
             forgottenHref: AccountPath.forgottenPassword,
             remark: values["next"].hasPrefix("\(AccountPath.invitation)?")
                 ? "To accept the invitation, use an account with the address that was invited."
-                : "Invited to a team? Open the link of your invitation.")
+                : nil)
     }
 
-    private func registrationDoor(_ values: FormValues) -> Door {
+    private func registrationDoor(_ values: FormValues) async -> Door {
         let name = FormField(name: "name", label: "Your name", value: values["name"], autocomplete: "name")
-        let help = "\(AccountService.passwordLengthMin) characters or more."
+        let help = "At least \(AccountService.passwordLengthMin) characters."
         var form = FormView(
             heading: "Create an account", action: AccountPath.register, csrf: "",
             groups: [
@@ -87,27 +93,36 @@ struct AccountPages: SubjectPages {
                     name, .email(values), .password("password", "Password", help: help, autocomplete: "new-password"),
                 ])
             ],
-            submit: "Create the account")
+            submit: "Create account")
+        let next = Self.safe(values["next"])
+        if let first = try? await service.accounts.firstAccount() {
+            form.heading = "Welcome to Myelin"
+            form.intro =
+                first == .administrator
+                ? "Create the first account. It becomes the platform’s administrator."
+                : "Create the administrator’s account, with the email address in myelin.portal.first.admin."
+            return Door(form: form, next: next, otherHref: AccountPath.signIn)
+        }
         if !service.accounts.allowsRegistration {
             form.intro = "Registration is closed. Ask a platform administrator to add you."
         }
-        let next = Self.safe(values["next"])
         return Door(
-            form: form, next: next, question: "You have one?", other: "Sign in",
+            form: form, next: next, question: "Already have an account?", other: "Sign in",
             otherHref: AccountPath.signIn.with("next", next))
     }
 
     private func forgottenDoor(_ values: FormValues) -> Door {
         var form = FormView(
-            heading: "A forgotten password", intro: "Ask a platform administrator for a link that sets a new password.",
+            heading: "Reset your password", intro: "Ask a platform administrator for a link that sets a new password.",
             action: AccountPath.forgottenPassword, csrf: "", groups: [], submit: "")
         if service.messenger.sendsMail {
-            (form.intro, form.submit) = ("The portal mails you a link that sets a new password.", "Mail me the link")
+            (form.intro, form.submit) = ("The portal emails you a link that sets a new password.", "Send reset link")
             form.groups = [.init(fields: [.email(values)])]
         }
         return Door(
-            form: form, question: "You know it again?", other: "Sign in", otherHref: AccountPath.signIn,
-            remark: "If no administrator can sign in, the cluster’s operator makes a link with myelin portal recover.")
+            form: form, question: "Remember your password?", other: "Sign in", otherHref: AccountPath.signIn,
+            remark: "If no administrator can sign in, the cluster’s operator creates a link with myelin portal recover."
+        )
     }
 
     @Sendable private func requestPasswordLink(_ request: Request, _ context: PortalContext) async throws -> Response {
@@ -128,13 +143,13 @@ struct AccountPages: SubjectPages {
     private func passwordDoor(_ request: Request) async throws -> Door {
         let code = FormValues(request.uri.query ?? "")["code"]
         let account = try await service.accounts.account(ofPasswordLink: code)
-        let help = "For \(account.email). \(AccountService.passwordLengthMin) characters or more."
+        let help = "For \(account.email). At least \(AccountService.passwordLengthMin) characters."
         let form = FormView(
             heading: "Set a new password", action: AccountPath.resetPassword.with("code", code), csrf: "",
             groups: [
                 .init(fields: [.password("newPassword", "New password", help: help, autocomplete: "new-password")])
             ],
-            submit: "Set it")
+            submit: "Set password")
         return Door(form: form, otherHref: AccountPath.signIn)
     }
 
@@ -153,12 +168,37 @@ struct AccountPages: SubjectPages {
         }
     }
 
-    @Sendable private func signIn(_ request: Request, _ context: PortalContext) async throws -> Response {
-        let values = try await genuineForm(request)
-        guard
-            let cookie = try await frame.identity.signIn(
-                email: values["email"], password: values["password"], from: context.host)
-        else {
+    private func signIn(_ request: Request, _ context: PortalContext) async throws -> Response {
+        let values = try await request.form()
+        if let demo = frame.identity.demo(for: request),
+            let person = demo.people.first(where: { $0.email == values["person"] })
+        {
+            return try await switchTo(person, password: demo.password, values, request, context)
+        }
+        guard frame.identity.isGenuine(request, csrfToken: values["csrf"]) else { throw StaleForm() }
+        return try await signIn(email: values["email"], password: values["password"], values, request, context)
+    }
+
+    /// The demo's buttons are on the sign-in page, where the form has a visitor's CSRF token, and in the menu, where it
+    /// has that of the session.
+    private func switchTo(
+        _ person: DemoPeople.Person, password: String, _ values: FormValues, _ request: Request,
+        _ context: PortalContext
+    ) async throws -> Response {
+        if let session = try await frame.identity.signedIn(request),
+            frame.identity.isGenuine(request, csrfToken: values["csrf"], in: session)
+        {
+            _ = try await frame.identity.signOut(session)
+        } else if !frame.identity.isGenuine(request, csrfToken: values["csrf"]) {
+            throw StaleForm()
+        }
+        return try await signIn(email: person.email, password: password, values, request, context)
+    }
+
+    private func signIn(
+        email: String, password: String, _ values: FormValues, _ request: Request, _ context: PortalContext
+    ) async throws -> Response {
+        guard let cookie = try await frame.identity.signIn(email: email, password: password, from: context.host) else {
             var door = signInDoor(values)
             door.form.problem = "The email or the password is wrong."
             return try await show(door, request, status: .forbidden)
@@ -177,7 +217,7 @@ struct AccountPages: SubjectPages {
             response.setCookie(try await frame.identity.session(of: account))
             return response
         } catch let refusal as TenancyRefusal {
-            var door = registrationDoor(values)
+            var door = await registrationDoor(values)
             door.form.note(refusal, subject: "email")
             return try await show(door, request, status: .unprocessableContent)
         }

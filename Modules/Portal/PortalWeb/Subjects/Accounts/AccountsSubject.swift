@@ -7,7 +7,7 @@ internal import Tenancy
 enum AccountsSubject {
     static let definition = Subject(
         api: AccountAPI.self, pages: AccountPages.self,
-        contents: [Door.self, LineForm.self, SecretView.self],
+        contents: [Door.self, PersonChoice.self, LineForm.self, SecretView.self],
         jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupExpiry],
         indexedMembers: ["account", "createdAt", "expiresAt", "group", "groupsUntil", "identity"],
         searchedMembers: [Account.kind: ["name", "email"]])

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Hummingbird
+
+/// The made-up people of `make demo`, as whom a visitor signs in with one click.
+///
+/// The click is an ordinary sign-in with the password that the demo has handed over, so it opens no account that this
+/// password does not open. The addresses are in a reserved domain, and nothing of this is stored.
+package struct DemoPeople: Decodable, Sendable {
+    struct Person: Decodable, Sendable {
+        let name: String
+        /// What the person does, such as "leads tills".
+        let role: String
+
+        var firstName: String { String(name.prefix { $0.isLetter }) }
+        var email: String { "\(firstName.lowercased())@fernhill.example" }
+    }
+
+    let password: String
+    let people: [Person]
+
+    /// Whether the browser runs on this machine, and has asked for this machine by name.
+    ///
+    /// Another site can point its own name at 127.0.0.1 (DNS rebinding), but the browser then sends that name as the
+    /// host. A proxy on this machine may rewrite the host, and adds its own headers.
+    static func isLocal(_ request: Request) -> Bool {
+        let authority = request.head.authority ?? ""
+        let isProxied = request.headers.contains { field in
+            let name = field.name.canonicalName
+            return name.hasPrefix("x-forwarded-") || ["forwarded", "via", "x-real-ip"].contains(name)
+        }
+        return !isProxied
+            && ["127.0.0.1", "localhost", "[::1]"].contains { authority == $0 || authority.hasPrefix("\($0):") }
+    }
+}
+
+/// A button for each of the demo's people.
+struct PersonChoice: PageContent {
+    static let template = Template("person-choice", PackageResources.person_choice_mustache)
+
+    struct Option: Sendable {
+        let email, firstName, initials, role: String
+        let isCurrent: Bool
+    }
+
+    let href = AccountPath.signIn
+    let csrf: String
+    /// The page to open after the sign-in.
+    let next: String?
+    let options: [Option]
+
+    /// - Parameter current: The address of the person who is signed in.
+    init(_ people: [DemoPeople.Person], csrf: String, next: String? = nil, current: String? = nil) {
+        self.csrf = csrf
+        self.next = next
+        options = people.map { person in
+            Option(
+                email: person.email, firstName: person.firstName,
+                initials: String(person.name.split(separator: " ").compactMap(\.first)), role: person.role,
+                isCurrent: person.email == current)
+        }
+    }
+
+    static let examples = [
+        PersonChoice(
+            [.init(name: "Ann Lee", role: "leads tills"), .init(name: "Priya Nair", role: "runs the platform")],
+            csrf: "CSRF", next: "/topics", current: "ann@fernhill.example")
+    ]
+}
