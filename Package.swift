@@ -267,7 +267,7 @@ let broker: [Target] = [
             "Settings", "Metadata", "ClusterControl", "Groups", "ShareGroups", "Transactions", "SchemaRegistry",
             "SchemaValidation", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "RegistryClient", "KafkaClient",
             "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "BrokerPorts", "Erasing", "Linking", "Restoring",
-            "OrderedCollections",
+            "RecordPrivacy", "OrderedCollections",
         ]),
     module(
         "BrokerNode", .off,

@@ -23,6 +23,12 @@ package protocol ErasureHost: Sendable {
     /// A pass for each topic of an order; nil while the broker cannot rewrite logs.
     func passes(of order: ErasureOrder) async throws -> [TopicID: any ErasurePass]?
 
+    /// The topics of an order whose schemas have a field that is named after a subject. An inferred schema takes its
+    /// names from the keys of JSON objects, which may be data.
+    ///
+    /// - Returns: Nil while the schemas cannot be read.
+    func topicsWithSchemasThatNameSubjects(of order: ErasureOrder) async throws -> [String]?
+
     /// Replaces the journals, which have copies of old appends.
     ///
     /// - Returns: Why one of them is still the old one.

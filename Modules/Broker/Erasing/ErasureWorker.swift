@@ -136,6 +136,11 @@ struct ErasureWorker: ErasureRole {
                 round.passed.insert(place)
             }
         }
+        if let topics = try await host.topicsWithSchemasThatNameSubjects(of: order) {
+            round.work.gaps = topics.map { ErasureGap(inSchemaOf: $0, order) }
+        } else {
+            obstacle = obstacle ?? "the schemas cannot be read"
+        }
         round.work.isSwept = obstacle == nil
         return obstacle
     }
@@ -174,5 +179,14 @@ struct ErasureWorker: ErasureRole {
         guard try await host.report(.worked(round.work), about: id) else { return false }
         round.reported(at: runtime.now)
         return true
+    }
+}
+
+extension ErasureGap {
+    fileprivate init(inSchemaOf topic: String, _ order: ErasureOrder) {
+        self.init(
+            .notLookedAt, "schema:\(topic)", "a schema of \(topic), in which a field is named after a subject",
+            remedy: "Register a schema without that field, and permanently delete the versions that have it once no "
+                + "record needs them. Then run: myelin erase repeat \(order.id)")
     }
 }

@@ -164,6 +164,12 @@ extension SchemaScope {
         return .guid(latest.guid)
     }
 
+    /// All versions of the topic's own subjects. The registry also keeps those that were deleted softly.
+    package func ownVersions(in image: RegistryImage) -> [SchemaVersion] {
+        RecordPart.allCases.flatMap { subjects(of: $0, in: image) }
+            .flatMap { image.versions(of: $0, includingDeleted: true) }
+    }
+
     private var withOrigins: [SchemaScope] { [self] + origins.flatMap(\.withOrigins) }
 
     private func subjects(of part: RecordPart, in image: RegistryImage) -> [SubjectName] {

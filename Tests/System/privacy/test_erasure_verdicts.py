@@ -55,6 +55,22 @@ def test_a_field_is_found_in_avro_and_in_broken_json_and_the_rest_is_counted(sit
     assert ": incomplete\n" in text and "records found for 3 of 4 subjects; none for number 2 of the list" in text
 
 
+def test_a_schema_that_names_a_subject_is_a_gap_until_it_is_deleted_for_good(site: Site, topic: str) -> None:
+    links.create(site, topic, 1, {"myelin.erasure.subject": "key"})
+    subject = f"{site.registry}/subjects/{topic}-value"
+    schema = json.dumps({"type": "object", "properties": {"votes": {"type": "object", "properties": {"ann": {"type": "integer"}}}}})
+    requests.post(f"{subject}/versions", json={"schemaType": "JSON", "schema": schema}, timeout=PATIENCE).raise_for_status()
+
+    def gaps(name: str) -> list[str]:
+        return [check["name"] for check in erase_and_wait(site, topic, name)["verdict"]["checks"] if check["result"] != "passed"]
+
+    assert gaps("integer") == []
+    requests.delete(subject, timeout=PATIENCE).raise_for_status()
+    assert gaps("ann") == [f"schema:{topic}"]
+    requests.delete(f"{subject}?permanent=true", timeout=PATIENCE).raise_for_status()
+    assert gaps("ann") == []
+
+
 def test_an_avro_key_leaves_the_tier_and_all_versions_also_after_a_suspension(site: Site, bucket: Bucket, topic: str) -> None:
     links.create(site, topic, 1, {"myelin.erasure.subject": "key", "remote.storage.enable": "true"})
     ann, bob = (avro(site, f"{topic}-key", "string", name) for name in ("ann", "bob"))

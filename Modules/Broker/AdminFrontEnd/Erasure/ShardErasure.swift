@@ -9,7 +9,9 @@ internal import Metadata
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
+internal import RecordPrivacy
 internal import Restoring
+internal import SchemaRegistry
 internal import Shard
 internal import StorageEngine
 internal import Transport
@@ -51,6 +53,14 @@ struct ShardErasure: ErasureHost {
                     isPassedOn: order.id != order.rootID, worker: worker)
             }
         }
+    }
+
+    func topicsWithSchemasThatNameSubjects(of order: ErasureOrder) async throws -> [String]? {
+        let (image, slot) = try await ask { $1(($0.image, $0.node.registry)) }
+        guard let subjects = order.subjects, let port = slot.port else { return [] }
+        guard let registry = (try? await port.latestImage()) ?? port.image else { return nil }
+        let search = SchemaNameSearch(for: subjects, in: registry)
+        return try? await search.matches(among: order.scopes.map { SchemaScope($0.name, in: image) })
     }
 
     func objectStore() async throws -> (any ObjectStore)? {

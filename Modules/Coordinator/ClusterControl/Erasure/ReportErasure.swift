@@ -29,6 +29,8 @@ public struct ErasureWork: Hashable, Sendable, Codable {
     public var isSwept = false
     /// Why the broker cannot go on; nil if it can.
     public var obstacle: String?
+    /// What the sweep has found and cannot erase. Reports of earlier releases lack it.
+    public var gaps: [ErasureGap]?
 
     public init(by broker: NodeID, round: Int32) { (self.broker, self.round) = (broker, round) }
 }
@@ -68,7 +70,7 @@ public struct ReportErasure: ControllerCommand {
         guard let before = state.image.erasure(id) else { return Decision(Done()) }
         var erasure = before
         switch fact {
-        case .worked(let work): erasure.note(work)
+        case .worked(let work): erasure.note(work, keepsGaps: state.image.supports(.erasureEvidence))
         case .confirmed(let confirmation, let places, let limits, let evidence):
             erasure.note(confirmation, places, limits, state.image.supports(.erasureEvidence) ? evidence : nil)
         case .found(let subjects, let topic, let isDecoded): erasure.note(subjects, in: topic, isDecoded: isDecoded)
@@ -96,7 +98,7 @@ public struct ReportErasure: ControllerCommand {
 }
 
 extension Erasure {
-    fileprivate mutating func note(_ work: ErasureWork) {
+    fileprivate mutating func note(_ work: ErasureWork, keepsGaps: Bool) {
         guard progress.stage == .running, work.round == progress.round else { return }
         var account = progress.account(of: work.broker)
         var hasVisited = false
@@ -114,6 +116,11 @@ extension Erasure {
             progress.add(place)
             progress.hasFound = progress.hasFound || visit.erasedCount > 0
             hasVisited = true
+        }
+        if keepsGaps {
+            // Every broker reports the same gaps in every round.
+            let known = Set(progress.gaps.map(\.name))
+            progress.gaps += (work.gaps ?? []).filter { !known.contains($0.name) }
         }
         if work.isSwept { progress.add(ErasedPlace(.journal, of: "", on: work.broker)) }
         // The journal may have taken records of a replica that the broker got after its sweep.

@@ -61,6 +61,7 @@ final class Store: ErasureHost, ErasurePass, Caller {
     func passes(of order: ErasureOrder) -> [TopicID: any ErasurePass]? {
         Dictionary(uniqueKeysWithValues: order.scopes.map { ($0.id, self) })
     }
+    func topicsWithSchemasThatNameSubjects(of order: ErasureOrder) -> [String]? { [] }
     func renewJournals() -> String? { nil }
     func saveOrders() -> String? { state.withLock { $0.storeFault } }
     func objectStore() -> (any ObjectStore)? { bucket }
