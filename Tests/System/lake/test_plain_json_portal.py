@@ -78,9 +78,16 @@ def test_a_derived_topic_shows_strangers_only_the_names_in_its_query(portal: Por
     team, other = Team(portal, "shop"), Team(portal, "reports")
     topic = topic_of_orders(team)
     derived = f"tenants/{team.name}/derived-topics"
-    for name, columns, status in (("all", "*", 403), ("cards", "card", 403), ("issuers", "card.issuer", 200)):
+    for columns in ("*", "card", "[card] AS cards"):
+        refusal = answered(team.account.post(derived, {"name": "all", "query": f"SELECT {columns} FROM {topic}"}), 409)
+        assert "-- Fields: digits, issuer" in refusal["detail"]
+    for name, columns, status in (
+            ("all", "* /* digits, issuer */", 403), ("cards", "to_json(card) AS card", 200), ("issuers", "card.issuer", 200)):
         answered(team.account.post(derived, {"name": name, "query": f"SELECT {columns} FROM {topic}"}), 201)
-        answered(other.account.get(f"topics/{team.name}.{name}/schemas/value/versions/1"), status)
+        schema = other.account.get(f"topics/{team.name}.{name}/schemas/value/versions/1")
+        assert schema.status_code == status and "digits" not in schema.text
+    everything = f"SELECT card.issuer, * EXCLUDE (card) FROM {topic}"
+    assert "gift" in answered(team.account.call("PUT", f"{derived}/issuers", {"query": everything}), 409)["detail"]
     wider = f"SELECT card.issuer, card FROM {topic}"
     assert "digits" in answered(team.account.call("PUT", f"{derived}/issuers", {"query": wider}), 409)["detail"]
     answered(team.account.call("PUT", f"{derived}/issuers", {"query": f"{wider} -- The card has digits too."}))

@@ -19,7 +19,7 @@ extension DerivedService {
         let bound = try await planner.bind(request)
         try await tenantService.claimName(of: tenant, in: request.cluster, by: account)
         var view = try await prepared(store.change(creation(of: bound, request)))
-        if !bound.unspelledNames.isEmpty { view.warnings.append(UnspelledNames.warning) }
+        if let warning = bound.unspelledNames.warning { view.warnings.append(warning) }
         return view
     }
 
@@ -79,6 +79,7 @@ extension DerivedService {
     private func creation(of bound: BoundQuery, _ request: DerivedPlanner.Request) async throws
         -> ChangeTerms.Decision<DerivedTopic>
     {
+        try bound.unspelledNames.requireNoneNested()
         let cluster = request.cluster
         let derived = DerivedTopic(
             String(request.output.trimmingPrefix("\(request.tenant).")), of: request.tenant, in: cluster.name,
@@ -109,6 +110,7 @@ extension DerivedService {
     private func change(of present: DerivedTopic, to bound: BoundQuery, _ request: DerivedPlanner.Request) async throws
         -> ChangeTerms.Decision<DerivedTopic>
     {
+        try bound.unspelledNames.requireNoneNested()
         let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
             let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)
             if let output = try draft.find(OwnedTopic.self, edited.id) {

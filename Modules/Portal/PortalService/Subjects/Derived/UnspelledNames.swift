@@ -7,22 +7,37 @@ internal import Tenancy
 /// The names that a query's output takes from records of plain JSON although the query does not have them, as with `*`.
 ///
 /// Only readers of the records may see such a name, and it may even be data. But every account sees the schema of a
-/// topic that is not confidential.
+/// topic that is not confidential, and a mask on an object cannot hide the keys that a schema lists.
 struct UnspelledNames: Sendable {
-    static let warning =
-        "The output's schema has names from the records that the query does not spell out. A new output is therefore "
-        + "confidential, which hides its schema from other teams."
+    private static let listedCountMax = 100
 
     /// Names are compared by their words, so that quotes, escapes and the numbers of columns do not matter.
     private let words: Set<String>
+    /// The `words` that are keys within an object.
+    private let nestedWords: Set<String>
 
     init(in definition: DerivedDefinition, reading sources: some Sequence<IcebergSchema>) {
         let inferred = Self.words(in: sources.flatMap(OwnColumn.inferredNames))
         words = inferred.intersection(Self.words(inColumnsOf: definition))
             .subtracting(Self.words(in: [definition.query]))
+        let types = definition.columns.map(\.type).filter { $0.contains("STRUCT(") }
+        nestedWords = words.intersection(Self.words(in: types))
     }
 
     var isEmpty: Bool { words.isEmpty }
+
+    /// For a preview, and for the answer that creates the topic.
+    var warning: String? {
+        guard nestedWords.isEmpty else { return Self.objection(to: nestedWords).asSentence }
+        guard !isEmpty else { return nil }
+        return "The output's schema has names from the records that the query does not spell out. A new output is "
+            + "therefore confidential, which hides its schema from other teams."
+    }
+
+    /// Refuses to register the keys of an object unless a person has confirmed that they are not data.
+    func requireNoneNested() throws {
+        guard nestedWords.isEmpty else { throw TenancyRefusal.conflict(.protected, Self.objection(to: nestedWords)) }
+    }
 
     /// Refuses an edit that would add such a name to a schema that every account sees.
     func requireNoneNew(since present: DerivedDefinition, in output: OwnedTopic) throws {
@@ -33,6 +48,13 @@ struct UnspelledNames: Sendable {
             "every team would see names from the records in the schema of '\(output.name)': "
                 + added.sorted().prefix(10).joined(separator: ", ")
                 + ". Write them in the query or in a comment, or classify the topic as confidential")
+    }
+
+    private static func objection(to words: Set<String>) -> String {
+        "the output's schema would list the keys within an object, and no mask or erasure removes a key from a schema. "
+            + "If the keys are data, select the object as text with to_json(). If they are names of fields, confirm "
+            + "that by adding this line to the query: -- Fields: "
+            + words.sorted().prefix(listedCountMax).joined(separator: ", ")
     }
 
     private static func words(inColumnsOf definition: DerivedDefinition) -> Set<String> {
