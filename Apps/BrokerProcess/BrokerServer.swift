@@ -42,7 +42,8 @@ package struct BrokerServer: Server {
         let process = ServerProcess(log: log, threadCount: threadCount, credentials: security.credentials)
         let facts = ProcessFacts(
             version: Version.build, commit: Version.commit, missingSandboxLayers: missingSandboxLayers,
-            suppressedLogLineCount: { log.suppressedLineCount })
+            suppressedLogLineCount: { log.suppressedLineCount },
+            cpuTime: { (Int64(clock()), limits.processorCount) })
         try await process.run { group, failed in
             let server = try await start(
                 fitted, dataDirectory, on: group, security, facts, preparation: preparation, log: log, failed: failed)

@@ -13,6 +13,8 @@ package struct ReplicaCounters: Sendable {
     /// The bytes and records that were appended to partitions that this shard no longer has.
     package private(set) var departedByteCount: UInt64 = 0
     package private(set) var departedRecordCount: UInt64 = 0
+    /// The bytes that were fetched from those partitions.
+    package private(set) var departedFetchedByteCount: UInt64 = 0
 
     fileprivate mutating func recovered(_ report: RecoveryReport) {
         recoveredByteCount += UInt64(report.scannedByteCount)
@@ -23,6 +25,7 @@ package struct ReplicaCounters: Sendable {
     fileprivate mutating func departed(_ partition: Partition) {
         departedByteCount += partition.traffic.appendedByteCount
         departedRecordCount += partition.traffic.appendedRecordCount
+        departedFetchedByteCount += partition.traffic.fetchedByteCount
     }
 }
 

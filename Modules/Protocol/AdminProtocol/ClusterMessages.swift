@@ -82,6 +82,27 @@ extension Admin {
         public var folder: BrokerFolder?  // field 16
         /// When the broker has got a `LakeClaim`, if that was in the last ten minutes.
         public var lakeClaimedAt: Timestamp?  // field 17
+        /// Nil from an earlier release.
+        public var counters: BrokerCounters?  // field 18
+        public init() {}
+    }
+
+    /// What a broker has counted since its process began. A broker with many replicas renews it only once a minute.
+    public struct BrokerCounters: Message {
+        /// When it was read, by the broker's monotonic clock.
+        public var uptimeMilliseconds: Int64 = 0  // field 1
+        /// Bytes of record batches that it has appended as a leader, internal topics included.
+        public var producedByteCount: Int64 = 0  // field 2
+        /// Bytes of record batches that it has read for consumers.
+        public var fetchedByteCount: Int64 = 0  // field 3
+        /// The Produce requests in each bucket of `myelin_request_duration_seconds`, not cumulative.
+        public var produceCounts: [Int64] = []  // field 4
+        /// The CPU time of its process.
+        public var cpuMicroseconds: Int64 = 0  // field 5
+        /// The processors that its process may use; 0 if the CPU time is unknown.
+        public var processorCount: Int32 = 0  // field 6
+        /// The used and the free bytes of its disk together; 0 if unknown.
+        public var diskByteCount: Int64 = 0  // field 7
         public init() {}
     }
 

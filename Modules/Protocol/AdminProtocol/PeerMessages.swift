@@ -43,6 +43,8 @@ extension Admin {
         public var lakeClaimedAt: Timestamp?  // field 10
         /// Nil unless they were asked for, and from an earlier release.
         public var changes: MetadataChanges?  // field 11
+        /// Nil from an earlier release.
+        public var counters: BrokerCounters?  // field 12
         public init() {}
     }
 

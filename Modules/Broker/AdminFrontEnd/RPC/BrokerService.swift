@@ -27,7 +27,7 @@ struct BrokerService: RPCSubject {
     func brokerState(_ request: Admin.BrokerStateRequest) async -> Admin.BrokerStateResponse {
         let topics = request.topics.isEmpty ? nil : Set(request.topics)
         let view = await node.ownView(of: request.includesPartitions ? topics : [])
-        let use = await node.diskUse()
+        let (totals, freeByteCount) = await node.totals(of: process)
         let changes: Admin.MetadataChanges? = await node.ask { shard, reply in
             guard let offset = request.changesSince, let journal = shard.duties?.journal else { return reply(nil) }
             reply(Admin.MetadataChanges(in: journal, since: offset))
@@ -39,7 +39,9 @@ struct BrokerService: RPCSubject {
             $0.folder = node.folder
             $0.lakeClaimedAt = node.lakeClaimedAt
             $0.wallClock = view.systemTime
-            ($0.byteCount, $0.freeByteCount) = use
+            $0.byteCount = totals.byteCount
+            $0.counters = totals.counters
+            $0.freeByteCount = freeByteCount
             $0.logDirectory = node.identity.dataDirectory
             $0.imageOffset = view.imageOffset
             $0.partitions = view.partitions.values.sorted { $0.id < $1.id }.map { Admin.ReplicaState($0) }

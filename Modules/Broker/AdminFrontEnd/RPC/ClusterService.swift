@@ -22,10 +22,10 @@ struct ClusterService: RPCSubject {
     func clusterInfo() async -> Admin.ClusterInfoResponse {
         let view = await node.view(of: [], includingPartitions: false)
         let quorum = await QuorumService(node: node).lastKnownQuorum()
-        let (use, census) = (await node.diskUse(), node.census(of: view))
+        let (own, census) = (await node.totals(of: process), node.census(of: view))
         return .with {
             $0.clusterID = node.identity.clusterID
-            $0.brokers = view.image.brokers().map { broker($0, census, view, use) }
+            $0.brokers = view.image.brokers().map { broker($0, census, view, own) }
             $0.controllerID = quorum.leader
             $0.controllers = QuorumService(node: node).controllers(quorum)
             $0.features = Features.supported.map { Admin.FeatureInfo($0, in: view.image) }
@@ -42,7 +42,7 @@ struct ClusterService: RPCSubject {
 
     private func broker(
         _ broker: BrokerRecord, _ counts: TopicCensus, _ view: NodeView,
-        _ use: (byteCount: Int64, freeByteCount: Int64?)
+        _ own: (totals: BrokerTotals, freeByteCount: Int64?)
     ) -> Admin.BrokerInfo {
         .with {
             $0.nodeID = broker.id
@@ -61,7 +61,9 @@ struct ClusterService: RPCSubject {
                 $0.startedAt = node.identity.startedAt
                 $0.folder = node.folder
                 $0.lakeClaimedAt = node.lakeClaimedAt
-                ($0.byteCount, $0.freeByteCount) = use
+                $0.byteCount = own.totals.byteCount
+                $0.counters = own.totals.counters
+                $0.freeByteCount = own.freeByteCount
                 if broker.rpc == nil { $0.endpoints += node.rpcEndpoints }
                 return
             }
@@ -72,6 +74,7 @@ struct ClusterService: RPCSubject {
                 $0.folder = other.state.folder
                 $0.lakeClaimedAt = other.state.lakeClaimedAt
                 $0.byteCount = other.state.byteCount
+                $0.counters = other.state.counters
                 $0.freeByteCount = other.state.freeByteCount
             case .failure(let error): $0.error = error
             case nil: $0.error = RPCError(.unavailable, "it is fenced, or has no RPC endpoint")

@@ -23,7 +23,7 @@ final class NodeHandle: Sendable {
     /// Only in memory, so that no copy of the disk has a claim that was meant for its original.
     let lakeClaim = Mutex<Timestamp?>(nil)
     let lastCensus = Mutex<TopicCensus?>(nil)
-    let lastSize = Mutex<(byteCount: Int64, at: Instant)?>(nil)
+    let lastTotals = Mutex<BrokerTotals?>(nil)
 
     init(shards: ShardSet, identity: BrokerIdentity, peers: PeerBrokers) {
         (self.shards, self.identity, self.peers) = (shards, identity, peers)

@@ -3,7 +3,6 @@
 internal import Metadata
 internal import Primitives
 internal import Shard
-internal import StorageEngine
 internal import Synchronization
 
 /// The counts over all topics of one image. Each portal asks for them every two seconds, and they seldom change.
@@ -36,31 +35,10 @@ struct TopicCensus: Sendable {
 }
 
 extension NodeHandle {
-    /// A broker with more replicas than this adds up their sizes only once in `sizeMilliseconds`.
-    private static let freshSizeReplicaCountMax = 1_000
-    private static let sizeMilliseconds: Int64 = 60_000
-
     func census(of view: NodeView) -> TopicCensus {
         if let known = lastCensus.withLock({ $0 }), known.imageOffset == view.imageOffset { return known }
         let census = TopicCensus(view)
         lastCensus.withLock { $0 = census }
         return census
-    }
-
-    /// The size of all logs on this broker, and the free space beside them.
-    func diskUse() async -> (byteCount: Int64, freeByteCount: Int64?) {
-        await ask { [self] shard, reply in
-            let (now, free) = (shard.now, NodeView.freeByteCount(on: shard))
-            if let known = lastSize.withLock({ $0 }), now.milliseconds(since: known.at) < Self.sizeMilliseconds {
-                return reply((known.byteCount, free))
-            }
-            shard.askAll({ shard, reply in reply(shard.partitions.values.map { $0.byteCount }) }) {
-                (sizes: [[Int64]]) in
-                let byteCount = sizes.reduce(0) { $1.reduce($0, +) }
-                let isLarge = sizes.reduce(0) { $0 + $1.count } > Self.freshSizeReplicaCountMax
-                self.lastSize.withLock { $0 = isLarge ? (byteCount, now) : nil }
-                reply((byteCount, free))
-            }
-        }
     }
 }

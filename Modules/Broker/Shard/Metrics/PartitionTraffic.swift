@@ -6,11 +6,11 @@ internal import Primitives
 /// What went through a replica since it was opened, for metrics, balancing and chargeback.
 package struct PartitionTraffic {
     /// What this broker wrote as the leader, duplicates not counted.
-    private(set) var appendedByteCount: UInt64 = 0
+    package private(set) var appendedByteCount: UInt64 = 0
     private(set) var appendedRecordCount: UInt64 = 0
     private(set) var appendedBatchCount: UInt64 = 0
     /// Record bytes handed to fetches.
-    var fetchedByteCount: UInt64 = 0
+    package internal(set) var fetchedByteCount: UInt64 = 0
     /// Measured while this broker leads, and reset when a follower becomes the leader.
     package internal(set) var rates = PartitionRates()
     /// Present only while this broker leads the partition and usage is counted.

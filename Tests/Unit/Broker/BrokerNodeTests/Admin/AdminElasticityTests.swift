@@ -157,6 +157,8 @@ struct AdminElasticityTests {
             let totals = try await state { _ in }
             #expect(totals.partitions.isEmpty && totals.byteCount > 0 && totals.version == "1.2.3")
             #expect((totals.freeByteCount ?? 0) > 0)
+            let counters = try #require(totals.counters)
+            #expect(counters.producedByteCount > 0 && counters.produceCounts.reduce(0, +) == 1)
             #expect(try await state { $0.includesPartitions = true }.partitions.count == 3)
             let orders = try await state { ($0.includesPartitions, $0.topics) = (true, ["orders"]) }.partitions
             #expect(orders.map(\.partition) == [PartitionIndex(0), PartitionIndex(1)])
