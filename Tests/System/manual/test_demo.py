@@ -248,11 +248,11 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
 
         until(lambda: answered(demo.administrator.get("topics/tills.sales-rejected/records"))["items"], "the old till has sent a dead letter")
         browser.click("=Privacy")
-        browser.click("=New request")
+        browser.click("=Create request")
         browser.choose("#kind", "erase")
         browser.fill("#subjects", "card-0042")
         browser.fill("#confirm", "erase")
-        browser.click("=Make the request")
+        browser.click("=Create request")
         shows("9-privacy", "certified", "records found for 1", "Download the certificate", "tills.sales-rejected")
 
         (query, customers, large_orders), sara = re.findall(r"```sql\n(.*?) *```", tour, re.DOTALL), demo.person("sara")

@@ -95,7 +95,7 @@ def test_manage_users_and_reset_a_password(portal, browser):
     shown = tool_json(portal, portal.administrator, "portal", "account", leaver.email)
     assert (shown["lastAdministratorOf"], [key["application"] for key in shown["keys"]]) == (["claims"], ["claims.intake"])
 
-    act(browser, "Reset the password", "Create the link")
+    act(browser, "Reset password", "Create link")
     link = browser.text(".warning code")
     look(browser, "password-link")
     visit(browser, portal, None, link)
@@ -105,17 +105,17 @@ def test_manage_users_and_reset_a_password(portal, browser):
 
     person = f"accounts/{quote(leaver.email)}"
     visit(browser, portal, portal.administrator, person)
-    act(browser, "Disable the account", "Disable it")
+    act(browser, "Disable the account", "Disable account")
     assert leaver.get("me").status_code == 401
     browser.open(f"{portal.address}/teams/claims")
     assert f"{leaver.email} disabled" in browser.text(".members")
     browser.open(f"{portal.address}/{person}")
-    act(browser, "Delete the account", "Delete it", {"confirm": leaver.email})
+    act(browser, "Delete the account", "Delete account", {"confirm": leaver.email})
     assert "last administrator of 'claims'" in browser.text()
     browser.open(f"{portal.address}/{person}")
     act(browser, "Name a successor", "Name the successor", {"email": heir.email})
     assert "nobody administers" not in browser.text()
-    act(browser, "Delete the account", "Delete it", {"confirm": leaver.email})
+    act(browser, "Delete the account", "Delete account", {"confirm": leaver.email})
     assert portal.administrator.get(person).status_code == 404
     assert answered(heir.get("me"))["tenants"] == [{"tenant": "claims", "role": "admin"}]
 
@@ -161,7 +161,7 @@ def test_a_mailed_invitation_and_a_mailed_proof_give_the_roles_that_wait(portal,
     for team in (hr, ops):
         assert team.account.call("PUT", f"tenants/{team.name}/members/{email}", {"role": "viewer"}).ok
     visit(browser, portal, hr.account, f"teams/{hr.name}")
-    browser.click("=Mail the invitation")
+    browser.click("=Email invitation")
     assert "on its way" in browser.text()
     nia = Account(portal.address, email)
     visit(browser, portal, nia, link_in(mail.wait_for(email, "Join the team")))
@@ -169,13 +169,13 @@ def test_a_mailed_invitation_and_a_mailed_proof_give_the_roles_that_wait(portal,
     assert [one["tenant"] for one in answered(nia.get("me"))["tenants"]] == [hr.name]
 
     browser.open(f"{portal.address}/account")
-    browser.click("=Mail me a link")
+    browser.click("=Send verification link")
     link = link_in(mail.wait_for(email, "Confirm"))
     assert hr.account.post("me/proof", {"code": link.rpartition("=")[2]}).status_code == 409
     browser.open(link)
     browser.check()
-    browser.click("=Confirm it")
-    assert ops.name in browser.text() and "not proved" not in browser.text()
+    browser.click("=Confirm address")
+    assert ops.name in browser.text() and "not verified" not in browser.text()
 
 
 @pytest.mark.long
@@ -187,8 +187,8 @@ def test_an_outsider_sees_who_a_team_is_and_asks_to_join(portal, browser):
     assert team.account.email not in browser.text() and "checkout" not in browser.text()
     look(browser, "team-outside")
     browser.fill("#note", "I start on Monday")
-    browser.click("=Ask to join")
-    assert "You have asked to join" in browser.text()
+    browser.click("=Request to join")
+    assert "Join request pending" in browser.text()
     tool_json(portal, other, "tenant", "join", team.name)
     assert len(tool_json(portal, team.account, "tenant", "join-requests", team.name, "--decline", other.email)["requests"]) == 1
 
@@ -200,7 +200,7 @@ def test_an_outsider_sees_who_a_team_is_and_asks_to_join(portal, browser):
     visit(browser, portal, team.account, f"teams/{team.name}")
     assert "I start on Monday" in browser.text()
     look(browser, "team")
-    browser.click("=Admit")
+    browser.click("=Approve")
     assert roles(team)[newcomer.email] == "developer" and not notices()
     choose(browser, f"[aria-label='Role of {newcomer.email}']", "viewer")
     browser.click(f"[aria-label='Role of {newcomer.email}'] + button")
@@ -234,10 +234,10 @@ def test_a_suggested_name_makes_no_team_until_it_is_sent(portal, browser):
     account = portal.account()
     visit(browser, portal, account, "teams/new?next=/topics/new")
     browser.fill("#name", "Shop Größe")
-    browser.click("=Create the team")
+    browser.click("=Create team")
     browser.click("=Take")
     assert account.get("tenants/shop-groesse").status_code == 404
-    browser.click("=Create the team")
+    browser.click("=Create team")
     assert account.get("tenants/shop-groesse").ok and browser.run("location.pathname") == "/topics/new"
 
 
@@ -268,7 +268,7 @@ def test_a_token_expires_shows_its_last_use_and_may_only_read(portal, browser):
     assert team.name in browser.text()
     browser.fill("#label", "dashboard")
     choose(browser, "#may", "read")
-    browser.click("=Create a token")
+    browser.click("=Create token")
     script.session.headers["authorization"] = f"Bearer {browser.text('.warning code')}"
     look(browser, "account")
 

@@ -114,7 +114,7 @@ def test_all_teams_are_listed_and_their_quotas_changed(portal, browser):
     team = Team(portal, "billing")
     browser.visit(f"admin/teams?team={team.name.upper()}")
     assert team.account.email in browser.text()
-    browser.click("=Change quota")
+    browser.click("=Edit quota")
     browser.fill("#produced", "1,5")
     browser.fill("#partitions", "many")
     browser.click("=Save")
@@ -128,7 +128,7 @@ def test_all_teams_are_listed_and_their_quotas_changed(portal, browser):
 
     # A limit that the tool has set in binary units survives the form.
     assert portal.administrator.call("PUT", "default-quota", {"storedBytes": 1 << 40}).ok
-    browser.click("=Change the default quota")
+    browser.click("=Edit default quota")
     browser.fill("#consumed", "500 MB/s")
     browser.click("=Save")
     assert team.get("default-quota") == {"storedBytes": 1 << 40, "consumedBytesPerSecond": 500_000_000}
@@ -139,7 +139,7 @@ def test_a_policy_is_previewed_saved_and_removed(portal, browser):
     team = Team(portal, "media")
     wide = team.topic("wide", partitions=4)
     browser.visit("admin/policies")
-    browser.click("=New policy")
+    browser.click("=Create policy")
     browser.fill("#name", "narrow")
     browser.fill("#topics", f"{team.name}.*")
     browser.fill("#rules", "partitions=lots")
@@ -154,8 +154,8 @@ def test_a_policy_is_previewed_saved_and_removed(portal, browser):
     assert policy in json.loads(portal.node.myelin("policy", "list", "--output", "json").stdout)["policies"]
     assert policy in team.get("policies")["items"]
     browser.click("=narrow")
-    browser.click("=Remove the policy", loads=False)
-    browser.click("=Remove it")
+    browser.click("=Delete the policy", loads=False)
+    browser.click("=Delete policy")
     assert policy not in team.get("policies")["items"]
 
 
@@ -246,7 +246,7 @@ def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cl
     for page in ("", "topics", "topics/shop.orders", "teams/shop", "admin"):
         window.visit(page)
         assert "2 of 3 brokers do not answer" in window.text("body"), page
-        assert "This has to wait" not in window.text() and "is stored" not in window.text(), page
+        assert "Temporarily unavailable" not in window.text() and "is stored" not in window.text(), page
     window.wait_for("#cluster", "1 of 3")
     window.examine("admin-outage")
     refusal = requests.post(f"{admin.url}/tokens", json={"email": admin.email, "password": PASSWORD})

@@ -285,7 +285,7 @@ def test_finance_sees_the_value_and_no_data(company, browser):
     browser.visit("costs")
     browser.click(f"={company.shop.name}")
     browser.click(f"=Costs of {company.shop.name}")
-    assert "Cost by day" in browser.text() and "Change the budget" not in browser.text()
+    assert "Cost by day" in browser.text() and "Edit budget" not in browser.text()
     for page in (f"topics/{company.topic}/records", "admin/prices", f"teams/{company.shop.name}/correction"):
         browser.visit(page)
         assert "xxxx" not in browser.text() and not browser.run("!!document.querySelector('main form[method=post]')"), page
@@ -315,8 +315,8 @@ def test_set_prices(company, browser):
 
     browser.sign_in(administrator)
     browser.visit("prices")
-    browser.click("=Change prices")
-    browser.click("=Add a plan")
+    browser.click("=Edit prices")
+    browser.click("=Create plan")
     browser.fill("#name", "basic")
     browser.click("=Save")
     assert "exists already" in browser.text("#name-help")
@@ -352,10 +352,10 @@ def test_set_prices(company, browser):
     browser.fill("#amount", "12,50")
     browser.fill("#reason", "Our load test")
     browser.examine("correction")
-    browser.click("=Post the correction")
+    browser.click("=Post correction")
     assert "87.50 USD" in browser.text(".facts") and "Our load test" in browser.text()
 
     browser.visit("admin/prices")
-    browser.click("=Remove plan volume", loads=False)
+    browser.click("=Delete plan volume", loads=False)
     browser.click("details[open] button")
     assert list(plans()) == ["basic"]

@@ -236,7 +236,7 @@ def test_a_form_that_is_too_long_says_so_and_keeps_its_text(company, browser):
     # Without the script the portal says it, in a page.
     answer = Pages(company.portal.address, company.parcels.account).session.post(
         company.portal.address + path, data={"purpose": 80_000 * "x"})
-    assert answer.status_code == 413 and "<h1>This is too long</h1>" in answer.text
+    assert answer.status_code == 413 and "<h1>Form too large</h1>" in answer.text
     assert company.parcels.account.post(path[1:], {"purpose": 80_000 * "x"}).json()["status"] == 413
 
 

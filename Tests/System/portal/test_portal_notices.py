@@ -102,9 +102,9 @@ def test_get_an_email_about_a_request(portal, mail, browser):
     prove(reader)
     sign_in(browser, portal, owner.account)
     browser.open(f"{portal.address}/notices")
-    browser.click("=Confirm my address")
+    browser.click("=Verify email address")
     browser.open(link_in(mail.wait_for(owner.account.email, "Confirm")))
-    browser.click("=Confirm it")
+    browser.click("=Confirm address")
     request = ask(reader.application("tracker"), topic, PURPOSE)
 
     asked = mail.wait_for(owner.account.email, "Request")
@@ -135,7 +135,7 @@ def test_mail_goes_only_to_those_who_may_get_it_and_want_it(portal, mail, browse
         prove(owner, account)
     sign_in(browser, portal, silent)
     browser.open(f"{portal.address}/notices")
-    browser.click("=Switch mail off")
+    browser.click("=Disable email")
     assert answered(silent.get("me/mail"))["on"] is False
 
     ask(reader.application("shop"), owner.topic("orders"))
@@ -152,11 +152,11 @@ def test_a_test_mail_shows_what_the_mail_server_has_answered(portal, mail, brows
     prove(team)
     sign_in(browser, portal, team.account)
     browser.open(f"{portal.address}/notices")
-    browser.click("=Send a test")
+    browser.click("=Send test")
     assert "Delivered" in browser.text() and len(mail.to(team.account.email, "Test")) == 1
 
     mail.refusals[team.account.email] = "550 5.1.1 No such user"
-    browser.click("=Send a test")
+    browser.click("=Send test")
     assert "Failed" in browser.text() and "550 5.1.1 No such user" in browser.text()
     browser.check()
     del mail.refusals[team.account.email]
@@ -209,13 +209,13 @@ def test_a_webhook_has_a_test_button_and_its_last_delivery_in_sight(portal, hook
     page = f"{portal.address}/teams/{team.name}/webhooks"
     browser.open(page)
     browser.fill("#url", "hooks.example.com")
-    browser.click("=Add the webhook")
+    browser.click("=Create webhook")
     assert "not an address of a web server" in browser.text()
     assert browser.run("document.querySelector('#url').value") == "hooks.example.com"
     browser.fill("#url", f"{hooks.url}/button")
-    browser.click("=Add the webhook")
+    browser.click("=Create webhook")
     assert "shown this once" in browser.text() and "whsec_" in browser.text()
-    browser.click("=Send a test")
+    browser.click("=Send test")
     assert "Delivered" in browser.text() and "whsec_" not in browser.text()
     assert [post.body["type"] for post in hooks.at("/button")] == ["test"]
 

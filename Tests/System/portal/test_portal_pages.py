@@ -168,14 +168,14 @@ def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp
 
     browser.open(f"{portal.address}/account")
     browser.fill("#label", "ci")
-    browser.click("=Create a token")
+    browser.click("=Create token")
     person.session.headers["authorization"] = f"Bearer {browser.text('.warning code')}"
     assert person.get("requests").status_code == 200
     browser.click("=Revoke")
-    browser.click("=Change your password", loads=False)
+    browser.click("=Change password", loads=False)
     browser.fill("#password", "not this one")
     browser.fill("#newPassword", PASSWORD[::-1])
-    browser.click("=Change it")
+    browser.click("=Save password")
     assert "The old password is wrong." in browser.text()
     browser.click("=Sign out")
     assert "Sign in" in browser.text("h1")

@@ -271,11 +271,11 @@ def test_the_pages_lead_from_a_pattern_to_its_key_and_download(portal, team):
         browser.fill("#name", "by-form")
         listing = browser.run("document.querySelector('#files').value")
         browser.fill("#files", listing.replace('"summary"', '"sumary"'))
-        browser.click("=Save the pattern")
+        browser.click("=Save pattern")
         assert "/sumary: This is not one of" in browser.text()
         browser.examine("patterns-add")
         browser.fill("#files", listing.replace("## How it works", "<b>bold</b>"))
-        browser.click("=Save the pattern")
+        browser.click("=Save pattern")
         assert "<b>bold</b>" in browser.text()
 
         browser.sign_in(team.account)

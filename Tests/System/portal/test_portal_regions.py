@@ -125,7 +125,7 @@ def test_pages_make_a_copy_and_tell_of_its_stop_until_it_goes_on(portal):
         browser.screenshots("copies-none")
         browser.fill("#purpose", "Our shop there reads it")
         browser.click("=Create the copy")
-        assert "End this copy" in browser.text()
+        assert "Delete this copy" in browser.text()
         browser.screenshots("copy-request")
         until_copied(shop, orders)
         reader_overseas(Team(portal, "reports"), shop, orders).read(orders, 5, "abroad")

@@ -178,7 +178,7 @@ def test_a_product_and_its_reader_move_to_other_teams(portal, browser, tmp_path)
     browser.click("=Move a product", loads=False)
     browser.fill("#product-heir", heir.name)
     browser.examine("terms-handover")
-    browser.click("=Move it")
+    browser.click("=Transfer")
     assert heir.get(shop.path)["tenant"] == heir.name and not is_refused(shop.daily, shop.topic) and not is_refused(till, shop.topic)
     assert [one["version"] for one in heir.get(f"{shop.path}/history")["items"]] == [2, 1]
     contract = heir.account.get(f"{shop.path}/contract").text

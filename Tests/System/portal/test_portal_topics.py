@@ -292,7 +292,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     browser.become(reader.account)
     assert "being retired" in browser.visit(f"topics?team={owner.name}")
     browser.visit(f"topics/{topic}")
-    assert "may retire" in browser.text(".banner") and "Keep it" not in browser.text()
+    assert "may retire" in browser.text(".banner") and "Cancel retirement" not in browser.text()
     browser.examine("topics-retiring")
     told("may retire")
     wish = {"application": application.name, "operation": "write", "purpose": "More"}

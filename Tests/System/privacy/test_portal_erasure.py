@@ -100,7 +100,7 @@ def test_pages_name_the_subject_order_an_erasure_and_offer_its_certificate(porta
         browser.click("=Save")
         browser.fill("#subjects", "ann; cy")
         browser.fill("#confirm", orders)
-        browser.click("=Erase their records")
+        browser.click("=Erase records")
         assert "Line 1 has several cells" in browser.text()
         browser.examine("erasure-form")
 
@@ -108,7 +108,7 @@ def test_pages_name_the_subject_order_an_erasure_and_offer_its_certificate(porta
         chooser = browser.call("Runtime.evaluate", expression="document.querySelector('.chooser')")["result"]["objectId"]
         browser.call("DOM.setFileInputFiles", files=[str(tmp_path / "people.txt")], objectId=chooser)
         until(lambda: browser.run("document.querySelector('#subjects').value") == "ann\ncy\n")
-        browser.click("=Erase their records")
+        browser.click("=Erase records")
         browser.wait_for("main", "Download the certificate")
         browser.screenshots("erasure-certified")
         link = "[...document.links].find(one => one.innerText.startsWith('Download')).href"

@@ -250,7 +250,7 @@ def test_a_team_describes_changes_and_deletes_a_use_case(company, browser):
     browser.examine("use-cases")
     browser.click("=Without traffic (1)")
     assert "returns" in browser.text(".listing")
-    browser.click("=New use case")
+    browser.click("=Create use case")
     browser.fill("#name", "pay-slips")
     browser.fill("#applications", company.scorer.name)
     browser.fill("#amount", "45.000,00 usd")

@@ -73,21 +73,21 @@ def test_a_team_sees_its_costs_and_sets_a_budget(company, browser):
     browser.click("=As a table", loads=False)
     assert f"Sum\t{company.sum(shop)}" in browser.text()
 
-    browser.click("=Set a budget")
+    browser.click("=Set budget")
     browser.fill("#amount", "a lot")
     browser.click("=Save")
     assert "Has to be an amount" in browser.text("#amount-help")
     browser.fill("#amount", "1,50 usd")
     browser.fill("#rate", "2.5")
     browser.click("=Save")
-    assert "exceeded by" in browser.text(".facts") and "slowed to 2.5 MB a second" in browser.text(".warning")
+    assert "exceeded by" in browser.text(".facts") and "throttled to 2.5 MB/s" in browser.text(".warning")
 
     # The form takes what it shows.
-    browser.click("=Change the budget")
+    browser.click("=Edit budget")
     browser.click("=Save")
     budget = shop.get(f"tenants/{shop.name}/budget")
     assert (budget["amount"], budget["slowToBytesPerSecond"]) == (150, 2_500_000)
-    browser.click("=Change the budget")
+    browser.click("=Edit budget")
     browser.run("document.querySelector('#amount').value = ''")
     browser.click("=Save")
     assert "amount" not in shop.get(f"tenants/{shop.name}/budget")
@@ -131,7 +131,7 @@ def test_only_the_platform_sees_the_costs_of_other_teams(company, browser):
     browser.sign_in(company.reports.account)
     for page in ("costs", "budget", "idle", f"statements/{this_month()}"):
         browser.visit(f"teams/{company.shop.name}/{page}")
-        assert browser.text("h1") in ("You may not do this", "There is nothing here"), page
+        assert browser.text("h1") in ("Access denied", "Not found"), page
     browser.reload_until(f"topics/{company.topic}", company.writer.name)
     assert "What it costs" not in browser.text()
 
@@ -140,7 +140,7 @@ def test_only_the_platform_sees_the_costs_of_other_teams(company, browser):
 def test_an_empty_page_teaches(portal, browser):
     browser.sign_in(portal.account())
     browser.click("=Costs")
-    assert "Create a team" in browser.text()
+    assert "Create team" in browser.text()
     browser.sign_in(Team(portal, "new").account)
     browser.click("=Costs")
     assert "Send the first record" in browser.text()
@@ -197,7 +197,7 @@ def test_an_idle_topic_is_retired_kept_deleted_and_restored(portal, browser):
     browser.visit(idle)
     browser.click("=Retire")
     assert "proposes to retire" in browser.text(".banner")
-    browser.click("=Keep it")
+    browser.click("=Cancel retirement")
     assert "kept it" in browser.text(".banner")
 
     # Looking at the topic's page is not a use.

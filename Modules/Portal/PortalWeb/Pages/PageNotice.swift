@@ -4,8 +4,8 @@
 package struct PageNotice: Sendable {
     package static let saved = PageNotice("saved", "Saved.")
     package static let removed = PageNotice("removed", "Removed.")
-    package static let asked = PageNotice("asked", "Asked. You find the answer under Requests.")
-    package static let revoked = PageNotice("revoked", "Ended. It takes effect within seconds.")
+    package static let asked = PageNotice("asked", "Request sent. The decision will appear under Requests.")
+    package static let revoked = PageNotice("revoked", "Revoked. It takes effect within seconds.")
     package static let approved = PageNotice("approved", "Approved. It takes effect within seconds.")
     package static let rejected = PageNotice("rejected", "Rejected.")
     package static let deleted = PageNotice("deleted", "Deleted.")

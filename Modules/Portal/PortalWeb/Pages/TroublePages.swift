@@ -28,12 +28,12 @@ extension Trouble {
         switch status {
         case 413:
             self.init(
-                "This is too long",
+                "Form too large",
                 "A form holds up to 64 kB, and nothing was changed. \(back) Shorten the longest field.")
         case 503:
             self.init(
-                "This took too long", "A cluster may be down. Look whether a change was made before you try it again.")
-        default: self.init("This did not work", Words.sentence(reason))
+                "Request timed out", "A cluster may be down. Check whether the change was made before you retry.")
+        default: self.init("Something went wrong", Words.sentence(reason))
         }
     }
 }
@@ -93,30 +93,32 @@ struct TroublePages: RouterMiddleware {
             return (
                 .forbidden,
                 Trouble(
-                    heading: "This page was open for too long",
+                    heading: "Page expired",
                     explanation: "Nothing was changed. Reload the page, and submit the form again.",
                     nextHref: request.uri.path, nextText: "Reload the page")
             )
         }
         if error is RepeatedForm {
             let explanation = "It was carried out then, and not again now. A key or token is shown only once."
-            return (.conflict, Trouble("This form was sent before", explanation))
+            return (.conflict, Trouble("Form already submitted", explanation))
         }
         guard let details = Problem(error)?.details else {
             pages.frame.service.logger.error("a page failed: \(error)")
             return (
-                .internalServerError, Trouble("This did not work", "The fault is ours, and it is in the portal’s log.")
+                .internalServerError,
+                Trouble("Something went wrong", "This is an internal error. The portal’s log has the details.")
             )
         }
         let heading =
             switch details.status {
-            case 403: "You may not do this"
-            case 404: "There is nothing here"
-            case 503: "This has to wait"
-            default: "This cannot be done"
+            case 403: "Access denied"
+            case 404: "Not found"
+            case 503: "Temporarily unavailable"
+            default: "Request refused"
             }
         let explanation =
-            details.code == .noSuchRoute ? "The address may have a slip." : Words.sentence(details.detail)
+            details.code == .noSuchRoute
+            ? "Check the address for typos, or use the search." : Words.sentence(details.detail)
         return (HTTPResponse.Status(code: details.status), Trouble(heading, explanation))
     }
 }

@@ -23,7 +23,7 @@ extension Layout {
 extension Trouble {
     static let examples = [
         Trouble(
-            heading: "There is nothing here", explanation: "The address may have a slip.", nextHref: "/",
+            heading: "Not found", explanation: "Check the address for typos, or use the search.", nextHref: "/",
             nextText: "Home")
     ]
 }

@@ -58,7 +58,7 @@ extension ConnectorPages {
             connector.direction == .source ? "It copies from \(system) to topics." : "It copies topics to \(system)."
         if role >= .developer {
             head.buttons = tables.isEmpty ? [] : [PageLink("Login and tables", address("database", of: connector))]
-            head.buttons.append(PageLink("Change settings", address("settings", of: connector)))
+            head.buttons.append(PageLink("Edit settings", address("settings", of: connector)))
             head.buttons.append(PageLink("Offsets", address("offsets", of: connector)))
         }
         let flow = tables.isEmpty ? topicsPanel(of: entry) : tablesPanel(tables, in: entry.environment, csrf: csrf)
@@ -146,11 +146,11 @@ extension ConnectorPages {
             consequence: connector.direction == .source
                 ? "It reads its source from the beginning, so readers of its topics get the data a second time."
                 : "It delivers all records that its topics still have a second time.",
-            button: "Reset the offsets", href: address("reset", of: connector), isDanger: true,
+            button: "Reset offsets", href: address("reset", of: connector), isDanger: true,
             fields: (connector.direction == .source ? [ConnectorLoss.unreadChanges.checkbox] : []) + [confirmation])
         let slot = "PostgreSQL keeps its log for the replication slot until you drop that slot, or the disk is full."
         let force = FormField.checkbox(
-            "force", "Also if the worker does not answer", isOn: false, help: "Its secrets then stay on the worker.")
+            "force", "Even if the worker is unreachable", isOn: false, help: "Its secrets then stay on the worker.")
         let deletion = ActionView(
             csrf: csrf, does: "Delete the connector",
             consequence: "Its key and its access end. Topics and the data that it has copied stay.",

@@ -18,7 +18,7 @@ extension ConnectorPages {
     }
 
     private func showSettings(_ earlier: Connector?, _ visit: Visit) async throws -> PageAnswer {
-        try await withWorker(earlier == nil ? "New connector" : "Settings", visit) { team in
+        try await withWorker(earlier == nil ? "Create connector" : "Settings", visit) { team in
             if earlier == nil, visit.values.filled("plugin") == nil { return try await plugins(of: team, visit) }
             return PageView(try await settingsForm(earlier, earlier?.config ?? [:], team, visit), at: .connectors)
         }
@@ -38,7 +38,7 @@ extension ConnectorPages {
                 table: TableView(["Plug-in", "Version"], rows: rows))
         }
         let head = PageHead(
-            heading: "New connector", intro: "Choose one of the worker’s plug-ins. Its operator can install others.")
+            heading: "Create connector", intro: "Choose one of the worker’s plug-ins. Its operator can install others.")
         return PageView(
             head, at: .connectors, [panel("Sinks: out of topics", .sink), panel("Sources: into topics", .source)])
     }
@@ -110,7 +110,7 @@ extension ConnectorPages {
         let formats =
             (earlier == nil ? [("", automatic)] : []) + ConnectorFormat.allCases.map { ($0.rawValue, $0.rawValue) }
         var more = FormField.long(
-            "more", "Further settings", FormValues(""),
+            "more", "Additional settings", FormValues(""),
             help: "One name=value on each line. An empty value removes a setting.", isOptional: true)
         more.isCode = true
         more.mayHoldSecret = true

@@ -48,7 +48,7 @@ extension ConnectorPages {
         let removal = ActionView(
             csrf: visit.session.csrfToken, does: "Remove the registration",
             consequence: "The portal forgets the worker, which keeps running. Delete the team’s connectors first.",
-            button: "Remove it", href: href(ConnectorPath.removeWorker(of: team.tenant), in: team.environment),
+            button: "Remove worker", href: href(ConnectorPath.removeWorker(of: team.tenant), in: team.environment),
             isDanger: true)
         let warnings = entry.warnings.isEmpty ? nil : Callout(entry.warnings.joined(separator: " "), .warning)
         return .page(

@@ -57,7 +57,7 @@ struct ConnectorPages: SubjectPages {
 
     func additions(to page: CorePage, _ visit: Visit) async throws -> PageAdditions {
         if case .team(let team) = page {
-            return PageAdditions(buttons: [PageLink("Its connectors", ConnectorPath.list(of: team))])
+            return PageAdditions(buttons: [PageLink("View connectors", ConnectorPath.list(of: team))])
         }
         guard case .application(let application) = page else { return PageAdditions() }
         // Only the worker gets a connector's key, and the application ends with the connector.
@@ -88,10 +88,10 @@ struct ConnectorPages: SubjectPages {
             ]
         }
         let list = ListView(
-            query, columns: [.text("Team"), .text("Worker"), .figure("Connectors"), .figure("In trouble")], rows: rows,
+            query, columns: [.text("Team"), .text("Worker"), .figure("Connectors"), .figure("Failing")], rows: rows,
             hasMore: page.next != nil, filters: [.text("search", "Team", visit.values)],
             empty: word.isEmpty
-                ? "Connectors belong to a team. Join or create one under Teams." : "No team has such a name.")
+                ? "Connectors belong to a team. Join or create one under Teams." : "No team matches.")
         return .page(PageView(head("Connectors", visit), at: .connectors, [list]))
     }
 

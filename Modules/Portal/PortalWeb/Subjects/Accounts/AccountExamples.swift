@@ -11,7 +11,7 @@ extension Door {
 
 extension LineForm {
     static let examples = [
-        LineForm(csrf: "CSRF", href: AccountPath.newToken, fields: [.example], button: "Create a token")
+        LineForm(csrf: "CSRF", href: AccountPath.newToken, fields: [.example], button: "Create token")
     ]
 }
 

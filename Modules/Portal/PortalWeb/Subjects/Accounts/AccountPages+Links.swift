@@ -12,7 +12,7 @@ extension FreshLink {
         _ heading: String, to target: PagePath, _ visit: Visit, at place: PageView.Place, power: String, back: PagePath
     ) -> PageAnswer {
         let panel = Panel(
-            "Pass it on in a way that reaches only that person", text: power, link: PageLink("Back", back),
+            "Share this link only with that person", text: power, link: PageLink("Back", back),
             [
                 SecretView(lead: "The link", secret: NewLink(self, to: target, at: visit.origin).url),
                 Callout("It works once, until \(Words.date(expiresAt)). A new link ends this one."),
@@ -29,8 +29,8 @@ extension AccountPages {
                 let link = try await service.accounts.makeInvitationLink(
                     for: visit.values["email"], to: team, by: visit.account)
                 return link.page(
-                    "An invitation to the team \(team)", to: AccountPath.invitation, visit, at: .teams,
-                    power: "Whoever opens it, signed in as \(link.email), joins the team.", back: TenantPath.page(team))
+                    "Invitation to \(team)", to: AccountPath.invitation, visit, at: .teams,
+                    power: "The link adds \(link.email) to the team, after a sign-in.", back: TenantPath.page(team))
             },
             .post(AccountPath.invitationMail(":team")) { visit in
                 let team = try visit.part("team")
@@ -68,7 +68,7 @@ extension AccountPages {
                     intro: "You then get mail, and the roles that wait for \(visit.account.email).",
                     action: AccountPath.proof.with("code", visit.values["code"]), csrf: visit.session.csrfToken,
                     groups: [],
-                    submit: "Confirm it", cancelHref: AccountPath.page)
+                    submit: "Confirm address", cancelHref: AccountPath.page)
                 return .page(PageView(form, at: .account))
             },
             .post(AccountPath.proof) { visit in

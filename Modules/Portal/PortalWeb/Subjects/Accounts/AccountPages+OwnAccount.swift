@@ -49,21 +49,21 @@ extension AccountPages {
             "Your teams", holdings.teamsTable, empty: "You are in no team yet.",
             link: PageLink("Find or create a team", TenantPath.list))
         let tokens = Panel(
-            "Tokens for scripts, pipelines and agents",
+            "API tokens",
             text: "A script sends a token in place of your password, as Authorization: Bearer TOKEN. It acts as you.",
             [
                 freshToken.map { SecretView(lead: "Your new token", secret: $0) },
                 holdings.tokensTable(csrf: csrf, revokingAt: AccountPath.revokeToken), newTokenForm(csrf: csrf),
             ])
         let session = Panel(
-            "Signing in",
+            "Sign-in and security",
             [
                 PostButton(csrf: csrf, label: "Sign out", href: AccountPath.signOut),
                 account.passwordHash == nil ? nil : passwordAction(visit.session),
                 holdings.deletion(csrf: csrf, href: AccountPath.deleteOwnAccount),
             ])
         let head = PageHead(
-            heading: account.name, tags: account.tags, buttons: [PageLink("Notices and mail", NoticePath.list)],
+            heading: account.name, tags: account.tags, buttons: [PageLink("Notifications", NoticePath.list)],
             intro: account.email)
         let standing = Stack([teams, session], as: .columns)
         // A new token has to be in sight.
@@ -77,24 +77,24 @@ extension AccountPages {
             return Callout("A link is on its way to \(visit.account.email). Open it to confirm the address.", .good)
         }
         return Panel(
-            "Your address is not proved yet",
-            text: "Prove it to get notices by mail, and the roles to which teams have invited it.",
-            [PostButton(csrf: visit.session.csrfToken, label: "Mail me a link", href: AccountPath.proofMail)])
+            "Your email address is not verified",
+            text: "Verify it to get notifications by email, and the roles to which teams have invited it.",
+            [PostButton(csrf: visit.session.csrfToken, label: "Send verification link", href: AccountPath.proofMail)])
     }
 
     private func newTokenForm(csrf: String) -> LineForm {
         let fields: [FormField] = [
-            .text("label", "What is it for?", FormValues(""), help: "For example ci.", isOptional: false),
-            .choice("may", "It may", "all", [("all", "Do all that you may"), ("read", "Only read")]),
-            .choice("days", "It expires", "90", Self.tokenLives),
+            .text("label", "Name", FormValues(""), help: "For example ci.", isOptional: false),
+            .choice("may", "Scope", "all", [("all", "Read and write"), ("read", "Read-only")]),
+            .choice("days", "Expires", "90", Self.tokenLives),
         ]
-        return LineForm(csrf: csrf, href: AccountPath.newToken, fields: fields, button: "Create a token")
+        return LineForm(csrf: csrf, href: AccountPath.newToken, fields: fields, button: "Create token")
     }
 
     private func passwordAction(_ session: Session) -> ActionView {
         ActionView(
-            csrf: session.csrfToken, does: "Change your password",
-            consequence: "You stay signed in here, and are signed out everywhere else.", button: "Change it",
+            csrf: session.csrfToken, does: "Change password",
+            consequence: "You stay signed in here, and are signed out everywhere else.", button: "Save password",
             href: AccountPath.changePassword,
             fields: [
                 .password("password", "Old password", autocomplete: "current-password"),

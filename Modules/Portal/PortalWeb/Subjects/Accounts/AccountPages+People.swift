@@ -14,8 +14,8 @@ extension AccountPages {
                 let link = try await service.accounts.add(
                     name: visit.values["name"], email: visit.values["email"], by: visit.account)
                 return link.page(
-                    "A link for the new account", to: AccountPath.resetPassword, visit, at: .admin,
-                    power: "Whoever opens it can set the password of \(link.email).", back: AccountPath.list)
+                    "Account created", to: AccountPath.resetPassword, visit, at: .admin,
+                    power: "Anyone with the link can set the password of \(link.email).", back: AccountPath.list)
             },
             .get(AccountPath.person(":account"), showPerson),
             .post(AccountPath.person(":account")) { visit in
@@ -29,8 +29,8 @@ extension AccountPages {
             .post(AccountPath.passwordLink(of: ":account")) { visit in
                 let link = try await service.accounts.makePasswordLink(for: visit.namedAccount(), by: visit.account)
                 return link.page(
-                    "A link for a new password", to: AccountPath.resetPassword, visit, at: .admin,
-                    power: "Whoever opens it can set the password of \(link.email).",
+                    "Password reset link", to: AccountPath.resetPassword, visit, at: .admin,
+                    power: "Anyone with the link can set the password of \(link.email).",
                     back: AccountPath.person(link.email.formEncoded))
             },
             .post(AccountPath.revokeToken(":token", of: ":account")) { visit in
@@ -57,13 +57,13 @@ extension AccountPages {
         }
         let list = ListView(
             query, columns: [.text("Person"), .figure("Since")], rows: rows,
-            hasMore: page.next != nil, filters: [.text("search", "Name or address", visit.values)],
-            empty: "No account has such a name or address.")
+            hasMore: page.next != nil, filters: [.text("search", "Name or email", visit.values)],
+            empty: "No account matches.")
         let fields = [
             FormField(name: "name", label: "Full name"), FormField(name: "email", label: "Email", input: "email"),
         ]
         let addition = Panel(
-            "Add a person", text: "You get a link with which the person sets a password.",
+            "Create account", text: "You get a link with which the person sets a password.",
             [LineForm(csrf: visit.session.csrfToken, href: AccountPath.list, fields: fields, button: "Add")])
         return .page(AdminTab.accounts.page([list, addition]))
     }
@@ -93,8 +93,8 @@ extension AccountPages {
             keysTable(holdings), empty: "None that still works.")
         let actions =
             account.has(visit.account.email)
-            ? Panel("Change the account", [Callout("Another administrator has to change your own account.")])
-            : Panel("Change the account", actions(on: holdings, csrf: csrf))
+            ? Panel("Manage account", [Callout("Another administrator has to change your own account.")])
+            : Panel("Manage account", actions(on: holdings, csrf: csrf))
         let parts = Stack([Stack([teams, tokens, holdings.teamTokensPanel, keys]), actions], as: .two)
         var page = PageView(head, at: .admin, [orphans.isEmpty ? nil : warning, parts])
         page.ancestors = [PageView.Place.admin.link, PageLink("Accounts", AccountPath.list)].compactMap(\.self)
@@ -134,41 +134,43 @@ extension AccountPages {
                 href: AccountPath.person(step).with(field, value))
         }
         let reset = ActionView(
-            csrf: csrf, does: "Reset the password",
+            csrf: csrf, does: "Reset password",
             consequence: "You get a link that sets a new password, once. Make sure who is asking for it.",
-            button: "Create the link", href: AccountPath.passwordLink(of: step))
+            button: "Create link", href: AccountPath.passwordLink(of: step))
         let costs =
             account.isCostViewer == true
             ? edit(
-                "isCostViewer", to: false, "End the role of cost viewer", "It then sees the costs of its own teams.",
-                "End it")
+                "isCostViewer", to: false, "Revoke the cost viewer role", "It then sees the costs of its own teams.",
+                "Revoke role")
             : edit(
-                "isCostViewer", to: true, "Let it see all costs",
+                "isCostViewer", to: true, "Grant the cost viewer role",
                 "It reads the usage and the statements of every team. That gives it no access to records.",
-                "Make it a cost viewer")
+                "Grant role")
         let privacy =
             account.isPrivacyOfficer == true
             ? edit(
-                "isPrivacyOfficer", to: false, "End the role of privacy officer",
-                "The requests that it has made continue.", "End it")
+                "isPrivacyOfficer", to: false, "Revoke the privacy officer role",
+                "The requests that it has made continue.", "Revoke role")
             : edit(
-                "isPrivacyOfficer", to: true, "Let it handle privacy requests",
+                "isPrivacyOfficer", to: true, "Grant the privacy officer role",
                 "It finds, exports and erases people’s records in all topics, masked fields included, and reads the "
-                    + "audit log.", "Make it a privacy officer")
+                    + "audit log.", "Grant role")
         let power =
             account.isPlatformAdmin
             ? edit(
-                "isPlatformAdmin", to: false, "End the appointment", "The account keeps its roles in teams.", "End it")
+                "isPlatformAdmin", to: false, "Revoke the platform administrator role",
+                "The account keeps its roles in teams.", "Revoke role")
             : edit(
-                "isPlatformAdmin", to: true, "Make it a platform administrator",
-                "The account can then do everything, in every team.", "Appoint it")
+                "isPlatformAdmin", to: true, "Grant the platform administrator role",
+                "The account can then do everything, in every team.", "Grant role")
         let access =
             account.isDisabled
             ? edit(
-                "isDisabled", to: false, "Enable the account", "Its password and its tokens work again.", "Enable it")
+                "isDisabled", to: false, "Enable the account", "Its password and its tokens work again.",
+                "Enable account")
             : edit(
                 "isDisabled", to: true, "Disable the account",
-                "Its password, sessions and tokens stop working at once. It keeps its roles.", "Disable it")
+                "Its password, sessions and tokens stop working at once. It keeps its roles.", "Disable account")
         return [reset, costs, privacy, power, access, holdings.deletion(csrf: csrf, href: AccountPath.delete(step))]
     }
 }

@@ -10,8 +10,8 @@ extension Account {
         let all: [(Bool, Tag)] = [
             (isDisabled, Tag("disabled", .bad)), (isPlatformAdmin, Tag("platform administrator")),
             (isCostViewer == true, Tag("cost viewer")), (isPrivacyOfficer == true, Tag("privacy officer")),
-            (identity != nil, Tag("company sign-in")),
-            (provedAt == nil, Tag("address not proved")),
+            (identity != nil, Tag("SSO")),
+            (provedAt == nil, Tag("email not verified")),
         ]
         return all.filter(\.0).map(\.1)
     }
@@ -20,7 +20,7 @@ extension Account {
 extension AccessToken {
     /// The stored time is exact only to the hour.
     var lastUse: String {
-        guard let lastUsedAt else { return "none seen" }
+        guard let lastUsedAt else { return "never" }
         return isNews(useAt: .now) ? TimeText(lastUsedAt).ago : "within the hour"
     }
 }
@@ -33,7 +33,7 @@ extension Holdings {
                 .init(member.tenant, href: TenantPath.page(member.tenant)),
                 .init(
                     member.role.name, note: member.byGroup.map { "through the group \($0.group)" },
-                    tags: seat.isLastAdministrator ? [Tag("the only one", .warning)] : []),
+                    tags: seat.isLastAdministrator ? [Tag("only administrator", .warning)] : []),
             ]
         }
         return TableView(columns: [.text("Team"), .text("Role")], rows: rows)
@@ -49,7 +49,7 @@ extension Holdings {
                 .init(token.lastUse), .init("", button: revoke),
             ]
         }
-        return TableView(columns: [.text("Token"), .text("Last use"), .figure("Action")], rows: rows)
+        return TableView(columns: [.text("Token"), .text("Last used"), .figure("Action")], rows: rows)
     }
 
     /// Nil if the holder has created no team's token that still exists.
@@ -72,7 +72,7 @@ extension Holdings {
             csrf: csrf, does: "Delete the account",
             consequence:
                 "Its tokens, roles and invitations are revoked permanently. What it created stays with its teams.",
-            button: "Delete it", href: href, isDanger: true,
+            button: "Delete account", href: href, isDanger: true,
             affected: orphanedTenants.map { "\($0) needs another administrator first." },
             fields: [.confirmation(of: account.email)])
     }

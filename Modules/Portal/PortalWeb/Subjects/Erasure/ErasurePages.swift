@@ -59,7 +59,7 @@ struct ErasurePages: SubjectPages {
                 "GDPR erasure is permanent. It covers the topic, its dead letters, archives, tiered storage and copies. The "
                 + "teams that use it are notified. An order reads the topic twice, so collect a week’s requests.",
             action: href(ErasurePath.list, in: topic.environment), csrf: visit.session.csrfToken,
-            groups: [.init(fields: [.hidden("topic", topic.name)] + people + fields)], submit: "Erase their records")
+            groups: [.init(fields: [.hidden("topic", topic.name)] + people + fields)], submit: "Erase records")
         form.isPart = true
         return form
     }
@@ -67,13 +67,13 @@ struct ErasurePages: SubjectPages {
     private func subjectForm(_ topic: OwnedTopic, _ visit: Visit) -> FormView {
         let fields: [FormField] = [
             .choice(
-                "place", "Where?", visit.values["place"],
+                "place", "Location", visit.values["place"],
                 [("key", "In the key"), ("header", "In a header"), ("field", "In a field")]),
             .name("header", "Name of the header", visit.values, help: "Such as customer-id.", isOptional: true),
             .name("field", "Path of the field", visit.values, help: "Such as customer.id.", isOptional: true),
         ]
         var form = FormView(
-            heading: "Which part of a record identifies the person?",
+            heading: "Data subject identifier",
             intro: "Say this once, and the team’s administrators can erase people’s records, also the old ones.",
             action: href(ErasurePath.page(of: topic.name), in: topic.environment), csrf: visit.session.csrfToken,
             groups: [.init(fields: fields)], submit: "Save")
@@ -115,7 +115,7 @@ struct ErasurePages: SubjectPages {
         let panel = Panel(
             title: "Orders", text: page.items.isEmpty ? "None yet. A topic’s tab Erasure has the form." : nil,
             table: table(of: page.items),
-            link: page.next.map { PageLink("Older ones", ErasurePath.list.with("from", $0)) })
+            link: page.next.map { PageLink("Older", ErasurePath.list.with("from", $0)) })
         if visit.account.handlesPrivacy { return .page(PrivacyTab.erasures.page([panel])) }
         let head = PageHead(
             heading: "Erasures", intro: "Your teams’ GDPR erasure orders, including those of deleted topics.")
@@ -144,7 +144,7 @@ struct ErasurePages: SubjectPages {
         let doubt = SubjectFields.warning(notFound: item.notFound ?? nobody, of: item.subjectCount)
         var parts: [(any PageContent)?] = [doubt, Panel("Order", [facts]), item.verdict?.panel]
         parts.append(item.sinks.map(SinkPages.panel))
-        if !item.awaited.isEmpty { parts.append(Panel("It waits for", item.awaited.map { Callout($0) })) }
+        if !item.awaited.isEmpty { parts.append(Panel("Waiting for", item.awaited.map { Callout($0) })) }
         if let certificate {
             let file = PagePath("api", "v1", "erasures", item.id, "certificate").with("format", "text")
             parts.append(
@@ -190,10 +190,10 @@ extension ErasureStage {
         switch self {
         case .erasing: "Erasing"
         case .scanning: "Checking"
-        case .awaitingMirrors: "Waits for copies"
+        case .awaitingMirrors: "Waiting for copies"
         case .recording: "Certifying"
         case .certified: "Certified"
-        case .unknown: "Not known now"
+        case .unknown: "Unknown"
         case .lost: "Lost"
         case .failed: "Ended, data remains"
         }

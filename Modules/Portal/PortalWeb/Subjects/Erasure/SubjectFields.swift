@@ -10,7 +10,7 @@ enum SubjectFields {
     /// - Parameter spelling: Completes "exactly as".
     static func fields(_ values: FormValues, as spelling: String) -> [FormField] {
         var keys = FormField.long(
-            "subjects", "The people", values,
+            "subjects", "Data subjects", values,
             help: "One on each line, exactly as \(spelling); up to 10,000. Paste them, or choose a file. The portal "
                 + "does not keep them.")
         (keys.isCode, keys.rowCount) = (true, 6)

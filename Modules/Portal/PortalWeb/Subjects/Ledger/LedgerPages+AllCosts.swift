@@ -32,7 +32,7 @@ extension LedgerPages {
         let panel = Panel(
             title: "Balance of each account",
             text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",
-            table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Sum"] + sums.map(money)))
+            table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Total"] + sums.map(money)))
         let warnings = monthly.warnings.map { Callout($0, .warning) }
         let head = try await head(of: LedgerPath.trialBalance, in: monthly.tariff.month, monthly.explanation, visit)
         return .page(PageView(head, at: .costs, warnings + [panel]))

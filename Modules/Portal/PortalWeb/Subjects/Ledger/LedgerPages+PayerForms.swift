@@ -61,7 +61,7 @@ extension LedgerPages {
         let fields: [FormField] = [
             .choice("kind", "Kind", values["kind"], [("refund", "Refund"), ("charge", "Further charge")]),
             .text("amount", "Amount in \(bill.currency)", values, isOptional: false),
-            .choice("corrects", "Month that was wrong", values["corrects"], months.map { ("\($0)", Words.month($0)) }),
+            .choice("corrects", "Month to correct", values["corrects"], months.map { ("\($0)", Words.month($0)) }),
             .text("reason", "Reason", values, help: "The statement shows it to the team.", isOptional: false),
         ]
         return FormView(
@@ -69,7 +69,7 @@ extension LedgerPages {
             intro: "It appears on the statement of \(Words.month(.current)). Only another correction can undo it.",
             action: LedgerPath.correction(of: bill.tenant), csrf: visit.session.csrfToken,
             groups: [.init(fields: fields)],
-            submit: "Post the correction", cancelHref: bill.href)
+            submit: "Post correction", cancelHref: bill.href)
     }
 
     private func runningBill(_ visit: Visit) async throws -> (Bill, PriceBook) {

@@ -22,7 +22,7 @@ extension LedgerPages {
         let version = try book.version(for: visit)
         let report = ReportView(
             heading: "Prices", intro: book.explanation(of: version),
-            buttons: visit.account.isPlatformAdmin ? [PageLink("Change prices", LedgerPath.priceBook)] : [],
+            buttons: visit.account.isPlatformAdmin ? [PageLink("Edit prices", LedgerPath.priceBook)] : [],
             links: book.links(to: LedgerPath.prices, at: version),
             panels: version.plans.map { $0.panel(in: book.books.currency) }
         )
@@ -40,9 +40,9 @@ extension LedgerPages {
             panel.inside = [Links([edit]).html]
             if version.plans.count > 1 {
                 let removal = ActionView(
-                    csrf: csrf, does: "Remove plan \(plan.name)",
+                    csrf: csrf, does: "Delete plan \(plan.name)",
                     consequence: "From \(Words.month(month)) on, its teams are on the first of the other plans.",
-                    button: "Remove it", href: LedgerPath.planRemoval.with("plan", plan.name).with("month", month),
+                    button: "Delete plan", href: LedgerPath.planRemoval.with("plan", plan.name).with("month", month),
                     isDanger: true
                 )
                 panel.inside.append(removal.html)
@@ -50,8 +50,8 @@ extension LedgerPages {
             return panel
         }
         let removal = ActionView(
-            csrf: csrf, does: "Remove these prices", consequence: "The previous prices then continue to apply.",
-            button: "Remove the prices from \(Words.month(version.month))",
+            csrf: csrf, does: "Delete these prices", consequence: "The previous prices then continue to apply.",
+            button: "Delete the prices from \(Words.month(version.month))",
             href: LedgerPath.priceRemoval.with("month", version.month), isDanger: true)
         let tiles = Tiles([
             Fact(
@@ -69,7 +69,7 @@ extension LedgerPages {
             Stack(plans, as: plans.count > 1 ? .columns : .stack),
             version.month >= books.firstOpenMonth ? removal : nil,
         ]
-        return .page(AdminTab.prices.page(action: PageLink("Add a plan", LedgerPath.plan.with("month", month)), parts))
+        return .page(AdminTab.prices.page(action: PageLink("Create plan", LedgerPath.plan.with("month", month)), parts))
     }
 
     private func editableBook(_ visit: Visit) async throws -> PriceBook {
@@ -111,7 +111,7 @@ extension LedgerPages {
         let terms: [FormField] = [
             book.monthChoice(
                 "month", values, help: "The prices apply to that whole month, and until the next ones begin."),
-            .text("minimum", "A month costs at least, \(currency)", values, help: "Empty: no minimum."),
+            .text("minimum", "Monthly minimum, in \(currency)", values, help: "Empty: no minimum."),
         ]
         let naming = FormField.name("name", "Name", values, help: "For example premium.")
         let prices = FormView.Group(
@@ -219,7 +219,7 @@ extension Plan {
         let least = minimum > 0 ? "A month costs at least \(currency.words(minimum)). " : ""
         return Panel(
             title: "Plan \(name)", text: "\(least)What is not listed is free.",
-            table: TableView(["What", "Price"], rows: rows))
+            table: TableView(["Item", "Price"], rows: rows))
     }
 }
 

@@ -28,7 +28,7 @@ struct LedgerPages: SubjectPages {
                 [TableView.Cell($0.name.isEmpty ? rest : $0.name), .init(money($0.amount))]
             }
             return Panel(
-                title: title, table: TableView([heading, "Amount"], rows: rows, sum: ["Sum", money(bill.sum)]))
+                title: title, table: TableView([heading, "Amount"], rows: rows, sum: ["Total", money(bill.sum)]))
         }
         let centre = try await service.tenants.costCentre(bill.costCentre)?.words ?? bill.costCentre
         var report = ReportView(
@@ -36,7 +36,7 @@ struct LedgerPages: SubjectPages {
             buttons: Self.downloads("tenants/\(team.formEncoded)/statements/\(month)"),
             links: [PageLink("Prices", LedgerPath.prices)], warnings: monthly.warnings,
             facts: [
-                Fact(fact: "Sum", figure: money(bill.sum), meaning: bill.mode.meaning),
+                Fact(fact: "Total", figure: money(bill.sum), meaning: bill.mode.meaning),
                 Fact(
                     fact: "Cost centre", figure: bill.costCentre.isEmpty ? "None" : centre,
                     meaning: bill.costCentre.isEmpty ? "the team has named none" : "of the team"),
@@ -78,7 +78,7 @@ extension Statement {
             return [.init(charge.meter.words, note: calculation(of: charge, at: rate)), .init(money(charge.amount))]
         }
         let others = lines.filter { $0.item == nil }.map { [TableView.Cell($0.description), .init(money($0.amount))] }
-        return TableView(["What", "Amount"], rows: charges + others, sum: ["Sum", money(bill.sum)])
+        return TableView(["Item", "Amount"], rows: charges + others, sum: ["Total", money(bill.sum)])
     }
 
     /// The quantity as it was metered and as it was priced, and the price, so that a reader can check the amount.

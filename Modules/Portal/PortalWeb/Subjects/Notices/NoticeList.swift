@@ -58,7 +58,7 @@ package struct ButtonRow: PageContent {
     }
 
     package static let examples = [
-        ButtonRow(buttons: [PostButton(csrf: "c", label: "Send a test", href: NoticePath.testMail)])
+        ButtonRow(buttons: [PostButton(csrf: "c", label: "Send test", href: NoticePath.testMail)])
     ]
 }
 

@@ -42,23 +42,23 @@ struct NoticePages: SubjectPages {
         let (mailbox, csrf) = (status.mailbox, visit.session.csrfToken)
         guard status.hasServer else {
             return Panel(
-                title: "By mail",
+                title: "Email",
                 text: "This portal sends no mail. A platform administrator can set myelin.portal.mail.server.")
         }
         guard status.isProved else {
             return Panel(
-                "By mail", text: "Notices are mailed to \(mailbox.id) once you have confirmed the address.",
-                [PostButton(csrf: csrf, label: "Confirm my address", href: AccountPath.proofMail)])
+                "Email", text: "Notices are mailed to \(mailbox.id) once you have confirmed the address.",
+                [PostButton(csrf: csrf, label: "Verify email address", href: AccountPath.proofMail)])
         }
         let facts = Properties([
             ("Address", .init(mailbox.id, tags: [mailbox.isOn ? Tag("on", .good) : Tag("off")])),
-            ("Last mail", .init(trouble: mailbox.trouble, attemptedAt: mailbox.attemptedAt)),
+            ("Last email", .init(trouble: mailbox.trouble, attemptedAt: mailbox.attemptedAt)),
         ])
         let toggle = PostButton(
-            csrf: csrf, label: mailbox.isOn ? "Switch mail off" : "Switch mail on",
+            csrf: csrf, label: mailbox.isOn ? "Disable email" : "Enable email",
             href: NoticePath.mail.with("on", !mailbox.isOn))
-        let test = PostButton(csrf: csrf, label: "Send a test", href: NoticePath.testMail)
-        return Panel("By mail", [facts, ButtonRow(buttons: [test, toggle])])
+        let test = PostButton(csrf: csrf, label: "Send test", href: NoticePath.testMail)
+        return Panel("Email", [facts, ButtonRow(buttons: [test, toggle])])
     }
 
     /// Nil unless the account is an administrator of a team.
@@ -73,7 +73,7 @@ struct NoticePages: SubjectPages {
             ])
         }
         return TableView(["Team", "Webhooks"], rows: rows).map {
-            Panel(title: "By webhook", text: "To a channel of Slack or Teams, or to a server of your own.", table: $0)
+            Panel(title: "Webhooks", text: "To a channel of Slack or Teams, or to a server of your own.", table: $0)
         }
     }
 }

@@ -114,7 +114,7 @@ extension PatternPages {
         let files = try await service.patterns.pattern(project.pattern.name).files
         let readme = project.texts(of: files)[PatternFiles.readme] ?? ""
         let run = Panel("Unpack it, and follow its README", [Prose(readme, below: 2)])
-        parts.append(Stack([run, Panel("What it has", [partsTable(of: project)])], as: .two))
+        parts.append(Stack([run, Panel("Resources", [partsTable(of: project)])], as: .two))
         return .page(PageView(head, at: .patterns, parts))
     }
 

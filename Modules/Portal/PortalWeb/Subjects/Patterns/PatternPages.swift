@@ -47,7 +47,7 @@ struct PatternPages: SubjectPages {
     @Sendable private func showPatterns(_ visit: Visit) async throws -> PageAnswer {
         let head = PageHead(
             heading: "Patterns",
-            buttons: visit.account.isPlatformAdmin ? [PageLink("Add a pattern", PatternPath.new)] : [],
+            buttons: visit.account.isPlatformAdmin ? [PageLink("Create pattern", PatternPath.new)] : [],
             intro: "Project templates. Each creates topics, schemas and a key for your team, and gives you a small "
                 + "project that runs as it is: on an existing topic or product, or on made-up records.")
         let cards = PatternCards(cards: try await service.patterns.list().map(PatternCards.Card.init))
@@ -88,8 +88,8 @@ struct PatternPages: SubjectPages {
     private func head(of pattern: Pattern, _ visit: Visit) -> PageHead {
         let change =
             pattern.isBuiltIn
-            ? PageLink("Add a copy", PatternPath.new.with("copy", pattern.name))
-            : PageLink("Change", PatternPath.edit(pattern.name))
+            ? PageLink("Duplicate", PatternPath.new.with("copy", pattern.name))
+            : PageLink("Edit", PatternPath.edit(pattern.name))
         let tabs = [
             ("Overview", PatternPath.page(pattern.name)), ("Files", PatternPath.files(ofPattern: pattern.name)),
         ]
@@ -130,7 +130,7 @@ struct PatternPages: SubjectPages {
             .sorted()
         let rows: [[TableView.Cell]] = teams.map { [.init($0, href: TenantPath.page($0))] }
         return Panel(
-            title: "Teams to ask",
+            title: "Used by",
             text: rows.isEmpty ? "No team has used it yet." : "These are among those that use it.",
             table: TableView(["Team"], rows: rows))
     }
@@ -138,10 +138,10 @@ struct PatternPages: SubjectPages {
     private func removal(of pattern: Pattern, _ visit: Visit) -> ActionView? {
         guard visit.account.isPlatformAdmin, !pattern.isBuiltIn else { return nil }
         return ActionView(
-            csrf: visit.session.csrfToken, does: "Remove the pattern",
+            csrf: visit.session.csrfToken, does: "Delete the pattern",
             consequence:
                 "Teams keep the topics and applications that they made from it, but cannot download its files.",
-            button: "Remove \(pattern.name)", href: PatternPath.remove(pattern.name), isDanger: true,
+            button: "Delete \(pattern.name)", href: PatternPath.remove(pattern.name), isDanger: true,
             fields: [.confirmation(of: pattern.name)])
     }
 
@@ -154,11 +154,11 @@ struct PatternPages: SubjectPages {
                 + "{{tenant}} and {{name}}.",
             input: nil, isLong: true, rowCount: 28, isCode: true)
         let form = FormView(
-            heading: isNew ? "Add a pattern" : "Change \(files.id)",
+            heading: isNew ? "Create pattern" : "Edit \(files.id)",
             intro:
                 "pattern.json declares what it creates, and pattern.md is its page. All other files are its project.",
             action: isNew ? PatternPath.new : PatternPath.edit(files.id), csrf: visit.session.csrfToken,
-            groups: [.init(fields: isNew ? [name, listing] : [listing])], submit: "Save the pattern",
+            groups: [.init(fields: isNew ? [name, listing] : [listing])], submit: "Save pattern",
             cancelHref: isNew ? PatternPath.list : PatternPath.page(files.id))
         return .page(PageView(form, at: .patterns))
     }

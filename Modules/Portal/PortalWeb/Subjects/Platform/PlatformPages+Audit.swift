@@ -29,9 +29,9 @@ extension PlatformPages {
         filterValues["environment"] = visit.values["environment"]
         let list = ListView(
             ListQuery(PlatformPath.auditLog, filterValues),
-            columns: [.text("Time (UTC)"), .text("Who"), .text("What"), .text("About")],
+            columns: [.text("Time (UTC)"), .text("Actor"), .text("Action"), .text("Resource")],
             rows: page.items.map { $0.row(visit) }, filters: filters,
-            empty: page.next == nil ? "No record fits." : "No record fits so far. There are older ones.")
+            empty: page.next == nil ? "No record matches." : "No record matches so far. There are older ones.")
         let older = page.next.map { next in
             let search = filters.reduce(PlatformPath.auditLog.inEnvironment(of: visit)) {
                 $0.with($1.name, visit.values.filled($1.name))
@@ -53,11 +53,11 @@ extension PlatformPages {
         }
         let choices: [FormField] = [
             .choice("outcome", "Outcome", values["outcome"], [("", "any")] + AuditQuery.outcomes.map { ($0, $0) }),
-            .choice("source", "Where", values["source"], [("", "anywhere"), ("portal", "in the portal")]),
+            .choice("source", "Source", values["source"], [("", "anywhere"), ("portal", "in the portal")]),
         ]
         let texts: [FormField] = [
-            .text("user", "By or about whom", values), .text("action", "What", values),
-            .text("resource", "About", values),
+            .text("user", "User", values), .text("action", "Action", values),
+            .text("resource", "Resource", values),
         ]
         return texts + choices + days
     }

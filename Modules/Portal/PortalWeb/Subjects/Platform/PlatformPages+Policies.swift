@@ -32,11 +32,11 @@ extension PlatformPages {
         let intro = Callout(
             "The controllers check policies whenever a topic is made or changed, also by a client.",
             link: PageLink(
-                "Topics that break one", PlatformPath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")))
+                "Show violations", PlatformPath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")))
         let personal = Callout(
             "The portal can also demand a residency of the topics that are classified as personal data.",
             link: PageLink("Residency of personal data", ResidencyPath.personalData))
-        let action = PageLink("New policy", PlatformPath.newPolicy.inEnvironment(of: visit))
+        let action = PageLink("Create policy", PlatformPath.newPolicy.inEnvironment(of: visit))
         return .page(AdminTab.policies.page(action: action, [try environmentChoice(visit), intro, list, personal]))
     }
 
@@ -89,9 +89,9 @@ extension PlatformPages {
     private func page(_ form: FormView, of name: String?, _ visit: Visit) -> PageAnswer {
         let removal = name.map {
             ActionView(
-                csrf: visit.session.csrfToken, does: "Remove the policy",
+                csrf: visit.session.csrfToken, does: "Delete the policy",
                 consequence: "Topics are no longer checked against it.",
-                button: "Remove it", href: PlatformPath.removePolicy($0).inEnvironment(of: visit), isDanger: true)
+                button: "Delete policy", href: PlatformPath.removePolicy($0).inEnvironment(of: visit), isDanger: true)
         }
         return .page(PageView(form.heading, at: .admin, Stack([form, removal])))
     }
@@ -108,7 +108,7 @@ extension PlatformPages {
             isOptional: true)
         let naming: [FormField] = name == nil ? [.name("name", "Name", values, help: "Refusals quote it.")] : []
         return FormView(
-            heading: name.map { "Policy \($0)" } ?? "New policy",
+            heading: name.map { "Policy \($0)" } ?? "Create policy",
             action: (name.map(PlatformPath.editPolicy) ?? PlatformPath.newPolicy).inEnvironment(of: visit),
             csrf: visit.session.csrfToken,
             groups: [.init(fields: naming + [topics, rules])], isLive: true, submit: "Save",

@@ -25,15 +25,15 @@ extension PlatformPages {
                     team.name, note: team.costCentre.isEmpty ? nil : team.costCentre, href: TenantPath.page(team.name)),
                 Cell(admins.isEmpty ? "none" : admins.joined(separator: ", "), isWarning: admins.isEmpty),
                 Cell(QuotaLimit.words(team.quota), note: slowed),
-                Cell("Change quota", href: PlatformPath.quota(of: team.name)),
+                Cell("Edit quota", href: PlatformPath.quota(of: team.name)),
             ]
         }
         let list = ListView(
             query, columns: [.text("Team"), .text("Administrators"), .text("Quota"), .figure("Action")], rows: rows,
-            total: total, filters: [.text("team", "Name", visit.values)], empty: "There is no such team.")
+            total: total, filters: [.text("team", "Name", visit.values)], empty: "No team matches.")
         let standard = Callout(
             "New teams begin with this quota: \(QuotaLimit.words(try await service.tenants.defaultQuota())).",
-            link: PageLink("Change the default quota", PlatformPath.defaultQuota))
+            link: PageLink("Edit default quota", PlatformPath.defaultQuota))
         return .page(AdminTab.teams.page([standard, list]))
     }
 
@@ -83,11 +83,11 @@ extension PlatformPages {
 private struct QuotaLimit: Sendable {
     static let all = [
         QuotaLimit(
-            name: "produced", label: "Writing, in MB a second", help: "Above it, producers wait and lose nothing.",
+            name: "produced", label: "Produce rate, in MB/s", help: "Above it, producers wait and lose nothing.",
             unit: "MB/s", digitCount: 6, member: \.produced
         ) { "writes \(Words.size($0))/s" },
         QuotaLimit(
-            name: "consumed", label: "Reading, in MB a second", help: "Above it, consumers wait.", unit: "MB/s",
+            name: "consumed", label: "Consume rate, in MB/s", help: "Above it, consumers wait.", unit: "MB/s",
             digitCount: 6, member: \.consumed
         ) { "reads \(Words.size($0))/s" },
         QuotaLimit(

@@ -16,7 +16,7 @@ extension PrivacyPages {
         let parts: [(any PageContent)?] = [
             item.summary.map { Callout($0, item.isCertified && item.foundCount != 0 ? .good : .neutral) },
             standing(of: item), SubjectFields.warning(notFound: item.notFound, of: item.subjectCount),
-            facts(of: item), awaited.isEmpty ? nil : Panel("It waits for", awaited.map { Callout($0) }),
+            facts(of: item), awaited.isEmpty ? nil : Panel("Waiting for", awaited.map { Callout($0) }),
             // The verdict comes first only if it says what is left to do.
             item.result == .passed ? nil : verdict,
             panel(of: places.items, skippedCount: item.progress?.skippedTopicCount ?? 0),
@@ -55,7 +55,7 @@ extension PrivacyPages {
                 "People",
                 .init(Words.grouped(Int64(item.subjectCount)), note: item.foundCount.map { "records found for \($0)" })
             ),
-            ("Made", .init(TimeText(item.requestedAt.timestamp).exact, note: "by \(item.requestedBy)")),
+            ("Created", .init(TimeText(item.requestedAt.timestamp).exact, note: "by \(item.requestedBy)")),
             ("Due", item.dueCell),
         ]
         if let hash = item.reportHash { facts.append(("SHA-256", .init(hash, isCode: true, isCopyable: true))) }
@@ -87,7 +87,7 @@ extension PrivacyPages {
         }
         let skipped = skippedCount == 0 ? "" : " Not looked at: \(Words.count(Int64(skippedCount), "other topic"))."
         return Panel(
-            title: "Places", text: "People are named by their position in the request’s list.\(skipped)",
+            title: "Topics and tables", text: "People are named by their position in the request’s list.\(skipped)",
             table: TableView(columns: headings.map { .text($0) }, rows: rows.map { Array($0.prefix(headings.count)) }))
     }
 
@@ -96,11 +96,11 @@ extension PrivacyPages {
         let csrf = visit.session.csrfToken
         let again = ActionView(
             csrf: csrf, does: "Repeat the request", consequence: "It looks at all topics again, for the same people.",
-            button: "Repeat it", href: PrivacyPath.repeat(item.id))
+            button: "Repeat request", href: PrivacyPath.repeat(item.id))
         let close = ActionView(
             csrf: csrf, does: "Close the request",
             consequence: "It ends as it is, and cannot be repeated. Erasures that it has ordered continue.",
-            button: "Close it", href: PrivacyPath.close(item.id), isDanger: true)
+            button: "Close request", href: PrivacyPath.close(item.id), isDanger: true)
         return [item.state == .incomplete ? again : nil, close]
     }
 }

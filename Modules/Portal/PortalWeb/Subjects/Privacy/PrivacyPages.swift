@@ -41,16 +41,17 @@ struct PrivacyPages: SubjectPages {
             text: rows.isEmpty
                 ? "None yet. A request finds, exports or erases people in all topics at once (GDPR)." : nil,
             table: TableView(
-                columns: ["Request", "Made", "Due", "State"].map { .text($0) } + [.figure("People found")], rows: rows))
+                columns: ["Request", "Created", "Due", "State"].map { .text($0) } + [.figure("People found")],
+                rows: rows))
         let pager = Pager(PrivacyPath.list, start: list.start, count: list.count, hasMore: page.next != nil)
-        return .page(PrivacyTab.requests.page(action: PageLink("New request", PrivacyPath.new), [panel, pager]))
+        return .page(PrivacyTab.requests.page(action: PageLink("Create request", PrivacyPath.new), [panel, pager]))
     }
 
     private func form(_ visit: Visit) throws -> FormView {
         try visit.account.checkHandlesPrivacy()
         let values = visit.values
         let kind = FormField.choice(
-            "kind", "What is to be done?", values["kind"],
+            "kind", "Request type", values["kind"],
             PrivacyRequest.Action.allCases.map { ($0.rawValue, $0.offer) })
         let terms: [FormField] = [
             .text(
@@ -65,12 +66,12 @@ struct PrivacyPages: SubjectPages {
             .name("confirm", "To erase, type erase", values, help: "An erasure is permanent.", isOptional: true),
         ]
         return FormView(
-            heading: "New privacy request",
+            heading: "Create privacy request",
             intro:
                 "It covers the personal data of all teams and environments. The portal keeps only keyed hashes of the people.",
             action: PrivacyPath.new, csrf: visit.session.csrfToken,
             groups: [.init(fields: [kind] + SubjectFields.fields(values, as: "the topics name them") + terms)],
-            submit: "Make the request", cancelHref: PrivacyPath.list)
+            submit: "Create request", cancelHref: PrivacyPath.list)
     }
 
     @Sendable private func open(_ visit: Visit) async throws -> PageAnswer {
@@ -99,7 +100,7 @@ extension PrivacyRequest.Action {
         switch self {
         case .find: "Find where the people have records"
         case .export: "Export their records"
-        case .erase: "Erase their records"
+        case .erase: "Erase records"
         }
     }
 }

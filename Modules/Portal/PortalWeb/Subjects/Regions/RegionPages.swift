@@ -69,8 +69,8 @@ struct RegionPages: SubjectPages {
             return Callout("Developers of the teams that own or read the topic can ask for a copy in \(places).")
         }
         let fields: [FormField] = [
-            .choice("region", "Where?", visit.values["region"], found.offers.map { ($0.environment, $0.place) }),
-            .long("purpose", "What for?", visit.values, help: "For example: our shop there reads the orders."),
+            .choice("region", "Region", visit.values["region"], found.offers.map { ($0.environment, $0.place) }),
+            .long("purpose", "Purpose", visit.values, help: "For example: our shop there reads the orders."),
         ]
         let decider = view.role == .admin ? "It begins at once." : "The administrators of \(topic.tenant) decide."
         var form = FormView(

@@ -62,7 +62,7 @@ extension GrantReview {
             : "Masked: the brokers empty \(fields) for this application. Full: it reads those values too."
         // A reader that extends or changes its access has already chosen.
         let proposesMasks = access.isMasked || granted == nil && obstacle == nil
-        return .masking("How may it read?", isMasked: proposesMasks, help: help)
+        return .masking("Access level", isMasked: proposesMasks, help: help)
     }
 
     /// Lets a decider narrow a full grant.
@@ -74,6 +74,6 @@ extension GrantReview {
         return ActionView(
             csrf: csrf, does: "Mask this access",
             consequence: "The application keeps reading, but without \(fields). It can ask for full access again.",
-            button: "Mask the access", href: RequestPath.mask(request.id), affected: bypasses, fields: [reason])
+            button: "Mask access", href: RequestPath.mask(request.id), affected: bypasses, fields: [reason])
     }
 }

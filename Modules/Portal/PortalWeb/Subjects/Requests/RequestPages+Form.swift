@@ -33,13 +33,13 @@ extension FormField {
     /// For whom, what for, and until when. An empty `application` stands for the person who asks.
     static func request(among applications: [String], orPerson: Bool, _ values: FormValues) -> [FormField] {
         let person = orPerson ? [("", "For myself: records in the portal, SQL and tables")] : []
-        var until = FormField.text("expires", "Until", values, help: "Leave empty for no expiry.")
+        var until = FormField.text("expires", "Expires", values, help: "Leave empty for no expiry.")
         until.input = "date"
         return [
             .choice(
-                "application", "For whom?", values.exactly("application") ?? applications.first ?? "",
+                "application", "Requested for", values.exactly("application") ?? applications.first ?? "",
                 applications.map { ($0, $0) } + person),
-            .long("purpose", "What for?", values, help: "For example: parcels are sent as soon as an order is paid."),
+            .long("purpose", "Purpose", values, help: "For example: parcels are sent as soon as an order is paid."),
             until,
         ]
     }

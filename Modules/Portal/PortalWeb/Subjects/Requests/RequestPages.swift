@@ -142,11 +142,11 @@ struct RequestPages: SubjectPages {
             let cautions = topics.compactMap(\.caution)
             view.cautions = cautions.isEmpty ? [] : [cautions.joined(separator: " ")]
             if isMine, let person = access.person, try await !service.requests.isProved(person) {
-                view.cautions.append("Nobody has proved that this account belongs to \(person).")
+                view.cautions.append("The email address \(person) is not verified.")
             }
             choice = review?.choice(for: access, replacing: extended)
             if access.product != nil {
-                view.lines.insert(.init(line: "Its topics", text: topics.map(\.name).joined(separator: ", ")), at: 1)
+                view.lines.insert(.init(line: "Topics", text: topics.map(\.name).joined(separator: ", ")), at: 1)
             }
             if let extended, extended.right != access.right {
                 let end = extended.expiresAt.map { "ends on \(Words.date($0))" } ?? "has no expiry"
@@ -169,27 +169,27 @@ struct RequestPages: SubjectPages {
         {
             view.actions = [
                 ActionView(
-                    csrf: visit.session.csrfToken, does: "End this access",
+                    csrf: visit.session.csrfToken, does: "Revoke this access",
                     consequence: request.access?.person == nil
                         ? "From then on the application is refused. It can ask again."
                         : "From then on the portal and its catalog refuse the person. The bucket’s permissions stay as they are.",
-                    button: "End the access", href: RequestPath.revoke(request.id), isDanger: true, fields: [reason])
+                    button: "Revoke access", href: RequestPath.revoke(request.id), isDanger: true, fields: [reason])
             ]
         }
         if let copy = request.copy, request.isGrantedCopy, try await service.requests.mayEnd(request, visit.account) {
             view.actions = [
                 ActionView(
-                    csrf: visit.session.csrfToken, does: "End this copy",
+                    csrf: visit.session.csrfToken, does: "Delete this copy",
                     consequence: "\(copy.mirror) is deleted in \(copy.route.place), with its records. Every team that "
                         + "reads it there loses its access. The topic in \(copy.sourceEnvironment) stays as it is.",
-                    button: "End the copy", href: RequestPath.revoke(request.id), isDanger: true, fields: [reason])
+                    button: "Delete copy", href: RequestPath.revoke(request.id), isDanger: true, fields: [reason])
             ]
         }
         if request.state == .open, !isMine, try await service.requests.mayEnd(request, visit.account) {
             view.actions = [
                 ActionView(
                     csrf: visit.session.csrfToken, does: "Withdraw the request", consequence: "You can ask again.",
-                    button: "Withdraw it", href: RequestPath.revoke(request.id))
+                    button: "Withdraw request", href: RequestPath.revoke(request.id))
             ]
         }
         if let action = review?.maskingAction(for: request, csrf: visit.session.csrfToken, reason: reason) {
@@ -222,12 +222,12 @@ struct RequestPages: SubjectPages {
                 .init(line: access.product == nil ? "Topic" : "Product", text: access.target, lineHref: target))
             lines += tags(in: access.environment).map { .init(line: "Environment", text: $0) }
             lines.append(.init(line: "Purpose", text: request.purpose))
-            lines.append(.init(line: "Until", text: access.expiresAt.map(Words.date) ?? "no expiry"))
+            lines.append(.init(line: "Expires", text: access.expiresAt.map(Words.date) ?? "no expiry"))
         case .topic(let topic, let violations):
             lines += tags(in: topic.environment).map { .init(line: "Environment", text: $0) }
-            if request.purpose != topic.description { lines.append(.init(line: "Why", text: request.purpose)) }
-            lines += violations.map { .init(line: "Breaks a rule", text: Words.sentence(Words.rule($0))) }
-            if !topic.description.isEmpty { lines.append(.init(line: "What is in it", text: topic.description)) }
+            if request.purpose != topic.description { lines.append(.init(line: "Purpose", text: request.purpose)) }
+            lines += violations.map { .init(line: "Policy violation", text: Words.sentence(Words.rule($0))) }
+            if !topic.description.isEmpty { lines.append(.init(line: "Description", text: topic.description)) }
             lines.append(.init(line: "Classification", text: topic.classification.meaning))
             if topic.partitionCount > 0 { lines.append(.init(line: "Partitions", text: "\(topic.partitionCount)")) }
             lines += topic.settings.sorted(by: <).map(Words.setting).map { .init(line: $0.name, text: $0.value) }
@@ -244,7 +244,7 @@ struct RequestPages: SubjectPages {
             let page = href(TopicPath.page(weakening.topic), in: weakening.environment)
             lines = [.init(line: "Topic", text: weakening.topic, lineHref: page)]
             lines += tags(in: weakening.environment).map { .init(line: "Environment", text: $0) }
-            lines += weakening.lines + [.init(line: "Why", text: request.purpose)]
+            lines += weakening.lines + [.init(line: "Purpose", text: request.purpose)]
             if request.state == .open { lines.append(request.deciders) }
         }
         if let decider = request.decidedBy { lines.append(.init(line: "Decided by", text: decider)) }

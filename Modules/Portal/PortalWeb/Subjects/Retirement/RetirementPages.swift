@@ -206,7 +206,7 @@ struct RetirementPages: SubjectPages {
                 href: href(path(retirement.topic), in: retirement.environment), style: style,
                 step: retirement.step.rawValue)
         }
-        banner.choices = [button("Keep it", RetirementPath.keep, style: "")]
+        banner.choices = [button("Cancel retirement", RetirementPath.keep, style: "")]
         if let next {
             banner.choices.append(
                 button(next, RetirementPath.advance, style: retirement.step == .hidden ? "danger" : "plain"))

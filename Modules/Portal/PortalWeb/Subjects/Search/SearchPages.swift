@@ -18,7 +18,7 @@ struct SearchPages: SubjectPages {
 
         let here = SearchPath.page.with("q", text)
         var head = PageHead(heading: text.isEmpty ? "Search" : "Search for “\(text)”")
-        head.tabs = [PageLink("Everything", here, isCurrent: kind == nil)]
+        head.tabs = [PageLink("All", here, isCurrent: kind == nil)]
         head.tabs += SearchHit.Kind.allCases.filter { $0 != .page }.map {
             PageLink(Words.capitalized($0.noun) + "s", here.with("kind", $0.rawValue), isCurrent: $0 == kind)
         }

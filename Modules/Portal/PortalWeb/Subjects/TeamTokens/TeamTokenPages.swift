@@ -39,16 +39,16 @@ struct TeamTokenPages: SubjectPages {
         let members = try await service.tenants.members(of: team, for: visit.account)
             .filter { !$0.isDisabled && $0.standing != .invited }.flatMap { [$0.name] + $0.accounts }
         let table = TableView(
-            columns: [.text("Token"), .text("Role"), .text("Created by"), .text("Last use"), .figure("Action")],
+            columns: [.text("Token"), .text("Role"), .text("Created by"), .text("Last used"), .figure("Action")],
             rows: tokens.map { row(of: $0, isCreatorMember: members.contains($0.createdBy), csrf: csrf) })
         let fields: [FormField] = [
             .name("name", "Name", FormValues(""), help: "For example ci."),
             .choice("role", "Role", TenantRole.developer.rawValue, TenantRole.allCases.map { ($0.rawValue, $0.name) }),
-            .choice("days", "It expires", "\(TeamToken.standardLifeDays)", Self.lives),
+            .choice("days", "Expires", "\(TeamToken.standardLifeDays)", Self.lives),
         ]
-        let form = LineForm(csrf: csrf, href: TeamTokenPath.list(of: team), fields: fields, button: "Create a token")
+        let form = LineForm(csrf: csrf, href: TeamTokenPath.list(of: team), fields: fields, button: "Create token")
         let panel = Panel(
-            "Tokens for pipelines",
+            "Team tokens",
             text: "A pipeline sets MYELIN_TOKEN to one of these, and acts for this team without a person’s account. "
                 + "A token changes no members and decides no requests.", [fresh, table, form])
         return .page(PageView(try await TenantPages(self).teamHead(team, visit), at: .teams, [panel]))

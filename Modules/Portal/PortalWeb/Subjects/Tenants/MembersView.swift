@@ -28,7 +28,7 @@ extension RosterEntry {
         let mark: Tag? =
             switch standing {
             case .proved: nil
-            case .unproved: Tag("address not proved")
+            case .unproved: Tag("email not verified")
             case .invited: Tag("invited", .warning)
             case .group: Tag("group")
             }

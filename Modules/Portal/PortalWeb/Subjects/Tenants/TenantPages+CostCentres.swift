@@ -45,13 +45,13 @@ extension TenantPages {
         let list = ListView(
             query, columns: [.text("Cost centre"), .text("Teams"), .figure("Action")],
             rows: query.page(of: uses).map { $0.cells(csrf: csrf) }, total: uses.count,
-            filters: [.text("search", "Code or name", visit.values)], empty: "There is none.")
+            filters: [.text("search", "Code or name", visit.values)], empty: "No cost centres found.")
         let fields: [FormField] = [
             .name("code", "Code", FormValues(""), help: "For example CC-100. Letter case does not matter."),
             .text("name", "Name", FormValues("")),
         ]
         let addition = Panel(
-            "Add or rename a cost centre",
+            "Create or rename a cost centre",
             text: "Once the list has an open cost centre, teams choose from it. They keep what they have named before.",
             [LineForm(csrf: csrf, href: TenantPath.costCentres, fields: fields, button: "Save")])
         return .page(AdminTab.costCentres.page([addition, list]))

@@ -51,8 +51,8 @@ extension TenantPages {
         let added = try await frame.additions(to: .team(team), visit)
         return PageHead(
             heading: team,
-            buttons: [PageLink("Its topics", TopicPath.list.with("team", team))] + added.buttons
-                + [PageLink("Its costs", UsagePath.costs(of: team))],
+            buttons: [PageLink("View topics", TopicPath.list.with("team", team))] + added.buttons
+                + [PageLink("View costs", UsagePath.costs(of: team))],
             tabs: isAdmin ? tabs.map { PageLink($0, $1, isCurrent: $0 == current) } : [])
     }
 
@@ -78,10 +78,10 @@ extension TenantPages {
         }
         let owned = Panel(
             "Applications", TableView(["Application", "Kind"], rows: applications), empty: "It has none yet.",
-            link: role >= .developer ? PageLink("New application", ApplicationPath.new.with("team", team)) : nil)
+            link: role >= .developer ? PageLink("Create application", ApplicationPath.new.with("team", team)) : nil)
         let about = Panel(
-            "About the team",
-            link: role == .admin ? PageLink("Change contact or cost centre", TenantPath.edit(team)) : nil,
+            "About",
+            link: role == .admin ? PageLink("Edit", TenantPath.edit(team)) : nil,
             [Properties(try await facts(of: profile) + [("Your role", .init(role.name))])])
         let people = [
             role == .admin ? try await joinRequests(to: team, visit) : nil,
@@ -94,10 +94,10 @@ extension TenantPages {
     }
 
     private func facts(of team: TenantProfile) async throws -> [(String, TableView.Cell)] {
-        var facts = [("Contact", TableView.Cell(team.contact.isEmpty ? "none named" : team.contact))]
+        var facts = [("Contact", TableView.Cell(team.contact.isEmpty ? "not set" : team.contact))]
         if let code = team.costCentre {
             let name = try await service.tenants.costCentre(code)?.name
-            facts.append(("Cost centre", code.isEmpty ? .init("none named", isWarning: true) : .init(code, note: name)))
+            facts.append(("Cost centre", code.isEmpty ? .init("not set", isWarning: true) : .init(code, note: name)))
         }
         return facts
     }
@@ -115,11 +115,11 @@ extension TenantPages {
             }
             if [.invited, .unproved].contains(entry.standing), !entry.isDisabled {
                 person.buttons = [
-                    button("Create an invitation link", AccountPath.invitationLink(team).with("email", entry.name))
+                    button("Create invitation link", AccountPath.invitationLink(team).with("email", entry.name))
                 ]
                 if service.messenger.sendsMail {
                     person.buttons.insert(
-                        button("Mail the invitation", AccountPath.invitationMail(team).with("email", entry.name)), at: 0
+                        button("Email invitation", AccountPath.invitationMail(team).with("email", entry.name)), at: 0
                     )
                 }
             }
@@ -127,11 +127,11 @@ extension TenantPages {
             return person
         }
         var email = FormField.name(
-            "email", "Email of a colleague", FormValues(""),
+            "email", "Email", FormValues(""),
             help: "Or group:NAME. An address without an account is invited.")
         email.autocomplete = "email"
         let roles = FormField.choice(
-            "role", "Role", "developer", help: "Viewers look. Developers make topics and keys. Administrators decide.",
+            "role", "Role", "developer", help: "Developers create topics and keys. Administrators also approve access.",
             TenantRole.allCases.map { ($0.rawValue, $0.name) })
         let form = LineForm(csrf: csrf, href: TenantPath.members(of: team), fields: [email, roles], button: "Add")
         let table = MembersView(csrf: csrf, membersHref: TenantPath.members(of: team), people: people)
@@ -142,17 +142,17 @@ extension TenantPages {
         let csrf = visit.session.csrfToken
         let people = try await service.tenants.joinRequests(to: team, for: visit.account).map { request in
             let decline = PostButton(
-                csrf: csrf, label: "Decline", href: TenantPath.endJoinRequest(to: team).with("member", request.account),
+                csrf: csrf, label: "Reject", href: TenantPath.endJoinRequest(to: team).with("member", request.account),
                 subject: request.account, style: "link")
             return MembersView.Person(
-                email: request.account, role: "", marks: request.isProved ? [] : [Tag("address not proved", .warning)],
+                email: request.account, role: "", marks: request.isProved ? [] : [Tag("email not verified", .warning)],
                 remark: "Asked \(TimeText(request.createdAt).ago). \(request.note)",
                 roles: TenantRole.developer.options,
-                change: "Admit", buttons: [decline])
+                change: "Approve", buttons: [decline])
         }
         guard !people.isEmpty else { return nil }
         return Panel(
-            "Asking to join", text: "Every member can read the team’s records, so make sure who is asking.",
+            "Join requests", text: "Every member can read the team’s records, so make sure who is asking.",
             [MembersView(csrf: csrf, membersHref: TenantPath.members(of: team), people: people)])
     }
 
@@ -162,22 +162,22 @@ extension TenantPages {
         if let request = team.request {
             let withdrawal = TenantPath.endJoinRequest(to: team.name).with("member", request.account)
             joining = Panel(
-                "You have asked to join",
+                "Join request pending",
                 text: "That was \(TimeText(request.createdAt).ago). Its administrators decide.",
-                [PostButton(csrf: csrf, label: "Withdraw the request", href: withdrawal)])
+                [PostButton(csrf: csrf, label: "Withdraw request", href: withdrawal)])
         } else {
             let note = FormField.text("note", "Message to its administrators", FormValues(""))
             joining = Panel(
-                "Is this your team?",
+                "Join this team",
                 text: "To read one of its topics you need not join: ask for access on the topic’s page.",
-                [LineForm(csrf: csrf, href: TenantPath.join(team.name), fields: [note], button: "Ask to join")])
+                [LineForm(csrf: csrf, href: TenantPath.join(team.name), fields: [note], button: "Request to join")])
         }
         var head = PageHead(
-            heading: team.name, buttons: [PageLink("Its topics", TopicPath.list.with("team", team.name))])
-        if visit.account.seesAllCosts { head.buttons.append(PageLink("Its costs", UsagePath.costs(of: team.name))) }
+            heading: team.name, buttons: [PageLink("View topics", TopicPath.list.with("team", team.name))])
+        if visit.account.seesAllCosts { head.buttons.append(PageLink("View costs", UsagePath.costs(of: team.name))) }
         let about = Properties(try await facts(of: team) + [("Administrators", team.administratorsCell)])
         let products = try await ProductPages(self).productsPanel(ofTeam: team.name, mayCreate: false, visit)
-        let columns = Stack([Panel("About the team", [about]), joining], as: .columns)
+        let columns = Stack([Panel("About", [about]), joining], as: .columns)
         return .page(PageView(head, at: .teams, [products, columns]))
     }
 
@@ -194,7 +194,7 @@ extension TenantPages {
             consequence: "It has to be without topics and applications. It keeps its name, and you can bring it back.",
             button: "Delete \(team.name)", href: TenantPath.delete(team.name), isDanger: true,
             fields: [.confirmation(of: team.name)])
-        let rare = Panel("When the team ends", [deletion])
+        let rare = Panel("Danger zone", [deletion])
         return .page(PageView(try await teamHead(team.name, visit), at: .teams, [Stack([form, rare], as: .two)]))
     }
 }

@@ -43,7 +43,7 @@ struct TenantPages: SubjectPages {
             "Your teams", TableView(columns: [.text("Team"), .text("Your role")], rows: own),
             empty: "You are in no team yet. Create one, or open your colleagues’ team below and ask to join it.")
         let head = PageHead(
-            heading: "Teams", mainAction: PageLink("New team", TenantPath.new),
+            heading: "Teams", mainAction: PageLink("Create team", TenantPath.new),
             intro: "A team owns topics and applications, whose names begin with its own.")
         let all = Panel("All teams", [try await teamList(visit)])
         let showsMine = !own.isEmpty || !visit.account.isPlatformAdmin
@@ -63,7 +63,7 @@ struct TenantPages: SubjectPages {
         let costs: [TableView.Column] = visit.account.seesAllCosts ? [.text("Cost centre")] : []
         return ListView(
             query, columns: [.text("Team"), .text("Administrators")] + costs, rows: rows, hasMore: page.next != nil,
-            filters: [.text("search", "Name or contact", visit.values)], empty: "No team was found.")
+            filters: [.text("search", "Name or contact", visit.values)], empty: "No team matches.")
     }
 
     private func deletedTeams(_ visit: Visit) async throws -> Panel? {
@@ -71,15 +71,15 @@ struct TenantPages: SubjectPages {
         for name in try await service.tenants.deletedTenants(for: visit.account).map(\.id) {
             actions.append(
                 ActionView(
-                    csrf: visit.session.csrfToken, does: "Bring \(name) back",
+                    csrf: visit.session.csrfToken, does: "Restore \(name)",
                     consequence: "It has its quota, plan and bill again, and you are its only member.",
-                    button: "Bring \(name) back", href: TenantPath.revive(name)))
+                    button: "Restore \(name)", href: TenantPath.revive(name)))
             guard visit.account.isPlatformAdmin else { continue }
             actions.append(
                 ActionView(
-                    csrf: visit.session.csrfToken, does: "Free the name \(name)",
+                    csrf: visit.session.csrfToken, does: "Release the name \(name)",
                     consequence: "Its groups and schemas are deleted, and anybody can create a team of this name.",
-                    button: "Free \(name)", href: TenantPath.freeName(name), isDanger: true))
+                    button: "Release \(name)", href: TenantPath.freeName(name), isDanger: true))
         }
         return actions.isEmpty ? nil : Panel("Deleted teams", actions)
     }
@@ -91,10 +91,10 @@ struct TenantPages: SubjectPages {
         ]
         let purpose = "Topics and applications belong to a team, and their names begin with its name."
         return FormView(
-            heading: "New team",
+            heading: "Create team",
             intro: visit.next == nil ? purpose : "\(purpose) Create one, and you return here afterwards.",
             action: TenantPath.new.with("next", visit.next), csrf: visit.session.csrfToken,
-            groups: [.init(fields: fields)], submit: "Create the team", cancelHref: TenantPath.list)
+            groups: [.init(fields: fields)], submit: "Create team", cancelHref: TenantPath.list)
     }
 }
 
@@ -106,7 +106,7 @@ extension Visit {
 extension FormField {
     static func contact(_ value: String) -> FormField {
         FormField(
-            name: "contact", label: "Where do others ask you?", value: value,
+            name: "contact", label: "Contact", value: value,
             help: "For example #payments. Everybody sees it, also on your topics.", isOptional: true)
     }
 }

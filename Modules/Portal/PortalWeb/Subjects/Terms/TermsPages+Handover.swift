@@ -19,7 +19,7 @@ extension TermsPages {
             ]
             for index in fields.indices { fields[index].idPrefix = "\(kind)-" }
             return ActionView(
-                csrf: visit.session.csrfToken, does: does, consequence: consequence, button: "Move it",
+                csrf: visit.session.csrfToken, does: does, consequence: consequence, button: "Transfer",
                 href: TermsPath.handover(from: team), affected: affected, fields: fields)
         }
         let users = applications.map { ($0.id, ([$0.user] + tags(in: $0.environment)).joined(separator: " in ")) }
@@ -41,7 +41,7 @@ extension TermsPages {
         ].compactMap(\.self)
         let text = actions.isEmpty ? "The team has no product, application or use case." : "Both teams get a notice."
         let head = try await TenantPages(self).teamHead(team, visit)
-        return .page(PageView(head, at: .teams, [Panel("Move to another team", text: text, actions)]))
+        return .page(PageView(head, at: .teams, [Panel("Transfer to another team", text: text, actions)]))
     }
 
     @Sendable func handOver(_ visit: Visit) async throws -> PageAnswer {

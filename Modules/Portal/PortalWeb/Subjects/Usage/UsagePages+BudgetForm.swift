@@ -38,9 +38,9 @@ extension UsagePages {
     private func budgetForm(of team: String, in currency: Currency, _ values: FormValues, _ visit: Visit) -> FormView {
         let fields: [FormField] = [
             .text("amount", "\(currency) a month", values, help: "For example 500. Empty: no budget."),
-            .text("warningPercent", "Warn at this percentage of it", values, help: "Empty: at 80 %."),
+            .text("warningPercent", "Warning threshold, in %", values, help: "Empty: at 80 %."),
             .text(
-                "rate", "Once it is exceeded, slow the team to this many MB a second", values,
+                "rate", "Throttle when exceeded, in MB/s", values,
                 help: "Its applications then wait longer, and lose nothing. Empty: the team is only notified."),
         ]
         return FormView(

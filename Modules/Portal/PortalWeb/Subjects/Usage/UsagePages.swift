@@ -42,7 +42,7 @@ struct UsagePages: SubjectPages {
         var panel = Panel(title: "Your teams", table: TableView(["Team", "This month", "Forecast"], rows: rows))
         if teams.isEmpty {
             panel.text = "You are in no team yet. Once you are, you find here what it uses and what that costs."
-            panel.link = PageLink("Create a team", TenantPath.new)
+            panel.link = PageLink("Create team", TenantPath.new)
         }
         let report = ReportView(
             heading: "Costs", intro: Self.whoPays, links: [PageLink("Prices", LedgerPath.prices)], panels: [panel])
@@ -73,7 +73,7 @@ struct UsagePages: SubjectPages {
             ]
         }
         if role == .admin {
-            let label = status.terms == nil ? "Set a budget" : "Change the budget"
+            let label = status.terms == nil ? "Set budget" : "Edit budget"
             report.buttons = [PageLink(label, UsagePath.budget(of: team.name))]
         }
         if usage.items.isEmpty, trend.movers.isEmpty {
@@ -108,7 +108,7 @@ struct UsagePages: SubjectPages {
         }
         let comparison = "in the last \(trend.days.count) days, against the \(trend.days.count) days before."
         return Panel(
-            title: "What changed most",
+            title: "Largest changes",
             text: rows.isEmpty ? "No topic’s cost has changed \(comparison)" : "The cost of topics \(comparison)",
             table: TableView(["Topic", "Change"], rows: rows))
     }
@@ -120,7 +120,7 @@ struct UsagePages: SubjectPages {
                 .init(bill.value.currency.words(bill.value.sum)),
             ]
         }
-        return Panel(title: "Statements", table: TableView(["Month", "State", "Sum"], rows: rows))
+        return Panel(title: "Statements", table: TableView(["Month", "State", "Total"], rows: rows))
     }
 
     private func quotaPanel(of team: Tenant) async -> Panel {
@@ -130,7 +130,8 @@ struct UsagePages: SubjectPages {
         }
         let rate: (Int64) -> String = { "\(Words.size($0))/s" }
         let limits: [(name: String, key: QuotaKey, limit: Int64?, words: (Int64) -> String)] = [
-            ("Writing", .producerByteRate, quota.produced, rate), ("Reading", .consumerByteRate, quota.consumed, rate),
+            ("Produce rate", .producerByteRate, quota.produced, rate),
+            ("Consume rate", .consumerByteRate, quota.consumed, rate),
             ("Storage", .storageBytes, quota.stored, Words.size),
             ("Object store", .tieredBytes, quota.tiered, Words.size),
             ("Partitions", .partitionCount, quota.partitions, Words.grouped),
@@ -180,7 +181,7 @@ extension Tenant {
     fileprivate var warnings: [String] {
         guard let slowedTo else { return [] }
         return [
-            "The budget is exceeded, so the team is slowed to \(Words.size(slowedTo)) a second until the budget is "
+            "The budget is exceeded, so the team is throttled to \(Words.size(slowedTo))/s until the budget is "
                 + "raised or the month ends. No record is lost."
         ]
     }

@@ -41,7 +41,7 @@ struct WebhookPages: SubjectPages {
             $0.createdAt < $1.createdAt
         }
         var parts: [(any PageContent)?] = webhooks.map { panel(of: $0, showsSecret: $0.id == fresh?.id, csrf: csrf) }
-        let formats = [("", "As the address suggests")] + Webhook.Format.allCases.map { ($0.rawValue, $0.label) }
+        let formats = [("", "Detect from the URL")] + Webhook.Format.allCases.map { ($0.rawValue, $0.label) }
         let fields = [
             FormField(
                 name: "url", label: "Address",
@@ -51,10 +51,10 @@ struct WebhookPages: SubjectPages {
         ]
         parts.append(
             FormView(
-                heading: "Add a webhook",
+                heading: "Create webhook",
                 intro: "It gets each of the team’s notices: requests, budget, SLOs, stalled consumer groups, "
                     + "breaking schemas and retirements.", action: WebhookPath.list(of: name), csrf: csrf,
-                groups: [FormView.Group(fields: fields)], submit: "Add the webhook", isPart: true))
+                groups: [FormView.Group(fields: fields)], submit: "Create webhook", isPart: true))
         return .page(PageView(try await TenantPages(self).teamHead(name, visit), at: .teams, parts))
     }
 
@@ -69,7 +69,7 @@ struct WebhookPages: SubjectPages {
         ])
         let (team, id) = (webhook.tenant, webhook.id)
         let buttons = [
-            PostButton(csrf: csrf, label: "Send a test", href: WebhookPath.test(of: team, id), subject: webhook.url),
+            PostButton(csrf: csrf, label: "Send test", href: WebhookPath.test(of: team, id), subject: webhook.url),
             PostButton(csrf: csrf, label: "Remove", href: WebhookPath.remove(of: team, id), subject: webhook.url),
         ]
         return Panel(

@@ -82,17 +82,17 @@ private struct AdoptionPage {
     private var value: Panel {
         guard !report.portfolio.running.isEmpty else {
             return Panel(
-                title: "Value beside cost",
+                title: "Value and cost",
                 text: "No use case is running. A use case says what applications are for, and what they should earn.",
                 link: PageLink("Describe a use case", UseCasePath.list))
         }
         let facts = ValueFacts(portfolio: report.portfolio, onlooker: onlooker)
         let usage = Fact(
-            "Cost a year of all usage",
+            "Annual cost of all usage",
             report.usagePeriod.perYear(report.runningMonth.cost).map(report.currency.roundWords),
             during: report.usagePeriod, remark: "with storage", href: UsagePath.costs)
         let tiles = [facts.value, facts.cost, onlooker.seesAllCosts ? usage : nil, facts.withoutTraffic]
-        return Panel("Value beside cost", [Tiles(tiles.compactMap(\.self))])
+        return Panel("Value and cost", [Tiles(tiles.compactMap(\.self))])
     }
 
     private var goalPanel: Panel {

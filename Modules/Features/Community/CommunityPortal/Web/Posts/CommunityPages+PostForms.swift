@@ -51,7 +51,7 @@ extension CommunityPages {
         let (post, reply, _) = try await namedReply(visit)
         let deletion = ActionView(
             csrf: visit.session.csrfToken, does: "Delete the reply", consequence: "The reply is deleted permanently.",
-            button: "Delete it", href: CommunityPath.deleteReply(reply.id, to: post.id), isDanger: true)
+            button: "Delete reply", href: CommunityPath.deleteReply(reply.id, to: post.id), isDanger: true)
         let text: any PageContent =
             reply.isWritten(by: visit.account) ? editForm(of: reply, visit) : Prose(reply.body, keepsLineBreaks: true)
         var page = PageView(PageHead(heading: "Reply"), at: .community, [text, deletion])
@@ -101,11 +101,11 @@ extension CommunityPages {
         var fields: [FormField] = [
             .choice("kind", "Kind", values["kind"], kinds),
             .choice("about", "About", values["about"], [("", "Nothing in particular")] + things),
-            .name("name", "Its name", values, help: "Such as payments.orders.", isOptional: true),
+            .name("name", "Name", values, help: "Such as payments.orders.", isOptional: true),
         ]
         if let environment = visit.environment { fields.append(.hidden("environment", environment)) }
         fields += [.text("title", "Title", values, isOptional: false)] + .appointment(values) + [.markdown(visit.body)]
-        var form = FormView(writing: "New post", fields, to: CommunityPath.newPost, submit: "Post", visit)
+        var form = FormView(writing: "Create post", fields, to: CommunityPath.newPost, submit: "Post", visit)
         form.cancelHref = CommunityPath.page
         if let kind = Reference.Kind(rawValue: values["about"]) {
             let type = Post.Kind(rawValue: values["kind"]) ?? .question

@@ -121,7 +121,7 @@ extension CommunityPages {
         }
         let deletion = ActionView(
             csrf: csrf, does: "Delete the post", consequence: "The post and all its replies are deleted permanently.",
-            button: "Delete it", href: CommunityPath.post(post.id, "delete"), isDanger: true)
+            button: "Delete post", href: CommunityPath.post(post.id, "delete"), isDanger: true)
         return Stack([
             Panel("About this post", [Properties(facts), ButtonRow(buttons: buttons)]),
             found.rights.deletionRefusal == nil ? deletion : nil,

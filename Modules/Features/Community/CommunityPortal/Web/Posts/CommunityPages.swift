@@ -56,10 +56,10 @@ struct CommunityPages: SubjectPages {
             heading: query.about.map { "Posts about \($0.name)" } ?? "Community",
             buttons: [
                 query.about.map { PageLink("Open the \($0.kind.noun)", href($0)) }
-                    ?? PageLink("What you follow", CommunityPath.following)
+                    ?? PageLink("Following", CommunityPath.following)
             ],
             mainAction: PageLink(
-                "New post", CommunityPath.newPost.about(query.about).with("kind", query.kind?.rawValue)),
+                "Create post", CommunityPath.newPost.about(query.about).with("kind", query.kind?.rawValue)),
             intro: query.about == nil ? "Ask the teams behind the data, and read how others have solved it." : "")
         head.tabs = [PageLink("Latest", here, isCurrent: query.kind == nil && selection == .latest)]
         head.tabs += Post.Kind.allCases.map {
@@ -76,8 +76,8 @@ struct CommunityPages: SubjectPages {
         let list: any PageContent =
             PostList(entries, isFull: true, namesThings: query.about == nil) ?? invitation(query)
         let side = Stack([
-            try await panel("Waiting for an answer", PostQuery(.unanswered, about: query.about), for: account),
-            try await panel("Coming up", PostQuery(.upcoming, about: query.about), for: account),
+            try await panel("Unanswered", PostQuery(.unanswered, about: query.about), for: account),
+            try await panel("Upcoming", PostQuery(.upcoming, about: query.about), for: account),
             try await panel("Hidden by administrators", PostQuery(.hidden, about: query.about), for: account),
             Panel(
                 title: "How a post finds its readers",
@@ -101,7 +101,7 @@ struct CommunityPages: SubjectPages {
         let page = try await service.community.posts(query, atMost: Self.panelCount, for: account)
         let all = CommunityPath.page.about(query.about).with("show", query.selection.rawValue)
         return PostList(page.items).map {
-            Panel(title, link: page.next == nil ? nil : PageLink("All of them", all), [$0])
+            Panel(title, link: page.next == nil ? nil : PageLink("View all", all), [$0])
         }
     }
 
@@ -115,7 +115,7 @@ struct CommunityPages: SubjectPages {
             return [.init(referent.title, href: href(thing), tags: [Tag(thing.kind.noun)]), .init("", button: button)]
         }
         let head = PageHead(
-            heading: "What you follow",
+            heading: "Following",
             intro: "You get a notice of each post about a thing, and of each reply to a post.")
         let list = ListView(
             ListQuery(visit), columns: [.text("Name"), .figure("Notices")], rows: rows,

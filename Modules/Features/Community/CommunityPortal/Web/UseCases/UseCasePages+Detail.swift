@@ -65,7 +65,7 @@ extension ObservedUseCase {
             fact: "Expected annual value", figure: hope > 0 ? currency.roundWords(hope) : "Not stated",
             meaning: valueNote ?? "the team can estimate it")
         let cost = Fact(
-            "Cost a year", costPerYear.map(currency.roundWords), during: period, remark: costWarning,
+            "Annual cost", costPerYear.map(currency.roundWords), during: period, remark: costWarning,
             isWarning: costWarning != nil, href: UsagePath.costs(of: declared.tenant))
         let work =
             declared.stage == .idea

@@ -26,10 +26,10 @@ extension UseCasePages {
             let hint = Callout(
                 "A use case belongs to a team, and you are in none.",
                 link: PageLink("Join or create a team", TenantPath.list))
-            return .page(PageView(PageHead(heading: "New use case"), at: .useCases, [hint]))
+            return .page(PageView(PageHead(heading: "Create use case"), at: .useCases, [hint]))
         }
         let currency = try await service.useCases.currency()
-        var form = try await useCaseForm("New use case", of: team, in: currency, visit.values, visit)
+        var form = try await useCaseForm("Create use case", of: team, in: currency, visit.values, visit)
         form.groups[0].fields.insert(
             contentsOf: [
                 .choice("team", "Team", team, teams.map { ($0, $0) }),
@@ -80,14 +80,14 @@ extension UseCasePages {
         let offer = known.isEmpty ? "\(team) has none yet" : "\(team) has \(known.prefix(20).joined(separator: ", "))"
         let efforts = UseCase.Effort.allCases.map { ($0.rawValue, $0.words.asHeading) }
         let about: [FormField] = [
-            .long("description", "What is it for?", values, isOptional: true),
+            .long("description", "Description", values, isOptional: true),
             .choice(
                 "stage", "Stage", values["stage"], UseCase.Stage.allCases.map { ($0.rawValue, $0.rawValue.asHeading) }),
             .text("applications", "Applications", values, help: "With commas between them; \(offer)."),
         ]
         let hope: [FormField] = [
             .choice(
-                "kind", "It should", values["kind"],
+                "kind", "Benefit", values["kind"],
                 UseCase.Value.Kind.allCases.map { ($0.rawValue, "\($0.rawValue.asHeading) money") }),
             .text(
                 "amount", "\(currency) a year", values,
@@ -95,7 +95,7 @@ extension UseCasePages {
                     "An estimate, such as 250,000. Every account sees it. A second person confirms it, and each change."
             ),
             .choice(
-                "effort", "Work until production", values["effort"], help: "Ideas are ranked by value for this effort.",
+                "effort", "Effort", values["effort"], help: "Ideas are ranked by value for this effort.",
                 (values.filled("effort") == nil ? [("", "Not estimated")] : []) + efforts),
         ]
         return FormView(

@@ -33,7 +33,7 @@ private struct PortfolioPage {
 
     var view: PageView {
         var head = PageHead(
-            heading: "Use cases", mainAction: PageLink("New use case", UseCasePath.new),
+            heading: "Use cases", mainAction: PageLink("Create use case", UseCasePath.new),
             intro: "Why teams stream: the value that each expects, beside what it actually reads and costs."
                 + (onlooker.seesAllCosts ? "" : " You see only the costs of your own teams."))
         let team = visit.values.filled("team")
@@ -78,15 +78,15 @@ private struct PortfolioPage {
             tab == .ideas
             ? [
                 .text("Idea"), .figure("Rank"), .figure("Expected annual value"), .text("Effort"),
-                .figure("For a month of work"),
+                .figure("Value per month of effort"),
             ]
             : [
-                .text("Use case"), .text("Stage"), .figure("Expected annual value"), .figure("Cost a year"),
+                .text("Use case"), .text("Stage"), .figure("Expected annual value"), .figure("Annual cost"),
                 .text("Reads"),
             ]
         return ListView(
             query, columns: columns, rows: query.page(of: all).map(tab == .ideas ? cells(ofIdea:) : cells(of:)),
-            total: all.count, filters: [.name("team", "Team", visit.values, help: "")], empty: "There is none.")
+            total: all.count, filters: [.name("team", "Team", visit.values, help: "")], empty: "No use case matches.")
     }
 
     private func cells(ofIdea idea: ObservedUseCase) -> [TableView.Cell] {
