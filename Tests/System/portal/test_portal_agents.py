@@ -259,7 +259,7 @@ def test_see_cost_by_cost_centre_and_export_it(company, browser):
     statements = answered(company.finance.get(f"statements/{this_month()}"))
     (centre,) = [one for one in statements["costCentres"] if one["name"]]
     assert f"CC-100\t{centre['amount'] / 100:,.2f} USD\t100 %" in browser.text() and "cc-100" not in browser.text()
-    assert "1 of 1" in browser.text(".facts") and "most on" in browser.run("document.querySelector('.chart svg').ariaLabel")
+    assert "1 of 1" in browser.text(".facts") and "at most" in browser.run("document.querySelector('.plot .drawn').ariaLabel")
     browser.examine("all-costs")
 
     plain = browser.run("fetch([...document.links].find(one => one.innerText == 'Download CSV').href).then(one => one.text())")

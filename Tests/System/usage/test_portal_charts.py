@@ -42,13 +42,13 @@ def test_a_product_has_six_tabs_and_its_charts_have_the_minutes_of_the_api(porta
     until(lambda: len(tills.get(f"{group}/history", period="hours")["items"]) > 1, seconds=60 + PATIENCE)
     samples = json.loads(tool(portal, tills.account, "topic", "traffic", topic, "--output", "json").stdout)["samples"]
     assert sum(one["records"] for one in samples) == 37
-    traffic, lag = ("Records written per minute", f"{max(one['records'] for one in samples)} at most"), ("Lag in the last 3 hours", "at most")
+    traffic, lag = ("Written", f"{round(max(one['records'] for one in samples) / 60, 2)} records/s at most"), ("Lag", "at most")
     pages = {"product": (f"products/{product}", traffic), "group": (group, lag),
              "consumers": (f"topics/{topic}/groups", lag), "topic": (f"topics/{topic}", traffic)}
     for name, (path, (title, figure)) in pages.items():
         browser.reload_until(path, title)
-        assert figure in browser.run("document.querySelector('.over-time svg').ariaLabel")
+        assert figure in browser.run("document.querySelector('.plot .drawn').ariaLabel")
         browser.screenshots(f"chart-{name}")
     browser.check()
-    browser.click("=The last two days")
-    assert "Records written per hour" in browser.text()
+    browser.click("=7 d")
+    assert browser.text("#period [aria-current]") == "7 d" and "records/s at most" in browser.run("document.querySelector('.plot .drawn').ariaLabel")

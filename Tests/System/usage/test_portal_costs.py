@@ -68,7 +68,7 @@ def test_a_team_sees_its_costs_and_sets_a_budget(company, browser):
     browser.sign_in(shop.account)
     browser.click("=Costs")
     assert company.sum(shop) in browser.text(".facts")
-    assert f": {company.sum(shop)}, most on" in browser.run("document.querySelector('.chart svg').ariaLabel")
+    assert f": {company.sum(shop)} in all" in browser.run("document.querySelector('.plot .drawn').ariaLabel")
     assert company.topic in browser.text() and "Partitions\t1\t40" in browser.text()
     browser.click("=As a table", loads=False)
     assert f"Sum\t{company.sum(shop)}" in browser.text()

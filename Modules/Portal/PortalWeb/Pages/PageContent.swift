@@ -19,6 +19,7 @@ package struct PageExample: Sendable {
         Trouble.self, FormView.self, ReportView.self, PageHead.self, Stack.self, Refreshing.self,
         Panel.self, Tiles.self, TableView.self, ListView.self, Properties.self, Callout.self, CodeBlock.self,
         ActionView.self, PostButton.self, Prose.self, Pager.self,
+        Chart.self, Sparkline.self, PeriodSwitch.self,
     ]
 
     package static func all(of subjects: [Subject]) -> [PageExample] {

@@ -11,7 +11,7 @@ struct PageFile: Sendable {
     let bytes: [UInt8]
 
     static func all(of subjects: [Subject]) -> [PageFile] {
-        let styles = PackageResources.portal_css + subjects.flatMap(\.styles).joined()
+        let styles = PackageResources.portal_css + PackageResources.chart_css + subjects.flatMap(\.styles).joined()
         let scripts = subjects.flatMap(\.scripts).reduce(into: PackageResources.portal_js) {
             $0 += Array("{\n".utf8) + $1 + Array("}\n".utf8)
         }

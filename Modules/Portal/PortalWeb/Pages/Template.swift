@@ -7,15 +7,14 @@ package struct Template: Sendable {
     /// The templates that belong to no subject.
     package static let shared = [
         Template("cell", PackageResources.cell_mustache),
-        Template("chart", PackageResources.chart_mustache),
         Template("field", PackageResources.field_mustache),
+        Template("legend", PackageResources.legend_mustache),
         Template("lineage", PackageResources.lineage_mustache),
         Template("links", PackageResources.links_mustache),
         Template("table-row", PackageResources.table_row_mustache),
         Template("tabs", PackageResources.tabs_mustache),
         Template("tag", PackageResources.tag_mustache),
         Template("time", PackageResources.time_mustache),
-        Template("time-chart", PackageResources.time_chart_mustache),
     ]
 
     package static func all(of subjects: [Subject]) -> [Template] {

@@ -66,8 +66,8 @@ package struct Panel: PageContent {
 
     package var title: String
     package var text: String?
-    package var chart: DayChart?
-    package var timeChart: TimeChart?
+    package var chart: Chart?
+    package var periods: PeriodSwitch?
     package var picture: LineagePicture?
     package var table: TableView?
     /// Whether the table only repeats the chart or the picture, and so is shown on request.
@@ -77,14 +77,13 @@ package struct Panel: PageContent {
     package var inside: [String] = []
 
     package init(
-        title: String, text: String? = nil, chart: DayChart? = nil, timeChart: TimeChart? = nil,
+        title: String, text: String? = nil, chart: Chart? = nil,
         picture: LineagePicture? = nil, table: TableView? = nil, isFolded: Bool = false, link: PageLink? = nil,
         inside: [String] = []
     ) {
         self.title = title
         self.text = text
         self.chart = chart
-        self.timeChart = timeChart
         self.picture = picture
         self.table = table
         self.isFolded = isFolded

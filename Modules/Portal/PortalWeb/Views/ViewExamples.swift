@@ -62,9 +62,7 @@ extension ReportView {
             links: [PageLink("Prices", LedgerPath.prices, isCurrent: true)], warnings: ["The budget is exceeded."],
             facts: [Fact(fact: "Budget", figure: "5.00 USD", meaning: "exceeded by 1.00 USD", isWarning: true)],
             panels: [
-                Panel(
-                    "Traffic by day", Day(number: 0)...Day(number: 1),
-                    [.init("Written", [10, 30]), .init("Read", [0, 20])], words: Words.size),
+                Panel("Traffic by day", chart: .example),
                 Panel(
                     title: "Who writes, who reads",
                     picture: LineagePicture(
@@ -141,9 +139,7 @@ extension ListView {
 extension Panel {
     package static let examples = [
         example, Panel("Command", [CodeBlock("myelin topic list")]),
-        Panel(
-            "Lag", times: (0..<4).map { Timestamp(1_830_211_200_000 + $0 * 600_000) },
-            [.init("reports.daily", [0, 40, nil, 15])], words: Words.grouped),
+        Panel("Lag", chart: .example, periods: PeriodSwitch.examples[0]),
     ]
 
     static let example = Panel(

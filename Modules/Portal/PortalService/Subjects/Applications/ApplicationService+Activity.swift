@@ -21,8 +21,10 @@ package struct ApplicationActivity: Sendable {
 
 // The callers have read these applications for an account, and so have checked its rights.
 extension ApplicationService {
-    package func activity(of application: ClientApplication) async throws -> ApplicationActivity {
-        let days = clock.days(last: ApplicationActivity.dayCount)
+    package func activity(of application: ClientApplication, dayCount: Int = ApplicationActivity.dayCount) async throws
+        -> ApplicationActivity
+    {
+        let days = clock.days(last: dayCount)
         var daily = Array(repeating: Consumption(), count: days.count)
         if let environment = environments.first(where: { $0.name == application.environment }) {
             // Earlier days are those of a deleted application with the same name.

@@ -88,23 +88,32 @@ extension TopicService {
         }
     }
 
-    /// A topic's signs of life, without its size, and the records written in each of the last `hourCount` hours.
-    /// Nil while the usage cannot be read.
-    package func activity(
-        of topic: OwnedTopic, hourCount: Int = 0
-    ) async -> (activity: TopicActivity, hours: [(start: Timestamp, recordCount: Int64)])? {
+    /// A topic's signs of life, without its size. Nil while the usage cannot be read.
+    package func activity(of topic: OwnedTopic) async -> TopicActivity? {
         guard let id = topic.topicID, let environment = try? environment(topic.environment) else { return nil }
         let (metered, now) = (MeteredTopic(topic.name, id), clock.now)
-        let starts = (0..<Int64(hourCount)).reversed().map {
+        return try? await environment.within(.activity) {
+            try await environment.usage.read { try $0.activity(of: metered, at: now) }
+        }
+    }
+
+    /// The records written to some topics of one environment in each of the last hours, up to the running one.
+    package func hours(of topics: [OwnedTopic], count: Int) async throws -> [(start: Timestamp, recordCount: Int64)] {
+        let environment = try self.environment(topics.first?.environment)
+        let metered = topics.compactMap { topic in topic.topicID.map { MeteredTopic(topic.name, $0) } }
+        let now = clock.now
+        let starts = (0..<Int64(count)).reversed().map {
             WriteWindow.hour(of: now).advanced(byMilliseconds: -$0 * WriteWindow.milliseconds)
         }
-        return try? await environment.within(.activity) {
+        return try await environment.within(.activity) {
             try await environment.usage.read { rows in
                 var counts: [Timestamp: Int64] = [:]
-                for window in try starts.first.map({ try rows.windows(of: metered, in: $0...now) }) ?? [] {
-                    counts[window.start, default: 0] += window.traffic.recordCount
+                for topic in metered {
+                    for window in try rows.windows(of: topic, in: (starts.first ?? now)...now) {
+                        counts[window.start, default: 0].addClamping(window.traffic.recordCount)
+                    }
                 }
-                return (try rows.activity(of: metered, at: now), starts.map { ($0, counts[$0] ?? 0) })
+                return starts.map { ($0, counts[$0] ?? 0) }
             }
         }
     }

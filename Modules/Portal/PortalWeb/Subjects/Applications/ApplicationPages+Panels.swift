@@ -74,14 +74,17 @@ extension ApplicationActivity {
         ]
     }
 
-    /// Nil without traffic.
-    var chart: Panel? {
-        guard total.written.byteCount > 0 || total.read.byteCount > 0 else { return nil }
-        let series = [
-            DayChart.Series("Written", daily.map(\.written.byteCount)),
-            DayChart.Series("Read", daily.map(\.read.byteCount)),
-        ]
-        return Panel("Traffic", days, series, words: Words.size)
+    func trafficPanel(with periods: PeriodSwitch) -> Panel {
+        var panel = Panel(title: "Traffic by day", text: "It has neither written nor read in \(periods.chosen.words).")
+        if total.written.byteCount > 0 || total.read.byteCount > 0 {
+            let series = [
+                Chart.Series("Written", whole: daily.map(\.written.byteCount)),
+                Chart.Series("Read", whole: daily.map(\.read.byteCount)),
+            ]
+            panel = Panel(panel.title, chart: Chart(.stackedBars, over: .days(days), series, unit: .bytes))
+        }
+        panel.periods = periods
+        return panel
     }
 }
 

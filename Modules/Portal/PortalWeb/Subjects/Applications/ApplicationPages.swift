@@ -70,7 +70,9 @@ struct ApplicationPages: SubjectPages {
             return .seeOther(href(DerivedPath.page(application.name, of: team), in: environment))
         }
         let role = try await service.tenants.role(of: visit.account, in: team) ?? .viewer
-        let activity = try await service.applications.activity(of: application)
+        let periods = PeriodSwitch(
+            [.week, .month, .quarter], standard: .week, at: href(visit.path, in: environment), visit.query)
+        let activity = try await service.applications.activity(of: application, dayCount: periods.chosen.dayCount)
         let added = try await frame.additions(to: .application(application), visit)
         let settings = PageLink("Its settings", href(ApplicationPath.program(of: user), in: environment))
         let script = href(FlinkPath.script(of: team), in: environment).with("application", user)
@@ -86,7 +88,8 @@ struct ApplicationPages: SubjectPages {
             Callout("The cluster does not know it yet: \($0.reason). It is tried again.", .warning)
         }
         let panels = [
-            activity.chart, try await groupsPanel(of: application, visit), try await accessPanel(of: application),
+            activity.lastUsedAt == nil ? nil : activity.trafficPanel(with: periods),
+            try await groupsPanel(of: application, visit), try await accessPanel(of: application),
         ]
         let use: [(any PageContent)?] = added.panels + panels.compactMap(\.self)
         let tiles = Tiles(activity.facts + [application.keysFact])

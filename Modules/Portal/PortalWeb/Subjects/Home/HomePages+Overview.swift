@@ -117,7 +117,7 @@ extension HomePages {
         }
         let money = outlook.currency.words
         let overCount = Int64(outlook.forecasts.count { $0.amount > $0.budget?.amount ?? .max })
-        var panel = Panel(title, outlook.days, [.init("Cost", outlook.amounts)], words: money)
+        var panel = Panel(title, chart: Chart(costs: outlook.amounts, on: outlook.days, in: outlook.currency))
         panel.text =
             "\(money(outlook.forecasts.clampedSum(\.spent))) so far this month; "
             + "\(outlook.forecasts.words(money))."

@@ -52,7 +52,7 @@ struct AllCosts {
     }
 
     var chart: Panel? {
-        outlook.map { Panel("Cost by day", $0.days, [.init("Cost", $0.amounts)], words: money) }
+        outlook.map { Panel("Cost by day", chart: Chart(costs: $0.amounts, on: $0.days, in: $0.currency)) }
     }
 
     var centres: Panel {

@@ -35,7 +35,9 @@ extension ProductPages {
             let text = product.topics.isEmpty ? "It had no topics left." : product.topics.joined(separator: ", ")
             return productPage(.overview, of: details, Panel(title: "The topics that it had", text: text))
         }
-        async let traffic = TopicPages(self).minutePanel(of: details.topics.map(\.topic))
+        async let traffic =
+            details.topics.isEmpty
+            ? nil : TopicPages(self).trafficPanel(of: details.topics.map(\.topic), at: visit.path, visit)
         let cost = try await service.products.cost(of: details, for: visit.account)
         var topics: [any PageContent] = []
         for (index, entry) in details.topics.enumerated() {

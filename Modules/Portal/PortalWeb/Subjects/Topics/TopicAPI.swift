@@ -131,7 +131,7 @@ struct TopicAPI: SubjectAPI {
         let view = try await service.topics.topic(call.path("topic"), in: call.query(.environment), for: call.account)
         var details = TopicDetails(view)
         details.residency = view.residency
-        var activity = await service.topics.activity(of: view.topic)?.activity
+        var activity = await service.topics.activity(of: view.topic)
         activity?.byteCount = view.live?.byteCount
         activity?.tieredByteCount = view.live?.tier?.sizeBytes
         (details.activity, details.isRetiring) = (activity.map(TopicActivityView.init), view.isRetiring ? true : nil)

@@ -45,8 +45,6 @@ struct ArrivalView: PageContent {
 
 // The tab Overview.
 extension TopicPages {
-    /// Two days, and the running hour.
-    private static let chartHourCount = 49
     private static let latestRecordCount = 3
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
@@ -54,7 +52,8 @@ extension TopicPages {
         let view = try await service.topics.topic(
             try visit.part("topic"), in: visit.environment, readers: false, for: account)
         let (topic, isLive) = (view.topic, view.live != nil)
-        async let measured = service.topics.activity(of: topic, hourCount: Self.chartHourCount)
+        async let measured = service.topics.activity(of: topic)
+        async let chart = trafficPanel(of: [topic], at: href(topic), visit)
         async let completeness = view.showsRecords ? completenessFact(view, for: account) : nil
         async let cost = view.role != nil ? cost(of: topic, for: account) : nil
         // A product shows the fields and the readers of its only topic elsewhere, and takes the questions.
@@ -67,12 +66,12 @@ extension TopicPages {
         async let http = SenderPages(self).httpPanel(of: view, for: account)
         let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
 
-        let (activity, hours) = await (measured?.activity, measured?.hours ?? [])
+        let activity = await measured
         let facts = await [
             Fact(rateOf: activity), Fact(freshnessOf: activity), completeness ?? Fact(readersOf: activity),
             view.live?.retentionFact, cost?.fact,
         ]
-        let traffic = await Stack([trafficPanel(of: topic, hours: hours, visit), storage, cost?.panel])
+        let traffic = await Stack([chart, storage, cost?.panel])
         let columns = await glimpse.map { Stack([traffic, $0], as: .two) } ?? traffic
         let added = try await frame.additions(to: .topic(topic.name, standsAlone: standsAlone), visit)
         let parts: [(any PageContent)?] = [

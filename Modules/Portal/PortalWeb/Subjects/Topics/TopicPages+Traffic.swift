@@ -5,42 +5,50 @@ internal import Primitives
 internal import Tenancy
 internal import Usage
 
-// The charts of the records that were written.
+// The chart of the records that were written.
 extension TopicPages {
-    /// The last hours by the minute. The last days by the hour are shown on request, or if those hours had no record.
-    func trafficPanel(of topic: OwnedTopic, hours: [(start: Timestamp, recordCount: Int64)], _ visit: Visit) async
-        -> Panel
+    /// The sum of some topics of one environment: the last hours by the minute, or the last days by the hour.
+    ///
+    /// - Parameter path: The page that has the chart.
+    func trafficPanel(of topics: [OwnedTopic], at path: PagePath, _ visit: Visit) async -> Panel {
+        func choice(standard: ChartPeriod) -> PeriodSwitch {
+            PeriodSwitch([.hour, .threeHours, .day, .week], standard: standard, at: path, visit.query)
+        }
+        var periods = choice(standard: .hour)
+        var rates = await writeRates(of: topics, during: periods.chosen)
+        // A topic that is written now and then opens with its week.
+        if rates?.contains(where: { $0.perSecond ?? 0 > 0 }) == false, visit.query.filled("period") == nil {
+            periods = choice(standard: .week)
+            rates = await writeRates(of: topics, during: .week)
+        }
+        var panel = Panel(title: "Traffic", text: "This information is currently unavailable.")
+        if let rates, rates.contains(where: { $0.perSecond ?? 0 > 0 }) {
+            let series = Chart.Series("Written", rates.map(\.perSecond))
+            panel = Panel(
+                "Traffic", chart: Chart(.lines, over: .times(rates.map(\.start)), [series], unit: .recordsPerSecond))
+        } else if rates != nil {
+            panel.text = "No record was counted in \(periods.chosen.words). A new one can take a minute to appear."
+        }
+        panel.periods = periods
+        return panel
+    }
+
+    /// The mean rate of each minute or hour; nil while the usage cannot be read.
+    private func writeRates(of topics: [OwnedTopic], during period: ChartPeriod) async
+        -> [(start: Timestamp, perSecond: Double?)]?
     {
-        guard !hours.isEmpty else { return Panel(title: "Traffic", text: "This information is currently unavailable.") }
-        guard var panel = await minutePanel(of: [topic]) else { return hourPanel(hours) }
-        let path = href(TopicPath.page(topic.name), in: topic.environment)
-        if visit.values["period"] == "days" {
-            panel = hourPanel(hours)
-            panel.link = PageLink("The last 3 hours", path)
-        } else {
-            panel.link = PageLink("The last two days", path.with("period", "days"))
+        guard period.milliseconds > WriteMinute.keptMilliseconds else {
+            let minutes = try? await service.topics.minutes(of: topics)
+            return minutes?.suffix(period.hourCount * 60).map { ($0.start, Double($0.recordCount) / 60) }
         }
-        return panel
-    }
-
-    /// The sum of the topics; nil if no record of the last hours is known.
-    func minutePanel(of topics: [OwnedTopic]) async -> Panel? {
-        guard let minutes = try? await service.topics.minutes(of: topics),
-            minutes.contains(where: { $0.recordCount > 0 })
-        else { return nil }
-        let series = TimeChart.Series("Records", minutes.map(\.recordCount))
-        var panel = Panel("Records written per minute", times: minutes.map(\.start), [series], words: Words.grouped)
-        panel.text = "In UTC. A record can appear a minute after it was written."
-        return panel
-    }
-
-    private func hourPanel(_ hours: [(start: Timestamp, recordCount: Int64)]) -> Panel {
-        guard hours.contains(where: { $0.recordCount > 0 }) else {
-            return Panel(title: "Traffic", text: "No record was counted in the last two days.")
+        let now = service.clock.now
+        let createdAt = topics.map(\.createdAt).min() ?? now
+        return try? await service.topics.hours(of: topics, count: period.hourCount).map { start, recordCount in
+            // The running hour is not over, and the first one began with the topic. A report covers up to a minute.
+            let end = min(now, start.advanced(byMilliseconds: WriteWindow.milliseconds))
+            guard createdAt < end || recordCount > 0 else { return (start, nil) }
+            let milliseconds = max(60_000, end.rawValue - (createdAt < end ? max(start, createdAt) : start).rawValue)
+            return (start, Double(recordCount) * 1_000 / Double(milliseconds))
         }
-        let series = TimeChart.Series("Records", hours.map(\.recordCount))
-        var panel = Panel("Records written per hour", times: hours.map(\.start), [series], words: Words.grouped)
-        panel.text = "In UTC. The last hour is not over yet."
-        return panel
     }
 }

@@ -12,8 +12,6 @@ internal import Usage
 struct UsagePages: SubjectPages {
     let frame: PageFrame
 
-    private static let chartDayCount = 30
-
     var routes: [PageRoute] {
         [
             .get(UsagePath.costs) {
@@ -55,7 +53,8 @@ struct UsagePages: SubjectPages {
         let account = visit.account
         let team = try await service.ledger.tenant(try visit.part("team"), showingCostsTo: account)
         let role = try await service.tenants.role(of: account, in: team.name)
-        let days = Day(.now).advanced(by: 1 - Self.chartDayCount)...Day(.now)
+        let periods = PeriodSwitch([.week, .month, .quarter], standard: .month, at: visit.path, visit.query)
+        let days = periods.chosen.days(until: .now)
         async let quota = quotaPanel(of: team)
         let status = try await service.ledger.budget(of: team.name, for: account)
         let usage = try await service.usage.summary(of: team.name, in: days, byDay: true, for: account)
@@ -86,10 +85,12 @@ struct UsagePages: SubjectPages {
             ]
         } else {
             report.panels = [
-                Panel("Cost by day", days, [.init("Cost", trend.amounts)], words: currency.words),
-                Panel("Traffic by day", days, usage.series, words: Words.size), moversPanel(trend, in: currency),
+                Panel("Cost by day", chart: Chart(costs: trend.amounts, on: days, in: currency)),
+                Panel("Traffic by day", chart: Chart(.stackedBars, over: .days(days), usage.series, unit: .bytes)),
+                moversPanel(trend, in: currency),
             ]
         }
+        report.panels[0].periods = periods
         report.panels += [await quota, Self.monthsPanel(bills)]
         let page = PageView(report, at: .costs)
         return .page(role == nil ? page.belowCosts : page)
@@ -188,13 +189,13 @@ extension Tenant {
 }
 
 extension UsageSummary {
-    fileprivate var series: [DayChart.Series] {
+    fileprivate var series: [Chart.Series] {
         let sums = Dictionary(grouping: items, by: \.key.day).mapValues {
             $0.reduce(into: Consumption()) { $0 += $1.use }
         }
         return [
-            .init("Written", days.map { sums[$0]?.written.byteCount ?? 0 }),
-            .init("Read", days.map { sums[$0]?.read.byteCount ?? 0 }),
+            .init("Written", whole: days.map { sums[$0]?.written.byteCount ?? 0 }),
+            .init("Read", whole: days.map { sums[$0]?.read.byteCount ?? 0 }),
         ]
     }
 }

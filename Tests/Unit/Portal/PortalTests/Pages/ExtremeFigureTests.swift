@@ -21,10 +21,11 @@ struct ExtremeFigureTests {
             #expect(!texts.contains(""))
         }
         let days = Day(number: -2)...Day(number: 1)
-        let bars = DayChart(days, [.init("One", values), .init("Other", values)], words: Words.size).bars
+        let series = [Chart.Series("One", whole: values), Chart.Series("Other", whole: values)]
+        let bars = Chart(.stackedBars, over: .days(days), series, unit: .bytes).plot.bars
         #expect(bars.allSatisfy { $0.y.isFinite && $0.height.isFinite })
-        let times = days.map(\.start)
-        let levels = TimeChart(times, [.init("One", values)], words: Words.size).levels
+        let times = values.sorted().map { Timestamp($0) }
+        let levels = Chart(.lines, over: .times(times), series, unit: .recordsPerSecond).plot.levels
         #expect(levels.count >= 2 && levels.allSatisfy { $0.place.isFinite })
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import PortalWeb
-import Primitives
 import Testing
 
 @Suite("what all pages share")
@@ -18,20 +17,5 @@ struct FrameTests {
         let values = FormValues("a=1&a=2&&b[=x&search=100%&flag&c=x=y")
         #expect(values["a"] == "1" && values["search"] == "100%" && values["c"] == "x=y")
         #expect(values.exactly("flag") == "")
-    }
-
-    @Test("a line has a gap where nothing was measured, and follows the times")
-    func line() {
-        let times = [0, 600_000, 1_200_000, 2_400_000].map { Timestamp($0) }
-        let chart = TimeChart(times, [.init("Lag", [0, 40, nil, 20])]) { "\($0)" }
-        #expect(chart.lines.map(\.course) == ["M0.0 150.0h0L25.0 0.0M100.0 75.0h0"])
-        #expect(chart.dates.map(\.label) == ["00:00", "00:20", "00:40"])
-        #expect(chart.alternative == "Lag: 0 at first, 20 at last, and 40 at most.")
-    }
-
-    @Test("a single value is a dot at the end of the chart")
-    func dot() {
-        let chart = TimeChart([Timestamp(0)], [.init("Lag", [0])]) { "\($0)" }
-        #expect(chart.lines.map(\.course) == ["M100.0 150.0h0"])
     }
 }

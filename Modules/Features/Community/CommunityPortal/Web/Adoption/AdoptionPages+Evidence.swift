@@ -45,7 +45,7 @@ extension AdoptionPages {
                 progress.isOnCourse.map { $0 ? .good : .warning } ?? .neutral)
         }
         let facts = list(report[figure].evidence, in: report.currency, for: onlooker, visit)
-        return .page(PageView(head, at: .adoption, [goal, Panel("By month", [MonthCurves(report, [figure])]), facts]))
+        return .page(PageView(head, at: .adoption, [goal, Panel(byMonth: [figure], of: report, visit), facts]))
     }
 
     @Sendable private func showCheck(_ visit: Visit) async throws -> PageAnswer {

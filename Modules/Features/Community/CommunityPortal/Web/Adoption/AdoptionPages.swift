@@ -18,7 +18,7 @@ struct AdoptionPages: SubjectPages {
                 let (report, onlooker) = try await service.adoption.report(for: visit.account)
                 let page = AdoptionPage(
                     report: report, onlooker: onlooker, goals: try await service.adoption.goals(in: report))
-                return .page(page.view(warnings: try await service.adoption.warnings(about: report)))
+                return .page(page.view(warnings: try await service.adoption.warnings(about: report), visit))
             }
         ]
     }
@@ -36,19 +36,23 @@ struct AdoptionPages: SubjectPages {
 /// The one page for those who pay for the platform.
 private struct AdoptionPage {
     private static let rowCountMax = 12
+    private static let chartedFigures: [AdoptionFigure] = [
+        .stage, .activeTeams, .links, .products, .useCases, .value, .firstRecord, .firstRead,
+    ]
 
     let report: AdoptionReport
     let onlooker: Onlooker
     let goals: [GoalProgress]
 
-    func view(warnings: [String]) -> PageView {
+    func view(warnings: [String], _ visit: Visit) -> PageView {
         let head = PageHead(
             heading: "Adoption",
             intro: "What the teams did in \(report.period.length), up to "
                 + "\(TimeText(report.period.end ?? report.computedAt).exact). Every figure opens the facts behind it.")
         let parts: [(any PageContent)?] = [
             StageLadder(report), tiles(.activeTeams, .links, .products, .useCases), value, goalPanel, network, teams,
-            leadTimes, curve, ReadinessGrid(report.readiness, during: report.period),
+            leadTimes, Panel(byMonth: Self.chartedFigures, of: report, visit),
+            ReadinessGrid(report.readiness, during: report.period),
         ]
         return PageView(head, at: .adoption, warnings.map { Callout($0, .warning) } + parts)
     }
@@ -163,15 +167,4 @@ private struct AdoptionPage {
     }
 
     private var leadTimes: Panel { Panel("Lead times", [tiles(.firstRecord, .firstRead)]) }
-
-    private var curve: Panel {
-        Panel(
-            "By month",
-            text: report.months.count > 1
-                ? nil : "The curve begins with this month. Each month keeps its last figures.",
-            [
-                MonthCurves(
-                    report, [.stage, .activeTeams, .links, .products, .useCases, .value, .firstRecord, .firstRead])
-            ])
-    }
 }

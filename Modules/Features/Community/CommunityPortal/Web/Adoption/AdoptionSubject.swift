@@ -8,7 +8,7 @@ internal import PortalWeb
 enum AdoptionSubject {
     static let definition = Subject(
         api: AdoptionAPI.self, pages: AdoptionPages.self,
-        contents: [StageLadder.self, NetworkPicture.self, ReadinessGrid.self, MonthCurves.self],
+        contents: [StageLadder.self, NetworkPicture.self, ReadinessGrid.self, MonthCharts.self],
         styles: [PackageResources.adoption_css],
         scripts: [PackageResources.network_js],
         jobs: [.adoption, .adoptionSettings],

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The vertical axis of a chart.
+struct ChartScale {
+    /// Keeps the span between two values finite.
+    private static let magnitudeMax = 1e300
+
+    /// Two to six round values in equal steps, ascending, that include zero and enclose all values.
+    let levels: [Double]
+    let height: Double
+
+    /// - Parameter extent: Includes zero.
+    init(_ extent: ClosedRange<Double>, isWhole: Bool, height: Double) {
+        let (lowest, highest) = (Self.bounded(extent.lowerBound), Self.bounded(extent.upperBound))
+        let stepCountMax: Double = height < 100 ? 1 : 4
+        var power = isWhole || lowest == highest ? 1 : 1e-6
+        while 5 * power * stepCountMax < highest - lowest { power *= 10 }
+        let step = [power, 2 * power].first { $0 * stepCountMax >= highest - lowest } ?? 5 * power
+        // The tolerance keeps a value that lies on a level from adding the next level through a rounding error.
+        let first = Int((lowest / step + 1e-9).rounded(.down))
+        let last = Int((highest / step - 1e-9).rounded(.up))
+        levels = (first...max(last, first + 1)).map { Double($0) * step }
+        self.height = height
+    }
+
+    /// Pixels from the top of the plot.
+    func y(_ value: Double) -> Double {
+        let top = levels[levels.count - 1]
+        return (top - Self.bounded(value)) / (top - levels[0]) * height
+    }
+
+    private static func bounded(_ value: Double) -> Double { min(max(-magnitudeMax, value), magnitudeMax) }
+}
