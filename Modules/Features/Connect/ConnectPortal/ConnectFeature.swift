@@ -14,7 +14,7 @@ extension Feature {
                 api: ConnectorAPI.self, pages: ConnectorPages.self,
                 jobs: [ConnectorStarts.job, AwaitedTables.job] + ConnectorWatches.jobs,
                 indexedMembers: ["environment", "hold", "state", "tenant", "url"], after: SinksSubject.definition,
-                menu: [MenuEntry(.connectors, after: .applications)], confirmations: [.sentToWorker],
+                menu: [MenuEntry(.connectors, after: .applications, icon: .connector)], confirmations: [.sentToWorker],
                 forTeamTokens: ConnectorEndpoints.forTeamTokens)
         ])
 }

@@ -16,7 +16,7 @@ extension PortalPages {
         .open(.get, .help) { request, context in
             let session = try await frame.identity.signedIn(request)
             let page = PageView(
-                PageHead(heading: "Help", intro: "Where to do what, and what the portal’s words mean."), at: .none,
+                PageHead(heading: "Help", intro: "Where to do what, and what the portal’s words mean."), at: .help,
                 [
                     Stack([errands, Self.terms], as: .columns),
                     Panel(

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The header and frame that all pages share.
+/// The menu and frame that all pages share.
 struct Layout: Sendable {
     static let template = Template("layout", PackageResources.layout_mustache)
 
     struct Entry: Sendable {
         let label: String
+        let icon: Icon
         let href: PagePath
         let isCurrent: Bool
         let waiting: Int?
     }
 
-    struct Section: Sendable {
-        let caption: String?
+    struct Group: Sendable {
         let entries: [Entry]
     }
 
@@ -22,9 +22,10 @@ struct Layout: Sendable {
     let accountHref = AccountPath.page
     let helpHref = PagePath.help
     let manualHref = PagePath.manual
-    let apiHref = PagePath.apiDescription
     var title: String
     var content: String
+    var head: PageHead?
+    var isEdgeToEdge = false
     /// The operator's text from `myelin.portal.banner`.
     var banner: String?
     /// A sentence for each cluster that is not well.
@@ -35,12 +36,12 @@ struct Layout: Sendable {
     var setback: Setback?
     /// The user's name; nil before sign-in.
     var person: String?
+    var initials = ""
     var isAccount = false
     var search = ""
-    var menu: [Section] = []
+    var menu: [Group] = []
     /// The count of requests to decide, which a closed menu shows too.
     var waitingInAll: Int?
-    var crumbs: [PageLink] = []
 
     var html: String { Self.template.render(self) }
 }

@@ -1,84 +1,115 @@
 // SPDX-License-Identifier: Apache-2.0
 
-extension PageView {
-    /// A part of the portal, as the menu has it.
-    package struct Place: Equatable, Sendable {
-        package static let home = Place("Home", .home)
-        package static let topics = Place("Topics", TopicPath.list)
-        package static let sql = Place("SQL", SQLPath.page)
-        package static let groups = Place("Consumer groups", GroupPath.list)
-        package static let applications = Place("Applications", ApplicationPath.list)
-        package static let derived = Place("Derived topics", DerivedPath.list)
-        package static let requests = Place("Requests", RequestPath.list)
-        package static let teams = Place("Teams", TenantPath.list)
-        package static let costs = Place("Costs", UsagePath.costs)
-        package static let products = Place("Products", ProductPath.list)
-        package static let patterns = Place("Patterns", PatternPath.list)
-        package static let privacy = Place("Privacy", PrivacyPath.list)
-        package static let admin = Place("Administration", PlatformPath.admin)
-        package static let account = Place("Account", AccountPath.page)
-        package static let none = Place()
-
-        /// Its first page.
-        package let link: PageLink?
-
-        package init(_ label: String, _ href: PagePath) { link = PageLink(label, href) }
-
-        private init() { link = nil }
-
-        package static func == (first: Place, second: Place) -> Bool { first.link?.href == second.link?.href }
-    }
-}
-
-/// A place that a feature puts into the menu, beside one of the core's.
+/// A place that a subject adds to the menu, beside one of the core's.
 package struct MenuEntry: Sendable {
-    fileprivate let place: PageView.Place
-    fileprivate let neighbour: PageView.Place
+    fileprivate let place: Place
+    fileprivate let neighbour: Place
     fileprivate let isAfter: Bool
+    fileprivate let icon: Icon?
 
-    package init(_ place: PageView.Place, after neighbour: PageView.Place) {
-        (self.place, self.neighbour, isAfter) = (place, neighbour, true)
+    /// - Parameter icon: With it, the place is a section of its own. Without, it is a tab of its neighbour's section.
+    package init(_ place: PageView.Place, after neighbour: PageView.Place, icon: Icon? = nil) {
+        (self.place, self.neighbour, isAfter, self.icon) = (place, neighbour, true, icon)
     }
 
     package init(_ place: PageView.Place, before neighbour: PageView.Place) {
-        (self.place, self.neighbour, isAfter) = (place, neighbour, false)
+        (self.place, self.neighbour, isAfter, icon) = (place, neighbour, false, nil)
     }
 }
 
-/// The places, by what people come for.
+/// The sections of the portal. Each is an entry of the side menu, and its places are its tabs.
 struct Menu: Sendable {
-    private var groups: [(caption: String?, places: [PageView.Place])] = [
-        (nil, [.home]),
-        ("Discover", [.products, .topics, .sql, .patterns]),
-        ("Operate", [.applications, .derived, .groups, .requests, .teams]),
-        ("Insights", [.costs, .privacy, .admin]),
+    struct Viewer: Sendable {
+        var isAdministrator = false
+        var handlesPrivacy = false
+    }
+
+    private struct Section: Sendable {
+        let label: String
+        let icon: Icon
+        var places: [Place]
+
+        init(_ label: String, _ icon: Icon, _ places: [Place]) {
+            (self.label, self.icon, self.places) = (label, icon, places)
+        }
+
+        func links(for viewer: Viewer) -> [PageLink] { places.filter { $0.isShown(to: viewer) }.compactMap(\.link) }
+    }
+
+    /// The last group stands at the foot of the menu.
+    private var groups: [[Section]] = [
+        [Section("Home", .home, [.home])],
+        [
+            Section("Topics", .topic, [.topics, .derived]),
+            Section("Products", .product, [.products]),
+            Section("Schemas", .schema, [.schemas]),
+            Section("SQL", .sql, [.sql]),
+        ],
+        [
+            Section("Applications", .app, [.applications, .groups]),
+            Section("Cluster", .cluster, [.cluster, .risks]),
+        ],
+        [
+            Section(
+                "Governance", .governance,
+                [.requests, .teams, .privacy, .quotas, .accounts, .policies, .accessRules, .audit]),
+            Section("Insights", .insights, [.costs, .prices, .costCentres]),
+        ],
+        [
+            Section("Community", .community, [.patterns]),
+            Section("Documentation", .docs, [.manual]),
+            Section("Help", .help, [.help]),
+        ],
     ]
 
     init(of subjects: [Subject]) {
-        for entry in subjects.flatMap(\.menu) {
-            guard let group = groups.firstIndex(where: { $0.places.contains(entry.neighbour) }),
-                let index = groups[group].places.firstIndex(of: entry.neighbour)
-            else { preconditionFailure("the neighbour of \(entry.place) is not in the menu") }
-            groups[group].places.insert(entry.place, at: entry.isAfter ? index + 1 : index)
+        for entry in subjects.flatMap(\.menu) { add(entry) }
+    }
+
+    /// With the account's, which the layout shows below the menu.
+    var places: [Place] { groups.joined().flatMap(\.places) + [.account] }
+
+    /// Each entry leads to the first tab that the viewer may open. A section without such a tab is left out.
+    ///
+    /// - Parameter waiting: The count of requests to decide.
+    func entries(at current: Place, waiting: Int, for viewer: Viewer) -> [Layout.Group] {
+        groups.map { sections in
+            let entries = sections.compactMap { section -> Layout.Entry? in
+                guard let first = section.links(for: viewer).first else { return nil }
+                return Layout.Entry(
+                    label: section.label, icon: section.icon, href: first.href,
+                    isCurrent: section.places.contains(current),
+                    waiting: section.places.contains(.requests) && waiting > 0 ? waiting : nil)
+            }
+            return Layout.Group(entries: entries)
         }
     }
 
-    /// With the account's, which the header shows elsewhere.
-    var places: [PageView.Place] { groups.flatMap(\.places) + [.account] }
-
-    /// - Parameter waiting: The count of requests to decide.
-    func sections(at current: PageView.Place, waiting: Int, isAdministrator: Bool, handlesPrivacy: Bool = false)
-        -> [Layout.Section]
-    {
-        let hidden: [PageView.Place] = (handlesPrivacy ? [] : [.privacy]) + (isAdministrator ? [] : [.admin])
-        return groups.map { caption, places in
-            let entries = places.compactMap { place -> Layout.Entry? in
-                guard let link = place.link, !hidden.contains(place) else { return nil }
-                return Layout.Entry(
-                    label: link.label, href: link.href, isCurrent: place == current,
-                    waiting: place == .requests && waiting > 0 ? waiting : nil)
-            }
-            return Layout.Section(caption: caption, entries: entries)
+    /// Gives the first page of a place the name and the tabs of its section. The page's own tabs move below them.
+    func addSection(of place: Place, to head: inout PageHead, in environment: String?, for viewer: Viewer) {
+        guard let section = groups.joined().first(where: { $0.places.contains(place) }) else { return }
+        let links = section.links(for: viewer)
+        guard links.count > 1 else { return }
+        let tabs = links.map {
+            PageLink($0.label, $0.href.with("environment", environment), isCurrent: $0.href == place.link?.href)
         }
+        head.crumbs = head.heading == section.label ? [] : [PageLink(section.label, tabs[0].href)]
+        head.views = head.tabs.isEmpty ? nil : Switch("Views", head.tabs)
+        head.tabs = tabs
+    }
+
+    private mutating func add(_ entry: MenuEntry) {
+        for group in groups.indices {
+            for section in groups[group].indices {
+                guard let index = groups[group][section].places.firstIndex(of: entry.neighbour) else { continue }
+                if let icon = entry.icon, let link = entry.place.link {
+                    groups[group].insert(Section(link.label, icon, [entry.place]), at: section + 1)
+                } else {
+                    groups[group][section].places.insert(entry.place, at: entry.isAfter ? index + 1 : index)
+                }
+                return
+            }
+        }
+        preconditionFailure("the neighbour of \(entry.place) is not in the menu")
     }
 }

@@ -20,6 +20,7 @@ package struct PageExample: Sendable {
         Panel.self, Tiles.self, TableView.self, ListView.self, Properties.self, Callout.self, CodeBlock.self,
         ActionView.self, PostButton.self, Prose.self, Pager.self,
         Chart.self, Sparkline.self, PeriodSwitch.self,
+        Switch.self, MeterBar.self, AttentionList.self, EmptyState.self,
     ]
 
     package static func all(of subjects: [Subject]) -> [PageExample] {

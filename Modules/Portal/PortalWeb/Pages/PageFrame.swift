@@ -41,28 +41,34 @@ package final class PageFrame: Sendable {
 
     /// A whole page.
     func response(
-        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok, crumbs: [PageLink] = []
+        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok
     ) async throws -> Response {
         var layout = Layout(
             assetVersion: assetVersion, title: page.tab.map { "\($0) · \(page.title)" } ?? page.title,
             content: page.content.html)
+        (layout.head, layout.isEdgeToEdge) = (page.head, page.isEdgeToEdge)
         layout.banner = banner
+        layout.head?.siteBanner = banner
         layout.outages = service.platform.health.compactMap(\.warning)
         (layout.notice, layout.setback) = (page.notice?.text, page.setback)
         if let session {
             let waiting = try await service.home.overview(for: session.account).toDecide.count
             layout.person = session.account.name
+            layout.initials = String(session.account.name.split(separator: " ").prefix(2).compactMap(\.first))
             layout.isAccount = page.place == .account
-            layout.clustersHref = session.account.isPlatformAdmin ? PlatformPath.admin : nil
+            layout.clustersHref = session.account.isPlatformAdmin ? Place.cluster.link?.href : nil
             layout.search = page.search
             layout.waitingInAll = waiting > 0 ? waiting : nil
-            layout.menu = menu.sections(
-                at: page.place, waiting: waiting, isAdministrator: session.account.isPlatformAdmin,
-                handlesPrivacy: session.account.handlesPrivacy)
+            layout.menu = menu.entries(at: page.place, waiting: waiting, for: Menu.Viewer(session.account))
         }
-        layout.crumbs = crumbs
         return Response(
             status: status, headers: [.contentType: "text/html; charset=utf-8", .cacheControl: "no-store"],
             body: ResponseBody(byteBuffer: ByteBuffer(string: layout.html)))
+    }
+}
+
+extension Menu.Viewer {
+    init(_ account: Account) {
+        self.init(isAdministrator: account.isPlatformAdmin, handlesPrivacy: account.handlesPrivacy)
     }
 }

@@ -21,6 +21,8 @@ package struct PagePath: CustomStringConvertible, Equatable, Sendable {
     /// The parts between the slashes of an address that has no query.
     package var steps: [Substring] { description.split(separator: "/") }
 
+    var withoutQuery: PagePath { PagePath(steps: description.prefix { $0 != "?" }.split(separator: "/")) }
+
     /// The address with one more parameter in its query; unchanged if `value` is nil.
     package func with(_ name: String, _ value: (some CustomStringConvertible)?) -> PagePath {
         guard let value else { return self }

@@ -23,9 +23,11 @@ package struct PageRoute: Sendable {
     {
         PageRoute(method: .get, path: path, show: show) { pages, request, context in
             guard let session = try await pages.frame.identity.signedIn(request) else {
+                if request.refreshedPart != nil { return Response(status: .unauthorized) }
                 return .redirect(to: await pages.frame.identity.entrance().with("next", request.uri.string))
             }
-            let visit = Visit(request.uri.string, of: path, session, context)
+            var visit = Visit(request.uri.string, of: path, session, context)
+            visit.refreshedPart = request.refreshedPart
             return try await pages.response(show(visit), visit)
         }
     }
@@ -92,6 +94,8 @@ extension Request {
     /// Whether the method is one that changes nothing.
     var isSafe: Bool { method == .get || method == .head }
 
+    fileprivate var refreshedPart: String? { HTTPField.Name("refresh-part").flatMap { headers[$0] } }
+
     func form() async throws -> FormValues { FormValues(try await formText()) }
 
     /// The listener has bounded the body.
@@ -108,6 +112,8 @@ extension Request {
 extension PortalPages {
     fileprivate func response(_ answer: PageAnswer, _ visit: Visit) async throws -> Response {
         switch answer {
+        case .page(let page) where visit.refreshedPart != nil:
+            return .part((page.head.map { $0.beside + $0.below } ?? "") + page.content.html)
         case .page(var page):
             page.notice = frame.confirmation(named: visit.values["done"])
             if visit.values["done"] == Setback.signedOutMark { page.setback = .signedOut }
@@ -115,16 +121,19 @@ extension PortalPages {
         case .seeOther(let address, let notice):
             return .redirect(to: address.with("done", notice?.name))
         case .file(let file): return file.response()
-        case .part(let content):
-            return Response(
-                status: .ok, headers: [.contentType: "text/html; charset=utf-8", .cacheControl: "no-store"],
-                body: ResponseBody(byteBuffer: ByteBuffer(string: content.html)))
+        case .part(let content): return .part(content.html)
         }
     }
 }
 
 extension Response {
     static func redirect(to path: PagePath) -> Response { .redirect(to: path.description) }
+
+    fileprivate static func part(_ html: String) -> Response {
+        Response(
+            status: .ok, headers: [.contentType: "text/html; charset=utf-8", .cacheControl: "no-store"],
+            body: ResponseBody(byteBuffer: ByteBuffer(string: html)))
+    }
 }
 
 extension RouterPath {

@@ -2,6 +2,7 @@
 
 internal import HTTPTypes
 internal import Hummingbird
+internal import Tenancy
 
 /// Serves the HTML pages: every path outside `/api`. Like the API, they read and act through `SelfService`.
 struct PortalPages: Sendable {
@@ -24,11 +25,19 @@ struct PortalPages: Sendable {
         }
     }
 
-    /// A whole page, with the breadcrumbs that follow from the address of `visit`.
+    /// A whole page, with the breadcrumbs and tabs that follow from the address of `visit`.
     func response(
         _ page: PageView, to visit: Visit, status: HTTPTypes.HTTPResponse.Status = .ok
     ) async throws -> Response {
-        let crumbs = siteMap.crumbs(to: page, at: visit.path, in: visit.environment)
-        return try await frame.response(page, for: visit.session, status: status, crumbs: crumbs)
+        var page = page
+        if var head = page.head {
+            head.crumbs = siteMap.crumbs(to: page, at: visit.path, in: visit.environment)
+            if page.isFirstOfItsPlace(at: visit.path) {
+                frame.menu.addSection(
+                    of: page.place, to: &head, in: visit.environment, for: Menu.Viewer(visit.account))
+            }
+            page.head = head
+        }
+        return try await frame.response(page, for: visit.session, status: status)
     }
 }

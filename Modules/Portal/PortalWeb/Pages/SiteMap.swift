@@ -17,15 +17,14 @@ struct SiteMap: Sendable {
         }
     }
 
-    /// The way from Home to `page`; empty for Home itself.
+    /// The pages above `page`, from the first page of its place down.
     func crumbs(to page: PageView, at path: PagePath, in environment: String?) -> [PageLink] {
         let steps = path.steps
-        guard !steps.isEmpty else { return [] }
-        var ancestors = page.ancestors ?? (1..<steps.count).compactMap { link(to: steps[..<$0], in: environment) }
-        if ancestors.isEmpty, page.place != .home, let first = page.place.link, first.href != path {
-            ancestors = [first]
-        }
-        return [PageLink("Home", .home)] + ancestors + [PageLink(page.tab ?? page.title, path, isCurrent: true)]
+        var ancestors = page.ancestors ?? steps.indices.dropFirst().compactMap { link(to: steps[..<$0], in: environment) }
+        // The heading of a page with tabs names what the tabs belong to.
+        if let head = page.head, !head.tabs.isEmpty, ancestors.last?.label == head.heading { ancestors.removeLast() }
+        if ancestors.isEmpty, let first = page.place.link, !page.isFirstOfItsPlace(at: path) { return [first] }
+        return ancestors
     }
 
     /// The page whose form the browser has sent; nil unless the browser names an address of this portal as referrer.
@@ -54,6 +53,8 @@ struct SiteMap: Sendable {
     private func link(to steps: ArraySlice<Substring>, in environment: String?) -> PageLink? {
         guard let step = route(at: steps)?.path.steps.last, let text = steps.last.map(String.init) else { return nil }
         let path = PagePath(steps: steps)
+        // This address only remains for old links. The pages below it belong to several sections.
+        if path == PlatformPath.admin { return nil }
         if let place = places.first(where: { $0.link?.href == path }) { return place.link }
         let word = text.prefix(1).uppercased() + text.dropFirst().replacing("-", with: " ")
         return PageLink(step.hasPrefix(":") ? text.percentDecoded ?? text : word, path.with("environment", environment))

@@ -9,10 +9,11 @@ package struct Template: Sendable {
         Template("cell", PackageResources.cell_mustache),
         Template("field", PackageResources.field_mustache),
         Template("legend", PackageResources.legend_mustache),
+        Template("icon", PackageResources.icon_mustache),
         Template("lineage", PackageResources.lineage_mustache),
         Template("links", PackageResources.links_mustache),
+        Template("sprite", PackageResources.sprite_mustache),
         Template("table-row", PackageResources.table_row_mustache),
-        Template("tabs", PackageResources.tabs_mustache),
         Template("tag", PackageResources.tag_mustache),
         Template("time", PackageResources.time_mustache),
     ]

@@ -67,7 +67,8 @@ struct TroublePages: RouterMiddleware {
         {
             return again
         }
-        let page = PageView(view.heading, at: .none, view)
+        var page = PageView(view.heading, at: .none, view)
+        page.head = nil
         do {
             return try await pages.frame.response(page, for: session, status: status)
         } catch {

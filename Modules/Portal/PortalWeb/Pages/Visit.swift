@@ -17,6 +17,8 @@ package struct Visit: Sendable {
     package let host: String
     /// Where the browser reaches the portal.
     package let origin: String
+    /// The id of the `Refreshing` part that the page's script asks for; nil if the browser wants the whole page.
+    package internal(set) var refreshedPart: String?
     /// The address of the route, with the names of its parameters.
     private let pattern: PagePath
 

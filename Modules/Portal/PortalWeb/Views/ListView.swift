@@ -45,7 +45,8 @@ package struct ListView: PageContent {
     package let listHref: PagePath
     package let filters: [FormField]
     package let table: TableView?
-    package let emptyText: String
+    /// Stands in place of a table without rows.
+    package var emptyState: EmptyState
     package let position: String?
     package let previousHref, nextHref: PagePath?
 
@@ -53,7 +54,7 @@ package struct ListView: PageContent {
     ///   - rows: Those of this page.
     ///   - total: The count of rows on all pages. A caller that does not know it passes `hasMore`.
     ///   - filters: Their values arrive in `Visit.values`.
-    ///   - empty: Stands in place of a table without rows.
+    ///   - empty: The title of `emptyState`.
     package init(
         _ query: ListQuery, columns: [TableView.Column], rows: [[TableView.Cell]], total: Int? = nil,
         hasMore: Bool = false, filters: [FormField] = [], empty: String
@@ -67,7 +68,7 @@ package struct ListView: PageContent {
         listHref = query.path
         self.filters = shown.isEmpty ? [] : query.kept(without: shown.map(\.name)) + shown
         table = TableView(columns: columns.map { $0.linked(in: query) }, rows: rows)
-        emptyText = empty
+        emptyState = EmptyState(.search, empty)
         previousHref = query.start > 0 ? query.href(setting: "from", to: "\(max(0, query.start - query.count))") : nil
         nextHref = hasMore || end < total ?? 0 ? query.href(setting: "from", to: "\(end)") : nil
         let range = "\(Words.grouped(Int64(query.start + 1))) to \(Words.grouped(Int64(end)))"

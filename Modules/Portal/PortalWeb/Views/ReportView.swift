@@ -31,16 +31,20 @@ package struct ReportView: PageContent {
 }
 
 extension PageView {
-    package init(_ report: ReportView, at place: Place) { self.init(report.heading, at: place, report) }
+    package init(_ report: ReportView, at place: Place) {
+        self.init(PageHead(heading: report.heading, buttons: report.buttons, intro: report.intro), at: place, [report])
+    }
 }
 
 package struct PageLink: Sendable {
     package let label: String
     package let href: PagePath
     package let isCurrent: Bool
+    /// A button shows it before the label.
+    package let linkIcon: Icon?
 
-    package init(_ label: String, _ href: PagePath, isCurrent: Bool = false) {
-        (self.label, self.href, self.isCurrent) = (label, href, isCurrent)
+    package init(_ label: String, _ href: PagePath, isCurrent: Bool = false, icon: Icon? = nil) {
+        (self.label, self.href, self.isCurrent, linkIcon) = (label, href, isCurrent, icon)
     }
 }
 
@@ -50,13 +54,22 @@ package struct Fact: Sendable {
     package var isWarning = false
     /// The page that has the details or the remedy.
     package var detailsHref: PagePath?
+    /// Small, after the figure.
+    package var unit: String?
+    /// The HTML of a sparkline or a meter.
+    package var drawing: String?
 
-    package init(fact: String, figure: String, meaning: String, isWarning: Bool = false, detailsHref: PagePath? = nil) {
+    package init(
+        fact: String, figure: String, meaning: String = "", isWarning: Bool = false, detailsHref: PagePath? = nil,
+        unit: String? = nil, drawing: String? = nil
+    ) {
         self.fact = fact
         self.figure = figure
         self.meaning = meaning
         self.isWarning = isWarning
         self.detailsHref = detailsHref
+        self.unit = unit
+        self.drawing = drawing
     }
 }
 
@@ -65,6 +78,9 @@ package struct Panel: PageContent {
     package static let template = Template("panel", PackageResources.panel_mustache)
 
     package var title: String
+    package var tags: [Tag] = []
+    /// A few quiet words after the title.
+    package var note: String?
     package var text: String?
     package var chart: Chart?
     package var periods: PeriodSwitch?

@@ -24,7 +24,8 @@ package struct Stack: PageContent {
 /// A part of a page that the page's script fetches again and again.
 ///
 /// The answer may be a whole page or a `PageAnswer.part`. The script takes the element with the same id from it, and
-/// goes on with that element's address, until there is none.
+/// goes on with that element's address, until there is none. `Visit.refreshedPart` tells a handler that only this part
+/// is wanted. The script patches the part in place, and matches elements by their ids, or else by their positions.
 package struct Refreshing: PageContent {
     package static let template = Template("refreshing", PackageResources.refreshing_mustache)
 

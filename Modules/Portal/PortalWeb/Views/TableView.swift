@@ -33,6 +33,8 @@ package struct TableView: PageContent {
         package let isCopyable: Bool
         package let cellTags: [Tag]
         package let cellButton: PostButton?
+        /// The HTML of a meter or a sparkline, before the content.
+        package let drawing: String?
         /// Whether it has only its content, which spares the template the other look-ups.
         package let isPlain: Bool
         package fileprivate(set) var isFirst = false
@@ -42,12 +44,15 @@ package struct TableView: PageContent {
 
         package init(
             _ content: String, note: String? = nil, href: PagePath? = nil, isWarning: Bool = false,
-            isCode: Bool = false, isCopyable: Bool = false, tags: [Tag] = [], button: PostButton? = nil
+            isCode: Bool = false, isCopyable: Bool = false, tags: [Tag] = [], button: PostButton? = nil,
+            drawing: String? = nil
         ) {
             let classes = (isWarning ? ["late"] : []) + (isCode ? ["name"] : [])
             (self.content, self.note, target, self.isCopyable) = (content, note, href, isCopyable)
             (look, cellTags, cellButton) = (classes.isEmpty ? nil : classes.joined(separator: " "), tags, button)
-            isPlain = note == nil && href == nil && classes.isEmpty && !isCopyable && tags.isEmpty && button == nil
+            self.drawing = drawing
+            let hasParts = note != nil || !tags.isEmpty || button != nil || drawing != nil
+            isPlain = !hasParts && href == nil && classes.isEmpty && !isCopyable
         }
     }
 
@@ -96,6 +101,7 @@ extension TableView.Cell {
         add("isCopyable", isCopyable)
         add("cellTags", cellTags.isEmpty ? nil : cellTags)
         add("cellButton", cellButton)
+        add("drawing", drawing)
         return members
     }
 }

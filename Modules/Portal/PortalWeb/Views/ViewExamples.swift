@@ -7,15 +7,16 @@ extension Layout {
     static func examples(with menu: Menu) -> [Layout] {
         [
             Layout(
-                assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", banner: "This is a test system.",
+                assetVersion: "1", title: "Topics", content: "<p>None yet.</p>", head: PageHead.examples[0],
+                banner: "This is a test system.",
                 outages: ["Two of three brokers are down."],
                 clustersHref: PlatformPath.admin, notice: "Saved.",
                 setback: Setback(cause: "The name is too long.", culprit: "name"), person: "Ann Lee",
-                isAccount: true, search: "orders", menu: menu.sections(at: .topics, waiting: 2, isAdministrator: true),
-                waitingInAll: 2,
-                crumbs: [PageLink("Home", .home), PageLink("Topics", TopicPath.list, isCurrent: true)]),
+                initials: "AL", isAccount: true, search: "orders",
+                menu: menu.entries(at: .topics, waiting: 2, for: Menu.Viewer(isAdministrator: true)), waitingInAll: 2),
             Layout(
-                assetVersion: "1", title: "Sign in", content: "<h1>Sign in</h1>"),
+                assetVersion: "1", title: "Sign in", content: "<h1>Sign in</h1>", isEdgeToEdge: true,
+                banner: "This is a test system."),
         ]
     }
 }
@@ -75,13 +76,19 @@ extension ReportView {
 }
 
 extension PageHead {
-    package static let examples = [
-        PageHead(
-            heading: "payments.orders", tags: [Tag("personal data", .sensitive)],
+    package static var examples: [PageHead] {
+        var head = PageHead(
+            heading: "payments.orders", tags: [Tag("personal data", .sensitive)], note: "Team payments",
+            beside: MeterBar(0.5).html, choice: Switch.examples[0], controls: PostButton.example.html,
             buttons: [PageLink("Prices", LedgerPath.prices)],
-            mainAction: PageLink("New topic", TopicPath.new), intro: "Every paid order.",
+            mainAction: PageLink("Create topic", TopicPath.new, icon: .plus), intro: "Every paid order.",
+            below: Callout("It is deprecated.").html,
             tabs: [PageLink("Overview", TopicPath.list, isCurrent: true), PageLink("Costs", UsagePath.costs)])
-    ]
+        head.crumbs = [PageLink("Topics", TopicPath.list)]
+        head.siteBanner = "This is a test system."
+        head.views = Switch("Views", [PageLink("All", TopicPath.list, isCurrent: true)])
+        return [head]
+    }
 }
 
 extension Stack {
@@ -94,7 +101,10 @@ extension Refreshing {
 
 extension Tiles {
     package static let examples = [
-        Tiles([Fact(fact: "Cost", figure: "5.00 USD", meaning: "a month", detailsHref: UsagePath.costs)])
+        Tiles([
+            Fact(fact: "Cost", figure: "5.00 USD", meaning: "a month", detailsHref: UsagePath.costs),
+            Fact(fact: "Disk used", figure: "44%", unit: "of 3 TB", drawing: MeterBar(0.44).html),
+        ])
     ]
 }
 
@@ -116,7 +126,7 @@ extension TableView {
     package static let examples = [
         TableView(
             columns: [.text("Topic"), .text("State"), .figure("Size")],
-            rows: [[.init("payments.orders"), .init("", tags: [Tag("idle")], button: .example), .init("4 kB")]],
+            rows: [[.init("payments.orders"), .init("", tags: [Tag("idle")], button: .example), .init("4 kB", drawing: MeterBar(0.1).html)]],
             sum: ["Sum", "", "4 kB"])
     ].compactMap(\.self)
 }

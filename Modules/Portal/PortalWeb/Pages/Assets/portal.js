@@ -1,5 +1,4 @@
-// Pages work without this. With it a form answers while one types and keeps what was typed, and parts of a page stay
-// up to date.
+// Pages work without this. With it a form answers while one types and keeps what was typed.
 
 const read = async (address, options) => {
   const answer = await fetch(address, options)
@@ -94,20 +93,6 @@ for (const form of document.querySelectorAll("form[data-check]")) {
   })
 }
 
-const follow = async () => {
-  const part = document.querySelector("[data-follow]")
-  if (!part) return
-  const fresh = (await read(part.dataset.follow).catch(() => null))?.getElementById(part.id)
-  if (fresh && !fresh.dataset.follow) {
-    part.className = fresh.className
-    part.replaceChildren(...fresh.childNodes)
-    delete part.dataset.follow
-  } else {
-    setTimeout(follow, 1500)
-  }
-}
-follow()
-
 // Puts a button before each block of code, and after each element with `data-copy`. Scripts call it for what they insert.
 const addCopyButtons = root => {
   for (const source of root.querySelectorAll("pre.code, [data-copy]")) {
@@ -116,45 +101,43 @@ const addCopyButtons = root => {
     button.type = "button"
     button.className = isBlock ? "plain copy" : "link copy"
     button.textContent = "Copy"
-    button.addEventListener("click", async () => {
-      // Browsers offer the clipboard only to pages that came by TLS or from this machine.
-      if (navigator.clipboard) {
-        await navigator.clipboard.writeText(source.dataset.copy || source.textContent)
-      } else {
-        getSelection().selectAllChildren(source)
-        document.execCommand("copy")
-      }
-      button.textContent = "Copied"
-      setTimeout(() => { button.textContent = "Copy" }, 2000)
-    })
     if (isBlock) source.tabIndex = 0
     source[isBlock ? "before" : "after"](button)
   }
 }
 addCopyButtons(document)
 
-// Keeps an element with `data-refresh` up to date. It holds still while the user works in it, or has typed or selected text.
-const refresh = (part, shown) => setTimeout(async () => {
-  const isInUse = () => part.querySelector(":focus-visible")
-    || [...part.querySelectorAll("input, textarea")].some(field => field.value !== field.defaultValue && !isTicked(field))
-    || (!getSelection().isCollapsed && getSelection().containsNode(part, true))
-  if (document.hidden || isInUse()) return refresh(part, shown)
-  const fresh = (await read(part.dataset.refresh).catch(() => null))?.getElementById(part.id)
-  part.classList.toggle("stale", !fresh)
-  if (!fresh || isInUse()) return refresh(part, shown)
-  const html = fresh.innerHTML
-  if (html !== shown) {
-    const name = details => details.id || details.querySelector("summary").textContent
-    const open = new Set([...part.querySelectorAll("details[open]")].map(name))
-    part.replaceChildren(...fresh.childNodes)
-    for (const details of part.querySelectorAll("details")) details.open ||= open.has(name(details))
-    addCopyButtons(part)
+document.addEventListener("click", async ({ target: button }) => {
+  if (!button.matches("button.copy")) return
+  const source = button.matches(".link") ? button.previousElementSibling : button.nextElementSibling
+  // Browsers offer the clipboard only to pages that came by TLS or from this machine.
+  if (navigator.clipboard) {
+    await navigator.clipboard.writeText(source.dataset.copy || source.textContent)
+  } else {
+    getSelection().selectAllChildren(source)
+    document.execCommand("copy")
   }
-  if (!fresh.dataset.refresh) return delete part.dataset.refresh
-  Object.assign(part.dataset, fresh.dataset)
-  refresh(part, html)
-}, 1000 * (part.dataset.seconds ?? 5))
-for (const part of document.querySelectorAll("[data-refresh]")) refresh(part)
+  button.textContent = "Copied"
+  setTimeout(() => { button.textContent = "Copy" }, 2000)
+})
+
+// The key / leads to the search, which a narrow window has in its closed menu.
+document.addEventListener("keydown", event => {
+  const search = document.querySelector("#menu [type=search]")
+  if (!search || event.key !== "/" || event.ctrlKey || event.metaKey || event.defaultPrevented) return
+  if (event.target.matches("textarea, select, input:not([type=checkbox], [type=radio])")) return
+  event.preventDefault()
+  if (!search.checkVisibility()) document.getElementById("menu").showPopover()
+  search.focus()
+  search.select()
+})
+
+// A narrow window may have the current tab beyond its edge.
+for (const current of document.querySelectorAll(":is(.tabs, .switch) > [aria-current]")) {
+  const tabs = current.parentElement
+  const { left, width } = current.getBoundingClientRect()
+  tabs.scrollLeft += left + width / 2 - tabs.getBoundingClientRect().left - tabs.clientWidth / 2
+}
 
 // Lets the user fill a long field from a file, which the browser reads. Scripts call it for their fields.
 const addFileChooser = (field, accept, label) => {

@@ -14,7 +14,7 @@ extension AccountPages {
                 let link = try await service.accounts.add(
                     name: visit.values["name"], email: visit.values["email"], by: visit.account)
                 return link.page(
-                    "Account created", to: AccountPath.resetPassword, visit, at: .admin,
+                    "Account created", to: AccountPath.resetPassword, visit, at: .accounts,
                     power: "Anyone with the link can set the password of \(link.email).", back: AccountPath.list)
             },
             .get(AccountPath.person(":account"), showPerson),
@@ -29,7 +29,7 @@ extension AccountPages {
             .post(AccountPath.passwordLink(of: ":account")) { visit in
                 let link = try await service.accounts.makePasswordLink(for: visit.namedAccount(), by: visit.account)
                 return link.page(
-                    "Password reset link", to: AccountPath.resetPassword, visit, at: .admin,
+                    "Password reset link", to: AccountPath.resetPassword, visit, at: .accounts,
                     power: "Anyone with the link can set the password of \(link.email).",
                     back: AccountPath.person(link.email.formEncoded))
             },
@@ -65,7 +65,7 @@ extension AccountPages {
         let addition = Panel(
             "Create account", text: "You get a link with which the person sets a password.",
             [LineForm(csrf: visit.session.csrfToken, href: AccountPath.list, fields: fields, button: "Add")])
-        return .page(AdminTab.accounts.page([list, addition]))
+        return .page(Place.accounts.page([list, addition]))
     }
 
     @Sendable private func showPerson(_ visit: Visit) async throws -> PageAnswer {
@@ -96,8 +96,8 @@ extension AccountPages {
             ? Panel("Manage account", [Callout("Another administrator has to change your own account.")])
             : Panel("Manage account", actions(on: holdings, csrf: csrf))
         let parts = Stack([Stack([teams, tokens, holdings.teamTokensPanel, keys]), actions], as: .two)
-        var page = PageView(head, at: .admin, [orphans.isEmpty ? nil : warning, parts])
-        page.ancestors = [PageView.Place.admin.link, PageLink("Accounts", AccountPath.list)].compactMap(\.self)
+        var page = PageView(head, at: .accounts, [orphans.isEmpty ? nil : warning, parts])
+        page.ancestors = [PageLink("Accounts", AccountPath.list)]
         return .page(page)
     }
 

@@ -59,7 +59,9 @@ struct AccountPages: SubjectPages {
         if door.form.action == AccountPath.signIn, let demo = frame.identity.demo(for: request) {
             door.people = PersonChoice(demo.people, csrf: visitor.csrfToken, next: door.next).html
         }
-        var response = try await frame.response(PageView(door.form.heading, at: .none, door), for: nil, status: status)
+        var page = PageView(door.form.heading, at: .none, door)
+        page.head = nil
+        var response = try await frame.response(page, for: nil, status: status)
         if let cookie = visitor.cookie { response.setCookie(cookie) }
         return response
     }

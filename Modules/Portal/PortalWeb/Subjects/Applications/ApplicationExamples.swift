@@ -17,7 +17,7 @@ extension KeyView {
             trust: "PEM", trustHref: "data:application/x-pem-file,PEM", programFile: ProgramView.examples[0],
             snippets: [.example(to: .write, password: "x7Kq")], nextHref: TopicPath.page("payments.orders"),
             nextText: "Go to payments.orders", key: "x7Kq", properties: "sasl.password=x7Kq",
-            onwardHref: TopicPath.list, queryHref: SQLPath.page
+            queryHref: SQLPath.page
         )
     ]
 }

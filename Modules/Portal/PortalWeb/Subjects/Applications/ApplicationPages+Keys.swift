@@ -29,7 +29,6 @@ struct KeyView: PageContent {
     let key: String
     /// All of `settings`, as a file of properties has them.
     let properties: String
-    let onwardHref: PagePath?
     /// A query on the records that the programs write; nil if they write by a schema, or the platform has no tables.
     var queryHref: PagePath?
 }
@@ -83,8 +82,9 @@ extension ApplicationPages {
             programFile: ProgramView(ready), snippets: snippets, nextHref: topicHref ?? TopicPath.new,
             nextText: topic.map { "Go to \($0)" } ?? "Create a topic for its records",
             key: config["sasl.password"] ?? "",
-            properties: settings.map { "\($0.setting)=\($0.set)" }.joined(separator: "\n"), onwardHref: next,
+            properties: settings.map { "\($0.setting)=\($0.set)" }.joined(separator: "\n"),
             queryHref: queryHref)
-        return .page(PageView(heading, at: awaited == nil ? .applications : .home, view))
+        let head = PageHead(heading: heading, mainAction: next.map { PageLink("Continue", $0) })
+        return .page(PageView(head, at: awaited == nil ? .applications : .home, [view]))
     }
 }

@@ -69,7 +69,7 @@ extension LedgerPages {
             Stack(plans, as: plans.count > 1 ? .columns : .stack),
             version.month >= books.firstOpenMonth ? removal : nil,
         ]
-        return .page(AdminTab.prices.page(action: PageLink("Create plan", LedgerPath.plan.with("month", month)), parts))
+        return .page(Place.prices.page(action: PageLink("Create plan", LedgerPath.plan.with("month", month)), parts))
     }
 
     private func editableBook(_ visit: Visit) async throws -> PriceBook {
@@ -90,14 +90,14 @@ extension LedgerPages {
         }
         var values = plan.formValues(in: book.books.currency)
         values["month"] = "\(month)"
-        return .page(PageView(planForm(values, book, visit), at: .admin))
+        return .page(PageView(planForm(values, book, visit), at: .prices))
     }
 
     @Sendable private func setPlan(_ visit: Visit) async throws -> PageAnswer {
         let book = try await editableBook(visit)
         let form = planForm(visit.values, book, visit)
-        if visit.isPreview { return .page(PageView(form, at: .admin)) }
-        return try await submit(form, at: .admin) {
+        if visit.isPreview { return .page(PageView(form, at: .prices)) }
+        return try await submit(form, at: .prices) {
             let (month, edited) = (try Month.read(visit.values["month"]), visit.values.filled("plan"))
             let name = edited ?? visit.values["name"]
             let plan = try Plan(named: name, visit.values, in: book.books.currency)
@@ -143,14 +143,14 @@ extension LedgerPages {
     @Sendable private func showBooksForm(_ visit: Visit) async throws -> PageAnswer {
         let books = try await editableBook(visit).books
         let values = FormValues("currency=\(books.currency)&mode=\(books.mode.rawValue)")
-        return .page(PageView(booksForm(values, visit), at: .admin))
+        return .page(PageView(booksForm(values, visit), at: .prices))
     }
 
     @Sendable private func setBooks(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkKeepsBooks()
         let form = booksForm(visit.values, visit)
-        if visit.isPreview { return .page(PageView(form, at: .admin)) }
-        return try await submit(form, at: .admin) {
+        if visit.isPreview { return .page(PageView(form, at: .prices)) }
+        return try await submit(form, at: .prices) {
             guard let currency = Currency(visit.values["currency"]) else {
                 throw TenancyRefusal.invalid(field: "currency", "has to be three letters, such as EUR", validValue: "")
             }

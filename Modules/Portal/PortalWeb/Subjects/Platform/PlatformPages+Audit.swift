@@ -41,10 +41,8 @@ extension PlatformPages {
         return .page(try auditPage(visit, [list, older]))
     }
 
-    /// A privacy officer gets it without the other tabs of the administration.
     private func auditPage(_ visit: Visit, _ parts: [(any PageContent)?]) throws -> PageView {
-        let parts = [try environmentChoice(visit)] + parts
-        return visit.account.isPlatformAdmin ? AdminTab.audit.page(parts) : PrivacyTab.audit.page(parts)
+        Place.audit.page([try environmentChoice(visit)] + parts)
     }
 
     private static func auditFilters(_ values: FormValues) -> [FormField] {

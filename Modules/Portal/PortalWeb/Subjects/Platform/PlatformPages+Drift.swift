@@ -23,7 +23,7 @@ extension PlatformPages {
             "The portal derives each application’s ACLs from its team and its grants, and repairs drift within "
                 + "seconds. ACLs that operators have added stay."
         )
-        return .page(AdminTab.accessRules.page([try environmentChoice(visit), intro, list]))
+        return .page(Place.accessRules.page([try environmentChoice(visit), intro, list]))
     }
 
     @Sendable private func repairRules(_ visit: Visit) async throws -> PageAnswer {

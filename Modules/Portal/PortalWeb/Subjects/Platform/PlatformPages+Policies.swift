@@ -37,7 +37,7 @@ extension PlatformPages {
             "The portal can also demand a residency of the topics that are classified as personal data.",
             link: PageLink("Residency of personal data", ResidencyPath.personalData))
         let action = PageLink("Create policy", PlatformPath.newPolicy.inEnvironment(of: visit))
-        return .page(AdminTab.policies.page(action: action, [try environmentChoice(visit), intro, list, personal]))
+        return .page(Place.policies.page(action: action, [try environmentChoice(visit), intro, list, personal]))
     }
 
     /// - Parameter name: nil for a new policy.
@@ -63,7 +63,7 @@ extension PlatformPages {
         if visit.isPreview, name.isEmpty || visit.values.filled("rules") == nil {
             return page(form, of: existing, visit)
         }
-        return try await submit(form, at: .admin) {
+        return try await submit(form, at: .policies) {
             if existing == nil,
                 try await service.platform.policies(in: visit.environment).contains(where: { $0.name == name })
             {
@@ -93,7 +93,7 @@ extension PlatformPages {
                 consequence: "Topics are no longer checked against it.",
                 button: "Delete policy", href: PlatformPath.removePolicy($0).inEnvironment(of: visit), isDanger: true)
         }
-        return .page(PageView(form.heading, at: .admin, Stack([form, removal])))
+        return .page(PageView(form.heading, at: .policies, Stack([form, removal])))
     }
 
     private func policyForm(_ name: String?, _ values: FormValues, _ visit: Visit) -> FormView {

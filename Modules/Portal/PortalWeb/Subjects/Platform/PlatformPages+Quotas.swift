@@ -34,19 +34,19 @@ extension PlatformPages {
         let standard = Callout(
             "New teams begin with this quota: \(QuotaLimit.words(try await service.tenants.defaultQuota())).",
             link: PageLink("Edit default quota", PlatformPath.defaultQuota))
-        return .page(AdminTab.teams.page([standard, list]))
+        return .page(Place.quotas.page([standard, list]))
     }
 
     @Sendable private func showQuota(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
         let team = try await service.tenants.tenant(visit.part("team"), for: visit.account)
-        return .page(PageView(quotaForm(of: team.name, QuotaLimit.values(team.quota), visit), at: .admin))
+        return .page(PageView(quotaForm(of: team.name, QuotaLimit.values(team.quota), visit), at: .quotas))
     }
 
     @Sendable private func setQuota(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
         let team = try visit.part("team")
-        return try await submit(quotaForm(of: team, visit.values, visit), at: .admin) {
+        return try await submit(quotaForm(of: team, visit.values, visit), at: .quotas) {
             try await service.tenants.setQuota(QuotaLimit.quota(visit.values), of: team, by: visit.account)
             return .seeOther(PlatformPath.quotas, .saved)
         }
@@ -55,13 +55,13 @@ extension PlatformPages {
     @Sendable private func showDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
         return .page(
-            PageView(quotaForm(of: nil, QuotaLimit.values(try await service.tenants.defaultQuota()), visit), at: .admin)
+            PageView(quotaForm(of: nil, QuotaLimit.values(try await service.tenants.defaultQuota()), visit), at: .quotas)
         )
     }
 
     @Sendable private func setDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
-        return try await submit(quotaForm(of: nil, visit.values, visit), at: .admin) {
+        return try await submit(quotaForm(of: nil, visit.values, visit), at: .quotas) {
             try await service.tenants.setDefaultQuota(QuotaLimit.quota(visit.values), by: visit.account)
             return .seeOther(PlatformPath.quotas, .saved)
         }

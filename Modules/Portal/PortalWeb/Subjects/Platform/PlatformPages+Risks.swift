@@ -24,7 +24,7 @@ extension PlatformPages {
                 overview($0.value, visit)
             }
         }
-        return .page(AdminTab.risks.page([try environmentChoice(visit), risks, try await important]))
+        return .page(Place.risks.page([try environmentChoice(visit), risks, try await important]))
     }
 
     private func overview(_ report: RiskReport, _ visit: Visit) -> Stack {
@@ -101,7 +101,7 @@ extension PlatformPages {
         let running = try service.environment(visit.environment).health.answeringBrokers
         return .page(
             PageView(
-                head, at: .admin,
+                head, at: .risks,
                 [Self.moreReplicas(of: topic, partitions, on: running), Self.skewAdvice(partitions), list]))
     }
 

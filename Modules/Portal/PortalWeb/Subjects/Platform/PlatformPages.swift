@@ -8,7 +8,7 @@ struct PlatformPages: SubjectPages {
 
     var routes: [PageRoute] { clusterPages + riskPages + quotaPages + policyPages + driftPages + auditPages }
 
-    private var clusterPages: [PageRoute] { [.get(PlatformPath.admin, showCluster)] }
+    private var clusterPages: [PageRoute] { [.get(PagePath("cluster"), showCluster), .get(PlatformPath.admin, showCluster)] }
 
     @Sendable private func showCluster(_ visit: Visit) async throws -> PageAnswer {
         let cluster = try await service.platform.cluster(visit.environment, for: visit.account)
@@ -18,7 +18,7 @@ struct PlatformPages: SubjectPages {
         ])
         let source = PlatformPath.admin.inEnvironment(of: visit)
         let part = Refreshing(id: "cluster", from: source, everySeconds: cluster.findings == nil ? 3 : 10, parts)
-        return .page(AdminTab.clusters.page([part]))
+        return .page(PageView(PageHead(heading: "Cluster"), at: .cluster, [part]))
     }
 }
 

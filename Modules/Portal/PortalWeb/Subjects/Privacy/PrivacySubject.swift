@@ -25,15 +25,13 @@ enum PrivacyPath {
 
 /// A tab of the pages for privacy officers.
 enum PrivacyTab: String, CaseIterable, Sendable {
-    case requests = "Requests"
+    case requests = "Privacy requests"
     case erasures = "Erasures"
-    case audit = "Audit log"
 
     var path: PagePath {
         switch self {
         case .requests: PrivacyPath.list
         case .erasures: ErasurePath.list
-        case .audit: PlatformPath.auditLog
         }
     }
 

@@ -208,7 +208,8 @@ struct RequestPages: SubjectPages {
                 view.actions[index].fields.append(wait)
             }
         }
-        return .page(PageView(request.sentence, at: .requests, view))
+        let state = Tag(request.state.word, request.state == .open ? .warning : .neutral)
+        return .page(PageView(PageHead(heading: request.sentence, tags: [state]), at: .requests, [view]))
     }
 
     private func lines(of request: ApprovalRequest) -> [RequestPage.Line] {

@@ -30,12 +30,12 @@ struct ResidencyPages: SubjectPages {
             text: "\(Words.count(Int64(rule.breakingCount), "topic")) got no such residency in the portal. "
                 + "They stay as they are until their teams set one.",
             table: TableView(columns: [.text("Topic"), .text("Environment")], rows: rows))
-        return .page(PageView(form.heading, at: .admin, Stack([form, rows.isEmpty ? nil : breaking])))
+        return .page(PageView(form.heading, at: .policies, Stack([form, rows.isEmpty ? nil : breaking])))
     }
 
     @Sendable private func setPersonalDataRule(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
-        return try await submit(personalDataForm(visit.values, visit), at: .admin) {
+        return try await submit(personalDataForm(visit.values, visit), at: .policies) {
             try await service.residency.setPersonalDataRule(visit.values["residency"], by: visit.account)
             return .seeOther(ResidencyPath.personalData, .saved)
         }

@@ -22,7 +22,7 @@ extension TenantAPI {
         }
         .offered(on: TenantPath.freeName(":team"), by: "tenant free")
         Route(TenantEndpoints.accessRules) { try await accessRules($0, repairs: false) }.offered(
-            on: AdminTab.accessRules.path, by: "tenant rules")
+            on: PlatformPath.accessRules, by: "tenant rules")
         Route(TenantEndpoints.repairAccessRules) { try await accessRules($0, repairs: true) }.offered(
             on: PlatformPath.repairRules(of: ":team"), by: "tenant rules")
     }

@@ -51,7 +51,7 @@ struct TenantAPI: SubjectAPI {
         Route(TenantEndpoints.defaultQuota) { call in
             OK(Quota(try await service.tenants.defaultQuota() ?? TenantQuota()))
         }
-        .offered(on: AdminTab.teams.path, by: "tenant default-quota")
+        .offered(on: PlatformPath.quotas, by: "tenant default-quota")
         Route(TenantEndpoints.setDefaultQuota) { call, quota in
             try await service.tenants.setDefaultQuota(TenantQuota(quota), by: call.account)
             return Done()

@@ -13,7 +13,7 @@ enum CommunitySubject {
         indexedMembers: ["account", "activeAt", "draft", "key", "pinnedAt", "post", "startsAt", "state", "type"],
         // A reply has no title, so its words rank as those of a post's body do.
         searchedMembers: [Post.kind: ["title", "body", "place"], PostReply.kind: ["title", "body"]],
-        after: PatternsSubject.definition, menu: [MenuEntry(.community, after: .patterns)],
+        after: PatternsSubject.definition, menu: [MenuEntry(.community, before: .patterns)],
         errands: [
             ("Ask a question", "Post it about a product or topic, and its owners are notified.", CommunityPath.page)
         ],

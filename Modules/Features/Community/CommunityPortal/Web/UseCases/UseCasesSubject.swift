@@ -9,7 +9,7 @@ enum UseCasesSubject {
     static let definition = Subject(
         api: UseCaseAPI.self, pages: UseCasePages.self,
         indexedMembers: ["tenant"],
-        after: ContractsSubject.definition, menu: [MenuEntry(.useCases, before: .costs)],
+        after: ContractsSubject.definition, menu: [MenuEntry(.useCases, before: .prices)],
         forTeamTokens: [
             UseCaseEndpoints.useCases.operation, UseCaseEndpoints.useCase.operation,
             UseCaseEndpoints.createUseCase.operation, UseCaseEndpoints.updateUseCase.operation,

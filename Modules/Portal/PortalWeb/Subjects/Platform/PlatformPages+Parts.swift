@@ -3,41 +3,6 @@
 internal import PortalAPI
 internal import PortalService
 
-/// A tab of the pages for platform administrators.
-enum AdminTab: String, CaseIterable, Sendable {
-    case clusters = "Clusters"
-    case risks = "Risks"
-    case teams = "Teams and quotas"
-    case accounts = "Accounts"
-    case policies = "Policies"
-    case accessRules = "ACLs"
-    case prices = "Prices"
-    case costCentres = "Cost centres"
-    case audit = "Audit log"
-
-    var path: PagePath {
-        switch self {
-        case .clusters: PlatformPath.admin
-        case .risks: PlatformPath.risks
-        case .teams: PlatformPath.quotas
-        case .accounts: AccountPath.list
-        case .policies: PlatformPath.policies
-        case .accessRules: PlatformPath.accessRules
-        case .prices: LedgerPath.priceBook
-        case .costCentres: PagePath("admin", "cost-centres")
-        case .audit: PlatformPath.auditLog
-        }
-    }
-
-    /// The tab's page. The caller checks that the account is a platform administrator.
-    func page(action: PageLink? = nil, _ parts: [(any PageContent)?]) -> PageView {
-        let head = PageHead(
-            heading: "Administration", mainAction: action,
-            tabs: Self.allCases.map { PageLink($0.rawValue, $0.path, isCurrent: $0 == self) })
-        return PageView(head, at: .admin, parts)
-    }
-}
-
 extension PlatformPages {
     /// A link to the page in each environment, with the state of its cluster; nil if there is only one.
     func environmentChoice(_ visit: Visit) throws -> Tiles? {
