@@ -13,10 +13,12 @@ struct PageFile: Sendable {
     static func all(of subjects: [Subject]) -> [PageFile] {
         let shared = [
             PackageResources.tokens_css, PackageResources.portal_css, PackageResources.forms_css,
-            PackageResources.parts_css, PackageResources.shell_css, PackageResources.subjects_css, PackageResources.chart_css,
+            PackageResources.parts_css, PackageResources.shell_css, PackageResources.subjects_css,
+            PackageResources.chart_css,
         ]
         let styles = Array((shared + subjects.flatMap(\.styles)).joined())
-        let scripts = subjects.flatMap(\.scripts).reduce(into: PackageResources.portal_js + PackageResources.refresh_js) {
+        let scripts = subjects.flatMap(\.scripts).reduce(into: PackageResources.portal_js + PackageResources.refresh_js)
+        {
             $0 += Array("{\n".utf8) + $1 + Array("}\n".utf8)
         }
         return [

@@ -20,7 +20,8 @@ struct SiteMap: Sendable {
     /// The pages above `page`, from the first page of its place down.
     func crumbs(to page: PageView, at path: PagePath, in environment: String?) -> [PageLink] {
         let steps = path.steps
-        var ancestors = page.ancestors ?? steps.indices.dropFirst().compactMap { link(to: steps[..<$0], in: environment) }
+        var ancestors =
+            page.ancestors ?? steps.indices.dropFirst().compactMap { link(to: steps[..<$0], in: environment) }
         // The heading of a page with tabs names what the tabs belong to.
         if let head = page.head, !head.tabs.isEmpty, ancestors.last?.label == head.heading { ancestors.removeLast() }
         if ancestors.isEmpty, let first = page.place.link, !page.isFirstOfItsPlace(at: path) { return [first] }

@@ -126,7 +126,12 @@ extension TableView {
     package static let examples = [
         TableView(
             columns: [.text("Topic"), .text("State"), .figure("Size")],
-            rows: [[.init("payments.orders"), .init("", tags: [Tag("idle")], button: .example), .init("4 kB", drawing: MeterBar(0.1).html)]],
+            rows: [
+                [
+                    .init("payments.orders"), .init("", tags: [Tag("idle")], button: .example),
+                    .init("4 kB", drawing: MeterBar(0.1).html),
+                ]
+            ],
             sum: ["Sum", "", "4 kB"])
     ].compactMap(\.self)
 }

@@ -55,7 +55,8 @@ extension PlatformPages {
     @Sendable private func showDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
         return .page(
-            PageView(quotaForm(of: nil, QuotaLimit.values(try await service.tenants.defaultQuota()), visit), at: .quotas)
+            PageView(
+                quotaForm(of: nil, QuotaLimit.values(try await service.tenants.defaultQuota()), visit), at: .quotas)
         )
     }
 

@@ -8,7 +8,9 @@ struct PlatformPages: SubjectPages {
 
     var routes: [PageRoute] { clusterPages + riskPages + quotaPages + policyPages + driftPages + auditPages }
 
-    private var clusterPages: [PageRoute] { [.get(PagePath("cluster"), showCluster), .get(PlatformPath.admin, showCluster)] }
+    private var clusterPages: [PageRoute] {
+        [.get(PagePath("cluster"), showCluster), .get(PlatformPath.admin, showCluster)]
+    }
 
     @Sendable private func showCluster(_ visit: Visit) async throws -> PageAnswer {
         let cluster = try await service.platform.cluster(visit.environment, for: visit.account)
