@@ -413,6 +413,7 @@ let portal: [Target] = [
     cModule("CMarkdown", links: ["cmark-gfm", "cmark-gfm-extensions"]),
     cModule("CPatterns", links: []),
     module("Markdown", .on, ["CMarkdown"]),
+    module("GraphLayout", .on, []),
     module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
     module(
         "UsageStore", .off,
@@ -443,7 +444,8 @@ let portal: [Target] = [
             "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger",
             "SchemaRegistry", "DataContracts", "TextFiles", "Transport", "HTTPRouting", "Markdown", "Telemetry",
             "MyelinClient", "RecordSearch", "ClusterSecurity", "RowStore", "UsageStore", "PortalAPI", "PortalService",
-            "DequeModule", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore", "OrderedCollections",
+            "GraphLayout", "DequeModule", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore",
+            "OrderedCollections",
         ],
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates",

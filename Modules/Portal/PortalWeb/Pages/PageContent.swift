@@ -18,7 +18,7 @@ package struct PageExample: Sendable {
     static let shared: [any PageContent.Type] = [
         Trouble.self, FormView.self, ReportView.self, PageHead.self, Stack.self, Refreshing.self,
         Panel.self, Tiles.self, TableView.self, ListView.self, Properties.self, Callout.self, CodeBlock.self,
-        ActionView.self, PostButton.self, Prose.self, Pager.self,
+        ActionView.self, PostButton.self, Prose.self, Pager.self, FlowMap.self,
         Chart.self, Sparkline.self, PeriodSwitch.self,
         Switch.self, MeterBar.self, AttentionList.self, EmptyState.self,
     ]

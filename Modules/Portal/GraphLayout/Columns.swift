@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The fourth step of a layout: the place of each layer, taken as a column, and the route of each edge.
+///
+/// Inside a column, an edge stays in the room of its own slot. It bends between the columns, where no node is.
+struct Columns {
+    private struct Column {
+        /// How far its nodes and labels reach to the left and to the right of its axis.
+        var before = 0.0, after = 0.0
+        var axis = 0.0
+        /// How far its line of columns is moved down.
+        var shift = 0.0
+        /// The links that leave it, from the top down.
+        var links: [Int] = []
+
+        var left: Double { axis - before }
+        var right: Double { axis + after }
+    }
+
+    /// The links that lead from the end of one line of columns to the start of the next.
+    private struct Wrap {
+        let right, gutter, linkGap: Double
+    }
+
+    private static let turnRadius = 22.0
+    private static let wrapBreadthMax = 72.0
+
+    private let graph: LayeredGraph
+    private let alignment: Alignment
+    private let footprints: [Footprint]
+    private var columns: [Column]
+    /// By the last column of a line.
+    private var wraps: [Int: Wrap] = [:]
+    /// By slot, where its links may begin to bend, and where the links that reach it must have ended their bend.
+    private var exits: [Double] = [], entries: [Double] = []
+
+    init(_ graph: LayeredGraph, _ alignment: Alignment, footprints: [Footprint], style: LayoutStyle) {
+        self.graph = graph
+        self.alignment = alignment
+        self.footprints = footprints
+        columns = graph.layers.map { _ in Column() }
+        for (node, footprint) in footprints.enumerated() {
+            let layer = graph.layerOf[node]
+            columns[layer].before = max(columns[layer].before, footprint.width / 2 + footprint.left + indent(of: node))
+            columns[layer].after = max(columns[layer].after, footprint.width / 2 + footprint.right - indent(of: node))
+        }
+        for link in graph.links.indices.sorted(by: { startHeight(of: $0) < startHeight(of: $1) }) {
+            columns[graph.layerOf[graph.links[link].from]].links.append(link)
+        }
+        place(lines(style: style), style: style)
+        widenBends()
+    }
+
+    func centre(of slot: Int) -> Point {
+        let column = columns[graph.layerOf[slot]]
+        return Point(column.axis - indent(of: slot), alignment.height(of: slot) + column.shift)
+    }
+
+    /// From the edge's node in the earlier layer to the one in the later layer.
+    func route(ofEdge edge: Int) -> EdgePath {
+        let path = graph.paths[edge]
+        let (first, last) = (graph.links[path.lowerBound].from, graph.links[path.upperBound - 1].to)
+        let (startPort, endPort) = (alignment.startPorts[path.lowerBound], alignment.endPorts[path.upperBound - 1])
+        var route = EdgePath(
+            from: Point(centre(of: first).x + footprints[first].reach(at: startPort), centre(of: first).y + startPort),
+            to: Point(centre(of: last).x - footprints[last].reach(at: endPort), centre(of: last).y + endPort))
+        for index in path {
+            let link = graph.links[index]
+            let layer = graph.layerOf[link.from]
+            let start = Point(exits[link.from], startHeight(of: index) + columns[layer].shift)
+            let end = Point(entries[link.to], endHeight(of: index) + columns[layer + 1].shift)
+            guard let wrap = wraps[layer], let rank = columns[layer].links.firstIndex(of: index) else {
+                route.bend(from: start, to: end)
+                continue
+            }
+            // The highest link is the outermost in the turn to the right and the innermost in the turn to the left.
+            let outward = Double(columns[layer].links.count - 1 - rank) * wrap.linkGap
+            let (right, gutter) = (wrap.right + outward, wrap.gutter + outward)
+            let left = -2 * Self.turnRadius - Double(rank) * wrap.linkGap
+            let corners = [Point(right, start.y), Point(right, gutter), Point(left, gutter), Point(left, end.y)]
+            route.turn(along: [start] + corners + [end], radius: Self.turnRadius)
+        }
+        return route
+    }
+
+    /// How far a node's centre is left of its column's axis, so that the shape and the label together are centred.
+    private func indent(of slot: Int) -> Double {
+        graph.isLane(slot) ? 0 : (footprints[slot].right - footprints[slot].left) / 2
+    }
+
+    private func startHeight(of link: Int) -> Double {
+        alignment.height(of: graph.links[link].from) + alignment.startPorts[link]
+    }
+
+    private func endHeight(of link: Int) -> Double {
+        alignment.height(of: graph.links[link].to) + alignment.endPorts[link]
+    }
+
+    private func width(of line: Range<Int>, gap: Double) -> Double {
+        columns[line].reduce(-gap) { $0 + $1.before + $1.after + gap }
+    }
+
+    /// The columns of each line.
+    private func lines(style: LayoutStyle) -> [Range<Int>] {
+        let gap = style.layerGaps.lowerBound
+        guard width(of: columns.indices, gap: gap) > style.lengthMax else { return [columns.indices] }
+        var lines = [0..<1]
+        for column in columns.indices.dropFirst() {
+            let longer = lines[lines.count - 1].lowerBound..<column + 1
+            if width(of: longer, gap: gap) <= style.length - 4 * Self.turnRadius {
+                lines[lines.count - 1] = longer
+            } else {
+                lines.append(column..<column + 1)
+            }
+        }
+        return lines
+    }
+
+    private mutating func place(_ lines: [Range<Int>], style: LayoutStyle) {
+        let length = lines.count > 1 ? style.length - 4 * Self.turnRadius : style.length
+        var top = 0.0
+        for line in lines {
+            let slots = graph.layers[line].joined()
+            let highest = slots.map { alignment.height(of: $0) - alignment.extents[$0].above }.min() ?? 0
+            let lowest = slots.map { alignment.height(of: $0) + alignment.extents[$0].below }.max() ?? 0
+            // The steeper the links of a gap are, the more of the spare length it gets.
+            let weights = line.dropLast().map { column in
+                let drop = columns[column].links.map { abs(startHeight(of: $0) - endHeight(of: $0)) }.max() ?? 0
+                return (drop + 20).squareRoot()
+            }
+            let spare = max(0, length - width(of: line, gap: style.layerGaps.lowerBound)) / weights.reduce(0, +)
+            var left = 0.0
+            for (column, weight) in zip(line, weights + [0]) {
+                columns[column].axis = left + columns[column].before
+                columns[column].shift = top - highest
+                left = columns[column].right + style.layerGaps.clamping(style.layerGaps.lowerBound + spare * weight)
+            }
+            let last = columns[line.upperBound - 1]
+            let linkGap = min(Alignment.clearance, Self.wrapBreadthMax / Double(max(1, last.links.count)))
+            let wrap = Wrap(
+                right: last.right + 2 * Self.turnRadius, gutter: top + lowest - highest + Self.turnRadius,
+                linkGap: linkGap)
+            wraps[line.upperBound - 1] = wrap
+            top = wrap.gutter + Double(last.links.count - 1) * linkGap + Self.turnRadius
+        }
+    }
+
+    /// Lets the bends reach into the columns as far as the slots have room, which makes them gentler.
+    private mutating func widenBends() {
+        exits = graph.layerOf.indices.map { centre(of: $0).x + (graph.isLane($0) ? 0 : footprints[$0].width / 2) }
+        entries = graph.layerOf.indices.map { centre(of: $0).x - (graph.isLane($0) ? 0 : footprints[$0].width / 2) }
+        for (index, link) in graph.links.enumerated() {
+            let layer = graph.layerOf[link.from]
+            let (right, left) = (columns[layer].right, columns[layer + 1].left)
+            let gap = wraps[layer] == nil ? left - right : 0
+            let drop = endHeight(of: index) - startHeight(of: index)
+            let out = lead(in: link.from, port: alignment.startPorts[index], drop: drop, gap: gap)
+            let into = lead(in: link.to, port: alignment.endPorts[index], drop: -drop, gap: gap)
+            exits[link.from] = max(exits[link.from], right - out)
+            entries[link.to] = min(entries[link.to], left + into)
+        }
+    }
+
+    /// How far inside the slot's column a bend may begin, if it then falls by `drop` across a gap between columns.
+    private func lead(in slot: Int, port: Double, drop: Double, gap: Double) -> Double {
+        let room = max(0, room(of: slot, isDownward: drop > 0) - (drop > 0 ? port : -port))
+        guard gap > 0 else { return 0 }
+        guard room < abs(drop) else { return .infinity }
+        // At parameter t, a bend has fallen by less than 3t² of its drop, and has covered this share of its length.
+        let t = (room / (3 * abs(drop))).squareRoot()
+        let share = 1.5 * t * (1 - t) + t * t * t
+        return gap * share / (1 - share)
+    }
+
+    /// How far an edge may leave the slot's height inside its column.
+    private func room(of slot: Int, isDownward: Bool) -> Double {
+        if isDownward, !graph.isLane(slot), footprints[slot].bottom > 0 {
+            return footprints[slot].height / 2 - Alignment.clearance / 3
+        }
+        let (slots, rank) = (graph.layers[graph.layerOf[slot]], graph.ranks[slot] + (isDownward ? 1 : -1))
+        guard slots.indices.contains(rank) else { return .infinity }
+        let other = alignment.extents[slots[rank]]
+        let distance = abs(alignment.height(of: slots[rank]) - alignment.height(of: slot))
+        return distance - (isDownward ? other.above : other.below) - Alignment.clearance
+    }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A directed graph to lay out. It has sizes but no weights, so a change of traffic cannot move anything.
+package struct Graph: Sendable {
+    package struct Node: Sendable {
+        /// Unique. It decides every tie, so the order of the input does not matter.
+        package let id: String
+        package let footprint: Footprint
+        /// Whether the node belongs in the last layer if no edge leaves it.
+        package let isConsumer: Bool
+
+        package init(id: String, footprint: Footprint, isConsumer: Bool = false) {
+            self.id = id
+            self.footprint = footprint
+            self.isConsumer = isConsumer
+        }
+    }
+
+    /// Its ends are positions in `nodes`.
+    package struct Edge: Hashable, Sendable {
+        package let from, to: Int
+
+        package init(from: Int, to: Int) {
+            self.from = from
+            self.to = to
+        }
+    }
+
+    /// A set of nodes fits into one machine word.
+    package static let nodeCountMax = 64
+
+    package let nodes: [Node]
+    /// Each at most once. Cycles and self-loops are allowed.
+    package let edges: [Edge]
+
+    package init(nodes: [Node], edges: [Edge]) {
+        precondition(nodes.count <= Self.nodeCountMax, "a graph of \(nodes.count) nodes is too large to lay out")
+        self.nodes = nodes
+        self.edges = edges
+    }
+}
+
+/// The room that a node takes, in pixels: a rounded rectangle at which edges end, and margins that edges avoid.
+package struct Footprint: Sendable {
+    package var width, height, cornerRadius: Double
+    /// For labels outside the shape. A margin must not lie on a side at which an edge ends, unless it is also below.
+    package var left = 0.0, top = 0.0, right = 0.0, bottom = 0.0
+
+    package init(width: Double, height: Double, cornerRadius: Double) {
+        self.width = width
+        self.height = height
+        self.cornerRadius = cornerRadius
+    }
+
+    var transposed: Footprint {
+        var other = Footprint(width: height, height: width, cornerRadius: cornerRadius)
+        (other.left, other.top, other.right, other.bottom) = (top, left, bottom, right)
+        return other
+    }
+
+    /// How far from the shape's centre its outline is, at `offset` above or below the centre.
+    func reach(at offset: Double) -> Double {
+        let intoCorner = min(cornerRadius, max(0, abs(offset) - (height / 2 - cornerRadius)))
+        return width / 2 - cornerRadius + (cornerRadius * cornerRadius - intoCorner * intoCorner).squareRoot()
+    }
+}
+
+/// The direction and the distances of a layout, in pixels.
+package struct LayoutStyle: Sendable {
+    /// From left to right, for a card that is about 1,200 pixels wide.
+    package static let across = LayoutStyle(
+        isTopDown: false, layerSizeMax: 12, packedLayerCountMax: 6, layerGaps: 44...170, nodeGap: 14, portGap: 7,
+        lanesBreadthMax: 220, length: 1_150, lengthMax: 1_440)
+    /// From the top down, for a phone.
+    package static let down = LayoutStyle(
+        isTopDown: true, layerSizeMax: 2, packedLayerCountMax: .max, layerGaps: 44...44, nodeGap: 12, portGap: 20,
+        lanesBreadthMax: 64, length: .infinity, lengthMax: .infinity)
+
+    let isTopDown: Bool
+    /// A layer with more nodes is split.
+    let layerSizeMax: Int
+    /// Unconnected parts follow each other only within so many layers. Beyond that they lie side by side.
+    let packedLayerCountMax: Int
+    let layerGaps: ClosedRange<Double>
+    let nodeGap: Double
+    /// Between two edges on one side of a node, if the side is long enough.
+    let portGap: Double
+    /// The lanes of a layer move closer together to stay within this.
+    let lanesBreadthMax: Double
+    /// The gaps between the layers grow until the layout is this long.
+    let length: Double
+    /// A longer layout is wrapped, like a line of text.
+    let lengthMax: Double
+}
