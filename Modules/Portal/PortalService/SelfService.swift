@@ -15,6 +15,7 @@ package final class SelfService: Sendable {
     package let accounts: AccountService
     package let applications: ApplicationService
     package let batches: BatchService
+    package let clusters: ClusterService
     package let completeness: CompletenessService
     package let contracts: ContractService
     package let derivedProtection: DerivedProtectionService
@@ -79,6 +80,7 @@ package final class SelfService: Sendable {
         accounts = AccountService(
             context: context,
             state: .init(signInRules: signInRules, registration: registration, passwords: passwords))
+        clusters = ClusterService(context: context)
         erasure = ErasureService(context: context, memory: ErasureMemory())
         grants = GrantService(context: context)
         derivedProtection = DerivedProtectionService(context: context)

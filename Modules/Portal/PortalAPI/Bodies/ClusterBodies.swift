@@ -35,6 +35,8 @@ package struct ClusterView: APIBody {
     /// The worst first; absent until the doctor has finished once.
     package var findings: [FindingView]?
     package var examinedAt: Moment?
+    /// The doctor's checks that have passed, and those that could not run. Absent like `findings`.
+    package var passedChecks, unknownChecks: [String]?
 
     package init(
         health: HealthView, brokers: [BrokerView], controllers: [ControllerView], topicCount: Int, partitionCount: Int,
@@ -46,9 +48,14 @@ package struct ClusterView: APIBody {
         (self.findings, self.examinedAt) = (findings, examinedAt)
     }
 
-    package static let example = ClusterView(
-        health: .example, brokers: [.example], controllers: [.example], topicCount: 40, partitionCount: 240,
-        underReplicatedCount: 80, offlineCount: 0, findings: [.example], examinedAt: .example)
+    package static let example = {
+        var view = ClusterView(
+            health: .example, brokers: [.example], controllers: [.example], topicCount: 40, partitionCount: 240,
+            underReplicatedCount: 80, offlineCount: 0, findings: [.example], examinedAt: .example)
+        view.passedChecks = ["quorum"]
+        view.unknownChecks = ["disk-space"]
+        return view
+    }()
     package static let schemaName = "Cluster"
 }
 
@@ -65,6 +72,8 @@ package struct BrokerView: APIBody {
     package var startedAt: Moment?
     /// Absent unless the broker is unfit.
     package var unfitReason: String?
+    /// Each is absent while it is unknown. The CPU's share is of the processors that the broker may use.
+    package var cpuPercent, diskUsedPercent, bytesInPerSecond, bytesOutPerSecond: Double?
 
     package init(
         id: Int, state: State, address: String, rack: String, version: String, leaderCount: Int, replicaCount: Int,
@@ -77,10 +86,17 @@ package struct BrokerView: APIBody {
         self.unfitReason = unfitReason
     }
 
-    package static let example = BrokerView(
-        id: 1, state: .running, address: "broker-1:9190", rack: "a", version: "0.1.0", leaderCount: 80,
-        replicaCount: 240, inSyncCount: 240, storedBytes: 1 << 30, freeBytes: 1 << 40, startedAt: .example,
-        unfitReason: "disk_slow")
+    package static let example = {
+        var view = BrokerView(
+            id: 1, state: .running, address: "broker-1:9190", rack: "a", version: "0.1.0", leaderCount: 80,
+            replicaCount: 240, inSyncCount: 240, storedBytes: 1 << 30, freeBytes: 1 << 40, startedAt: .example,
+            unfitReason: "disk_slow")
+        view.cpuPercent = 38
+        view.diskUsedPercent = 52
+        view.bytesInPerSecond = 161_000
+        view.bytesOutPerSecond = 421_000
+        return view
+    }()
     package static let schemaName = "Broker"
 }
 
@@ -92,27 +108,47 @@ package struct ControllerView: APIBody {
     package var address: String
     /// The records of the metadata log that it lacks.
     package var lag: Int64?
+    /// False for an observer, which does not count in the quorum.
+    package var isVoter: Bool
+    /// Only the active controller has it.
+    package var epoch: Int64?
+    /// Absent unless the controller is unfit.
+    package var unfitReason: String?
 
-    package init(id: Int, state: State, address: String, lag: Int64?) {
+    package init(
+        id: Int, state: State, address: String, lag: Int64?, isVoter: Bool, epoch: Int64?, unfitReason: String?
+    ) {
         (self.id, self.state, self.address, self.lag) = (id, state, address, lag)
+        (self.isVoter, self.epoch, self.unfitReason) = (isVoter, epoch, unfitReason)
     }
 
-    package static let example = ControllerView(id: 101, state: .active, address: "controller-1:9191", lag: 0)
+    package static let example = ControllerView(
+        id: 101, state: .active, address: "controller-1:9191", lag: 0, isVoter: true, epoch: 14,
+        unfitReason: "disk_slow")
     package static let schemaName = "Controller"
 }
 
 package struct FindingView: APIBody {
     /// `severity` is `info`, `warning`, `error` or `critical`.
     package var check, severity, subject, summary, remedy, command: String
+    /// Whether it says that something was not checked, and not that something is wrong.
+    package var isUnknown: Bool
+    package var isAcknowledged: Bool
+    /// The `check` and the `subject` of the finding that this one is an effect of, with a space between them.
+    package var cause: String?
 
-    package init(check: String, severity: String, subject: String, summary: String, remedy: String, command: String) {
+    package init(
+        check: String, severity: String, subject: String, summary: String, remedy: String, command: String,
+        isUnknown: Bool = false, isAcknowledged: Bool = false, cause: String? = nil
+    ) {
         (self.check, self.severity, self.subject) = (check, severity, subject)
         (self.summary, self.remedy, self.command) = (summary, remedy, command)
+        (self.isUnknown, self.isAcknowledged, self.cause) = (isUnknown, isAcknowledged, cause)
     }
 
     package static let example = FindingView(
         check: "fenced-brokers", severity: "warning", subject: "broker 2", summary: "Broker 2 is fenced.",
-        remedy: "Start it.", command: "myelin cluster brokers")
+        remedy: "Start it.", command: "myelin cluster brokers", cause: "disk-space broker 2")
     package static let schemaName = "Finding"
 }
 

@@ -5,6 +5,9 @@ package enum PlatformEndpoints {
         .get, "health", "Whether each environment is healthy", .account)
     package static let cluster = Endpoint<NoContent, ClusterView>(
         .get, "cluster", "Brokers, controllers and what the doctor finds", .platformAdmin, query: [.environment])
+    package static let clusterHistory = Endpoint<NoContent, ClusterFigures>(
+        .get, "cluster/history", "Throughput, latency, partitions, disks and lag over time", .platformAdmin,
+        query: [.environment, .historyPeriod])
     package static let risks = Endpoint<NoContent, List<RiskView>>(
         .get, "risks", "What may go wrong with topics", .platformAdmin, query: [.environment, .riskKind] + .paging)
     package static let importantTopics = Endpoint<NoContent, List<ImportantTopic>>(
@@ -26,6 +29,7 @@ package enum PlatformEndpoints {
 
 extension Parameter {
     package static let riskKind = Parameter("kind", RiskView.Kind.self, meaning: "Only risks of this kind")
+    package static let historyPeriod = Parameter("period", HistoryPeriod.self, meaning: "How far back; absent: 1h")
     package static let importance = Parameter(
         "by", ImportantTopic.Order.self, meaning: "The order; absent: readers")
 }

@@ -23,6 +23,7 @@ package final class ClusterEnvironment: Sendable {
     let registryCopy: RegistryCopy
     let usage: UsageFollower
     let monitor: HealthMonitor
+    let memory: ClusterMemory
     let surveys = Surveys()
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
@@ -54,6 +55,7 @@ package final class ClusterEnvironment: Sendable {
         name = settings.name
         self.clock = clock
         monitor = HealthMonitor(environment: name, clock: clock)
+        memory = ClusterMemory(historyPath: "\(dataDirectory)/history-\(name.formEncoded).bin")
         clientTrust = settings.clientTrust
         clientTimeoutMilliseconds = settings.clientTimeoutMilliseconds
         bootstrapName = settings.bootstrapName.map { $0.contains(":") ? "[\($0)]" : $0 }

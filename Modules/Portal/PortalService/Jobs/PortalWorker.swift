@@ -20,7 +20,7 @@ package struct PortalWorker: Sendable {
 
     package init(service: SelfService) { self.service = service }
 
-    /// Works until the task is cancelled, and then closes the files of the usage and deletes those of queries.
+    /// Works until the task is cancelled, and then saves the clusters' histories and closes the files of the usage.
     package func run(_ jobs: [Job]) async {
         await service.usage.sources.start()
         await withDiscardingTaskGroup { group in
@@ -31,7 +31,10 @@ package struct PortalWorker: Sendable {
                 }
             }
         }
-        for environment in service.environments { try? await environment.usage.close() }
+        for environment in service.environments {
+            environment.memory.saveHistory(logger: service.logger)
+            try? await environment.usage.close()
+        }
         try? await service.usage.sources.close()
     }
 

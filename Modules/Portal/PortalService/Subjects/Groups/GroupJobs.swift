@@ -9,6 +9,7 @@ extension Job {
     package static let groups = Job("consumer groups", seconds: 5, in: .eachEnvironment) { worker, environment in
         { _ in
             try await environment.groups.readAll()
+            await environment.groups.memory.findWorstLag(at: worker.clock.now)
             try await worker.noteStalls(in: environment)
             // Each hundred groups add a second, so that the cluster's work for the portal hardly grows with them.
             return .seconds(min(await environment.groups.memory.count / 100, 50))

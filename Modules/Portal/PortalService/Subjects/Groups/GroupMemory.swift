@@ -13,6 +13,8 @@ actor GroupMemory {
     private var claimed: [String: Set<String>] = [:]
     /// The number of groups that the brokers left out of the last listing as less active.
     private(set) var leftOutCount: Int64 = 0
+    /// The longest lag in milliseconds of a group with members; nil if that of one is unknown.
+    private(set) var worstLag: Surveyed<Int64>?
 
     var names: [String] { Array(groups.keys) }
     var count: Int { groups.count }
@@ -45,6 +47,12 @@ actor GroupMemory {
         self.leftOutCount = leftOutCount
         guard leftOutCount > 0 else { return }
         forget(groups.values.filter { $0.members.isEmpty && !listed.contains($0.name) }.map(\.name))
+    }
+
+    func findWorstLag(at now: Timestamp) {
+        let active = groups.values.lazy.filter { !$0.members.isEmpty }
+        worstLag =
+            active.contains { $0.isStale } ? nil : Surveyed(value: active.map(\.lagMilliseconds).max() ?? 0, at: now)
     }
 
     func noteSilence(of names: [String]) { for name in names { groups[name]?.isStale = true } }

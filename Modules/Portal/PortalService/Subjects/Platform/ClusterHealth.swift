@@ -25,6 +25,10 @@ package struct ClusterHealth: Sendable {
     /// What a topic's partitions lack; nil if every replica is in sync, or if no broker `answers`.
     package func impairment(of topic: String) -> TopicHealth? { impairedTopics[topic] }
 
+    /// The partitions that lack a replica, the offline ones included.
+    package var impairedCount: Int { impairedTopics.values.reduce(0) { $0 + $1.underReplicatedCount } }
+    package var offlineCount: Int { impairedTopics.values.reduce(0) { $0 + $1.offlineCount } }
+
     /// Ascending by id.
     package var answeringBrokers: [Int] {
         let silent = info.silentBrokers

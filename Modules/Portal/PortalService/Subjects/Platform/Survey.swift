@@ -12,7 +12,8 @@ package struct Surveyed<Value: Sendable>: Sendable {
 
 /// The surveys of one cluster.
 struct Surveys: Sendable {
-    let findings = Survey<[FindingView]>()
+    let findings = Survey<Examination>()
+    let partitions = Survey<[PartitionRow]>()
     let risks = Survey<RiskReport>()
     let use = Survey<[ImportantTopic.Order: [ImportantTopic]]>()
     let drift = Survey<[ApplicationRulesView]>()
@@ -20,6 +21,7 @@ struct Surveys: Sendable {
 
     func stop() async {
         await findings.stop()
+        await partitions.stop()
         await risks.stop()
         await use.stop()
         await drift.stop()
@@ -71,6 +73,16 @@ package actor Survey<Value: Sendable> {
             try await firstToEnd({ await running.value }, { try await clock.sleep(for: wait) })
         }
         return try last.map { Surveyed(value: try $0.value.get(), at: $0.at) }
+    }
+
+    /// The recent result without any wait. The work begins anew only after half of that result's time.
+    package func remembered(by clock: PortalClock, _ work: @escaping @Sendable () async throws -> Value) throws
+        -> Surveyed<Value>?
+    {
+        let age = last.map { clock.now.rawValue - $0.at.rawValue } ?? .max
+        if running == nil, age >= Self.recentMilliseconds / 2 { running = Task { await run(work, by: clock) } }
+        guard let last, age < Self.recentMilliseconds else { return nil }
+        return Surveyed(value: try last.value.get(), at: last.at)
     }
 
     func stop() async {

@@ -14,9 +14,14 @@ struct PlatformAPI: SubjectAPI {
         }
         .offered(on: PlatformPath.admin, by: "cluster health")
         Route(PlatformEndpoints.cluster) {
-            OK(try await service.platform.cluster($0.query(.environment), within: .pagePart, for: $0.account))
+            OK(try await service.clusters.describe($0.query(.environment), within: .pagePart, for: $0.account))
         }
         .offered(on: PlatformPath.admin, by: "cluster brokers", "cluster controllers", "doctor")
+        Route(PlatformEndpoints.clusterHistory) { call in
+            let period = try call.choice(HistoryPeriod.self, .historyPeriod) ?? .hour
+            return OK(try service.clusters.figures(in: call.query(.environment), over: period, for: call.account))
+        }
+        .offered(on: PlatformPath.admin, gap: "The history is for charts, and the tool shows only the present.")
         Route(PlatformEndpoints.risks) { call in
             let report = try Self.finished(
                 await service.platform.risks(in: call.query(.environment), within: .call, for: call.account))

@@ -13,7 +13,7 @@ struct PlatformPages: SubjectPages {
     }
 
     @Sendable private func showCluster(_ visit: Visit) async throws -> PageAnswer {
-        let cluster = try await service.platform.cluster(visit.environment, for: visit.account)
+        let cluster = try await service.clusters.describe(visit.environment, for: visit.account)
         let parts = Stack([
             try environmentChoice(visit), cluster.tiles, cluster.findingsPanel, cluster.brokersPanel,
             cluster.controllersPanel,

@@ -8,7 +8,7 @@ enum PlatformSubject {
         api: PlatformAPI.self, pages: PlatformPages.self,
         contents: [FindingList.self],
         styles: [PackageResources.platform_css],
-        jobs: [.healthNotices, .failingJobs])
+        jobs: [.healthNotices, .failingJobs, .clusterHistory, .reassignments])
 }
 
 enum PlatformPath {
