@@ -227,7 +227,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.press("Enter", loads=True)
         shows("6-search", "Product", "quantity in tills.sales Pieces; negative for a refund", "fraud.refund-watch", "How do I tell a refund")
 
-        browser.click("=Patterns")
+        browser.open_tab("Community", "Patterns")
         browser.click("=Import a CSV file as events")
         browser.click("=Use this pattern")
         browser.fill("#name", "coupons")
@@ -236,7 +236,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         shows("7-pattern", "The key of marketing.coupons", "Download", reloading=False)
 
         enter("priya")
-        browser.click("=Use cases")
+        browser.open_tab("Insights", "Use cases")
         shows("8-use-cases", "inventory.full-shelves .* 900,000 USD to make [0-9,]+ USD .* tills.sales")
         browser.click("=Adoption")
         shows("8-adoption", "Links between teams 6", "Stage 4 of 5", "By month", "Network of teams", "next step inventory 5 · nervous system")
@@ -247,7 +247,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         shows("8-idle", "inventory.nightly-file Topic of inventory, unused for 3[56] days")
 
         until(lambda: answered(demo.administrator.get("topics/tills.sales-rejected/records"))["items"], "the old till has sent a dead letter")
-        browser.click("=Privacy")
+        browser.open_tab("Governance", "Privacy")
         browser.click("=Create request")
         browser.choose("#kind", "erase")
         browser.fill("#subjects", "card-0042")

@@ -48,7 +48,7 @@ def tool(portal, *words):
 
 
 def test_see_brokers_and_their_health(portal, browser):
-    browser.click("=Administration")
+    browser.click("=Cluster")
     browser.wait_for("#cluster", "Broker 1 running")
     assert "1 of 1" in browser.text("#cluster") and "active" in browser.text("#cluster")
     browser.examine("admin-clusters")

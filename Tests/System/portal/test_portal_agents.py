@@ -254,7 +254,7 @@ def test_the_transport_refuses_what_the_specification_says(portal):
 def test_see_cost_by_cost_centre_and_export_it(company, browser):
     answered(company.shop.account.call("PUT", f"tenants/{company.shop.name}/budget", {"amount": 100}))
     browser.sign_in(company.finance)
-    browser.click("=Costs")
+    browser.click("=Insights")
     browser.reload_until("costs", "exceeded")
     statements = answered(company.finance.get(f"statements/{this_month()}"))
     (centre,) = [one for one in statements["costCentres"] if one["name"]]

@@ -218,6 +218,7 @@ def test_a_person_asks_in_the_browser(company):
         browser.click("=Community")
         assert browser.text(".posts a") == "Name topics after facts" and "5 March 2099, 14:00 UTC" in browser.text()
         look("list")
+        browser.show(WIDE)
         browser.fill("header [name=q]", "orders")
         browser.press("Enter", loads=True)
         assert browser.text(".posts a") == company.orders

@@ -133,5 +133,5 @@ def read_as_another_team(ben: Person, ann: Person, portal: Portal) -> None:
 
 
 def see_the_cost(ann: Person) -> None:
-    ann.look_at("=Costs")
+    ann.look_at("=Insights")
     assert "shop" in ann.text() and "USD" in ann.text(), ann.text()

@@ -5,6 +5,7 @@ import html
 import json
 import re
 import struct
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
@@ -13,7 +14,7 @@ import pytest
 import requests
 
 from harness.portal.api import PASSWORD, Pages, Portal
-from harness.portal.browser import LOOKS, WIDE, Browser
+from harness.portal.browser import LOOKS, NARROW, WIDE, Browser
 from harness.portal.tenant_clients import Team, answered
 from harness.today import this_month
 from harness.waiting import until
@@ -136,7 +137,7 @@ def site(company):
             if (look := (route(path), *re.findall("<h2>([^<]*)", text))) not in seen:
                 seen.add(look)
                 site[person, route(path)] = text
-    assert {"/topics/*", "/groups/*", "/teams/*/costs", "/admin", "/help", "/products/*", "/posts/*"} <= {path for _, path in site}
+    assert {"/topics/*", "/groups/*", "/teams/*/costs", "/cluster", "/help", "/products/*", "/posts/*"} <= {path for _, path in site}
     return site
 
 
@@ -159,13 +160,125 @@ def test_one_word_stands_for_one_thing(site):
     assert not found, "\n".join(found)
 
 
-@pytest.mark.long
-def test_every_page_but_home_has_breadcrumbs(company, site):
-    assert {path for (person, path), text in site.items() if person != "visitor" and 'class="crumbs"' not in text} == {"/"}
-    text = Pages(company.portal.address, company.shop.account).text(f"/topics/{company.orders}/completeness")
-    crumbs, product = re.search('class="crumbs".*', text)[0], f"{company.shop.name}.sales"
-    assert re.findall("<bdi[^>]*>([^<]*)", crumbs) == ["Home", "Products", product, "Completeness"]
-    assert re.findall('href="([^"]*)', crumbs) == ["/", "/products", f"/products/{product}"]
+def links(text: str, name: str) -> dict[str, str]:
+    """The addresses in the page's <nav> that has this name, by their labels."""
+    nav = re.search(rf'<nav [^>]*aria-label="{name}".*?</nav>', text, re.DOTALL)
+    found = re.findall(r'<a href="([^"]*)"[^>]*>(.*?)</a>', nav[0] if nav else "")
+    return {re.sub("<span.*|<[^>]*>", "", label).strip(): address for address, label in found}
+
+
+def test_the_menu_and_its_tabs_show_what_the_viewer_may_open(company: Company) -> None:
+    address = company.portal.address
+    member, administrator = Pages(address, company.shop.account), Pages(address, company.portal.administrator)
+    sections = [
+        "Home", "Topics", "Products", "Schemas", "SQL", "Applications", "Connectors", "Cluster", "Governance", "Insights",
+        "Community", "Documentation", "Help"]
+    assert list(links(administrator.text("/"), "Main")) == sections
+    assert list(links(member.text("/"), "Main")) == [section for section in sections if section != "Cluster"]
+    assert re.search('Governance <span class="count" aria-label="[1-9] waiting"', member.text("/"))
+
+    assert list(links(member.text("/teams"), "Sections")) == ["Requests", "Teams"]
+    assert list(links(member.text("/costs"), "Sections")) == ["Costs", "Adoption", "Use cases"]
+    governance = links(administrator.text("/requests"), "Sections")
+    assert list(governance) == ["Requests", "Teams", "Privacy", "Quotas", "Accounts", "Policies", "ACLs", "Audit log"]
+    for tab, path in [*governance.items(), ("Privacy", "/erasures")]:
+        text = administrator.text(path)
+        assert links(text, "Sections") == governance and f'aria-current="page">{tab}<' in text, path
+
+    # A page below a tab has breadcrumbs in place of the tabs.
+    quota = administrator.text(f"/admin/teams/{company.shop.name}/quota")
+    assert links(quota, "Breadcrumbs") == {"Quotas": "/admin/teams"} and not links(quota, "Sections")
+
+
+def test_the_slash_key_leads_to_the_search_also_in_a_closed_menu(company: Company, browser: Browser) -> None:
+    visit(browser, company, company.shop.account, "/topics/new")
+    for width in (NARROW, WIDE):
+        browser.show(width)
+        browser.run("document.activeElement.blur()")
+        browser.press("/")
+        assert browser.run("[document.activeElement.name, document.activeElement.value]") == ["q", ""]
+        browser.press("Escape")
+    browser.fill("#description", "in")
+    browser.press("/")
+    assert value(browser, "#description") == "in/"
+
+
+# The test fires the page's long timers itself, and sees what the page asks for.
+HAND_CLOCK = """
+    const [realTimeout, realFetch] = [setTimeout, fetch]
+    Object.assign(window, {timers: [], asked: []})
+    window.setTimeout = (act, delay) => delay < 1000 ? realTimeout(act, delay) : timers.push({act, delay})
+    window.fetch = (address, options) => (asked.push(options.headers["Refresh-Part"]), realFetch(address, options))
+    window.tick = () => (timers.splice(0).forEach(timer => timer.act()), new Promise(done => realTimeout(done)))
+"""
+
+
+@pytest.fixture
+def live_page(company: Company) -> Iterator[Browser]:
+    """A consumer group's page, whose timers stand still."""
+    with closing(Browser()) as browser:
+        browser.call("Page.addScriptToEvaluateOnNewDocument", source=HAND_CLOCK)
+        visit(browser, company, company.parcels.account, f"/groups/{company.parcels.name}.tracking")
+        yield browser
+
+
+def refresh(browser: Browser) -> int:
+    """Lets each live part refresh once, and returns the longest wait until the next time, in milliseconds."""
+    browser.run("tick()")
+    until(lambda: browser.run("timers.length == document.querySelectorAll('[data-refresh]').length"))
+    return browser.run("Math.max(...timers.map(timer => timer.delay))")
+
+
+def test_a_hidden_or_paused_page_asks_for_nothing(live_page: Browser) -> None:
+    browser = live_page
+    parts = browser.run("[...document.querySelectorAll('[data-refresh]')].map(part => part.id)")
+    window = browser.call("Browser.getWindowForTarget")["windowId"]
+    browser.call("Browser.setWindowBounds", windowId=window, bounds={"windowState": "minimized"})
+    until(lambda: browser.run("document.hidden"))
+    assert parts and browser.run("tick().then(() => [asked, timers])") == [[], []]
+    browser.call("Browser.setWindowBounds", windowId=window, bounds={"windowState": "normal"})
+    until(lambda: browser.run("timers.length") == len(parts))
+    assert browser.run("asked.splice(0)") == parts
+
+    browser.run("main.insertAdjacentHTML('beforeend', '<input id=pause type=checkbox data-pause checked>')")
+    assert browser.run("tick().then(() => [asked, timers])") == [[], []]
+    browser.click("#pause", loads=False)
+    until(lambda: browser.run("asked") == parts)
+
+
+def test_a_live_page_backs_off_and_says_when_it_is_stale_or_signed_out(live_page: Browser) -> None:
+    browser = live_page
+    usual = refresh(browser)
+    part = browser.run("fetch(location, {headers: {'Refresh-Part': 'lag'}}).then(answer => answer.text())")
+    assert 'id="lag"' in part and 'id="menu"' not in part
+
+    browser.call("Network.enable")
+    browser.call("Network.setBlockedURLs", urls=["*"])
+    assert [refresh(browser) for _ in range(4)] == [2 * usual, 4 * usual, 60_000, 60_000]
+    assert "could not be refreshed" in browser.text("#staleness")
+    browser.call("Network.setBlockedURLs", urls=[])
+    assert refresh(browser) == usual and browser.run("document.querySelector('#staleness, .stale') === null")
+
+    browser.call("Network.clearBrowserCookies")
+    browser.run("tick()")
+    browser.wait_for("#staleness", "Your session has ended")
+    assert browser.run("timers") == []
+
+
+def test_a_refresh_keeps_focus_scroll_and_what_is_open(company: Company, browser: Browser) -> None:
+    def part(*rows: str, figure: int) -> str:
+        items = "".join(f"<li id={row}><a href=/{row}>{row} {figure}</a></li>" for row in rows)
+        return json.dumps(f"<ul>{items}</ul><details><summary>More</summary><pre class=code>{figure}{900 * 'x'}</pre></details>")
+
+    browser.open(f"{company.portal.address}/help")
+    browser.run(f"""main.innerHTML = {part("a", "b", "c", figure=1)}
+        window.link = b.firstChild
+        link.focus()
+        main.querySelector("details").open = true
+        main.querySelector("pre").scrollLeft = 50
+        patch(main, Object.assign(main.cloneNode(), {{innerHTML: {part("d", "c", "b", figure=2)}}}))""")
+    assert browser.text("main ul").split("\n") == ["d 2", "c 2", "b 2"] and browser.text("main pre").startswith("2")
+    assert browser.run("[document.activeElement === link, main.querySelector('[open] pre').scrollLeft]") == [True, 50]
 
 
 def show(browser, text):
@@ -177,7 +290,7 @@ def show(browser, text):
 
 @pytest.mark.long
 @pytest.mark.parametrize(("width", "dark", "options"), LOOKS, ids=["narrow and dark", "wide and light"])
-def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, browser, width, dark, options):
+def test_axe_finds_nothing_and_nothing_scrolls_sideways(company, site, browser, width, dark, options):
     browser.open(f"{company.portal.address}/help")
     browser.show(width, dark)
     show(browser, f"<h1>Faulty</h1><p id=pale>Pale</p><pre class=tag>{500 * 'x'}</pre>")

@@ -294,7 +294,7 @@ def test_the_pages_lead_from_a_pattern_to_its_key_and_download(portal, team):
         browser.click("=Create it and show the key")
         assert f"The key of {team.name}.charges" in browser.text()
         browser.examine("patterns-result")
-        link = browser.run("document.querySelector('.title .button').href")
+        link = browser.run("document.querySelector('main > .head .button').href")
         assert zipfile.ZipFile(io.BytesIO(team.account.session.get(link).content)).testzip() is None
         browser.visit("patterns/retries")
         assert f"{team.name}.charges" in browser.text()

@@ -208,7 +208,7 @@ def test_a_product_with_one_topic_is_one_thing_at_both_addresses(portal):
     def head(pages):
         """The heading and the main button."""
         texts = [pages.text(path) for path in (f"/products/{product}", f"/topics/{topic}", f"/topics/{topic}/schemas/value")]
-        [found] = {tuple(re.findall(r'(?:<h1>|<a class="button" [^>]*>)([^<]*)', text.split("page-tabs")[0])) for text in texts}
+        [found] = {tuple(re.findall(r'(?:<h1>|<a class="button primary" [^>]*>(?:<svg.*?</svg>)?)([^<]*)', text.split('class="tabs"')[0])) for text in texts}
         return found
 
     def ask(operation):

@@ -14,7 +14,7 @@ from harness.portal.tenant_clients import Team
 from harness.waiting import PATIENCE, until
 
 PORTAL_SETTINGS = {"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0}
-TABS = "[...document.querySelectorAll('.page-tabs a')]"
+TABS = "[...document.querySelectorAll('main > .tabs a')]"
 
 
 @pytest.mark.long
@@ -31,7 +31,7 @@ def test_a_product_has_six_tabs_and_its_charts_have_the_minutes_of_the_api(porta
     for tab, page in (("Schema", "Contract"), ("Schema", "Terms"), ("Operations", "Erasure")):
         browser.click(f"={tab}")
         browser.click(f"={page}")
-        assert browser.text(".page-tabs [aria-current]") == tab and browser.run("document.title").startswith(page)
+        assert browser.text("main > .tabs [aria-current]") == tab and browser.run("document.title").startswith(page)
     browser.show(NARROW)
     assert len(set(browser.run(f"{TABS}.map(tab => tab.offsetTop)"))) == 1
     browser.show(WIDE)

@@ -66,7 +66,7 @@ def test_a_team_sees_its_costs_and_sets_a_budget(company, browser):
     shop = company.shop
     assert company.portal.administrator.call("PUT", f"tenants/{shop.name}/quota", {"partitions": 40}).ok
     browser.sign_in(shop.account)
-    browser.click("=Costs")
+    browser.click("=Insights")
     assert company.sum(shop) in browser.text(".facts")
     assert f": {company.sum(shop)} in all" in browser.run("document.querySelector('.plot .drawn').ariaLabel")
     assert company.topic in browser.text() and "Partitions\t1\t40" in browser.text()
@@ -95,7 +95,7 @@ def test_a_team_sees_its_costs_and_sets_a_budget(company, browser):
 
 def test_a_statement_adds_up_and_is_downloaded_and_printed(company, browser):
     browser.sign_in(company.shop.account)
-    browser.click("=Costs")
+    browser.click("=Insights")
     browser.click("=Statement")
     assert browser.run("[...document.querySelectorAll('.sum td:last-child')].map(one => one.innerText)") == 3 * [
         company.sum(company.shop)]
@@ -104,7 +104,7 @@ def test_a_statement_adds_up_and_is_downloaded_and_printed(company, browser):
     session = {one["name"]: one["value"] for one in browser.call("Network.getCookies")["cookies"]}
     plain, focus = (
         company.shop.account.session.get(link, cookies=session, headers={"authorization": None}).text
-        for link in browser.run("[...document.querySelectorAll('.title a')].map(one => one.href)"))
+        for link in browser.run("[...document.querySelectorAll('main > .head .button')].map(one => one.href)"))
     assert company.topic in plain and "BilledCost" in focus
 
     pdf = base64.b64decode(browser.call("Page.printToPDF")["data"])
@@ -116,7 +116,7 @@ def test_a_statement_adds_up_and_is_downloaded_and_printed(company, browser):
 
 def test_only_the_platform_sees_the_costs_of_other_teams(company, browser):
     browser.sign_in(company.portal.administrator)
-    browser.click("=Costs")
+    browser.click("=Insights")
     assert f"{MARKUP}\t{company.sum(company.shop)}" in browser.text()
     assert "Too early" in browser.text(".facts") and "1 day needed" in browser.text(".facts")
     answered(company.portal.administrator.call("PUT", "cost-centres/200", {"name": "Supply chain"}))
@@ -139,10 +139,10 @@ def test_only_the_platform_sees_the_costs_of_other_teams(company, browser):
 @pytest.mark.long
 def test_an_empty_page_teaches(portal, browser):
     browser.sign_in(portal.account())
-    browser.click("=Costs")
+    browser.click("=Insights")
     assert "Create team" in browser.text()
     browser.sign_in(Team(portal, "new").account)
-    browser.click("=Costs")
+    browser.click("=Insights")
     assert "Send the first record" in browser.text()
     browser.click("=Idle resources")
     assert "Nothing has been idle for 30 days" in browser.text()

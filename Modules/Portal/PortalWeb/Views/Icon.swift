@@ -7,7 +7,7 @@ package enum Icon: String, CaseIterable, CustomStringConvertible, Sendable {
     // The sections of the menu.
     case home, topic, product, schema, sql, app, connector, cluster, insights, governance, community, docs, help
     // Things. `dead` stands for dead letters.
-    case derived, table, source, sink, dead, key, team, person, bell, settings
+    case derived, table, source, sink, dead, key, team, domain, person, bell, settings
     // States.
     case lock, warn, check, clock, live, info
     // Actions.

@@ -5,10 +5,11 @@
   const seen = selector => [...document.querySelectorAll(selector)].filter(one =>
     one.checkVisibility({ opacityProperty: true, visibilityProperty: true }) && !one.closest(".hidden, .skip"))
 
-  // A thumb needs more than the 24 pixels that axe-core asks for.
-  for (const one of seen("button:not(.link), .button, input:not([type=radio], [type=checkbox]), select, textarea, header a, .page-tabs a")) {
-    const box = one.getBoundingClientRect()
-    if (box.height < 43.9 || box.width < 24) found.push(`${name(one)} is hard to hit: ${box.width} × ${box.height}`)
+  // A thumb on a phone needs more than the 24 pixels that WCAG asks for.
+  const heightMin = matchMedia("(max-width: 760px)").matches ? 43.9 : 23.9
+  for (const one of seen("button:not(.link), .button, input:not([type=radio], [type=checkbox]), select, textarea, .side a, .tabs a")) {
+    const box = (one.closest(".input") ?? one).getBoundingClientRect()
+    if (box.height < heightMin || box.width < 24) found.push(`${name(one)} is hard to hit: ${box.width} × ${box.height}`)
   }
   // A phone widens `innerWidth` to fit a wide page, but not the width of the layout.
   const page = document.documentElement

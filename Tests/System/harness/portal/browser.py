@@ -20,17 +20,11 @@ FLAGS = [
     "--allow-pre-commit-input",
     # PaintHolding drops them too. The other features make new frames and processes for each page, which costs processor time.
     "--disable-features=PaintHolding,RenderDocument,BackForwardCache,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance"]
-KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
+KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "/": 191, "ArrowRight": 39}
 WIDE, NARROW = 1280, 400
 # The rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.
 LOOKS = [(NARROW, True, {}), (WIDE, False, {"runOnly": ["color-contrast", "link-in-text-block"]})]
-# Rules of a lower impact are not run, since their findings would not count.
-AXE_FINDINGS = """axe.run({
-    resultTypes: ["violations"], preload: false, ...%s,
-    rules: Object.fromEntries(axe._audit.rules
-        .filter(rule => ["minor", "moderate"].includes(rule.impact)).map(rule => [rule.id, {enabled: false}])),
-}).then(result => result.violations
-    .filter(rule => ["serious", "critical"].includes(rule.impact))
+AXE_FINDINGS = """axe.run({resultTypes: ["violations"], preload: false, ...%s}).then(result => result.violations
     .flatMap(rule => rule.nodes.map(node => `${rule.help} (${rule.id}): ${node.html.slice(0, 160)}`)))"""
 
 
@@ -136,9 +130,14 @@ class Browser:
         if loads:
             self._wait_for_load()
 
+    def open_tab(self, section: str, tab: str) -> None:
+        """Goes through the menu to one of a section's tabs."""
+        self.click(f"={section}")
+        self.click(f"={tab}")
+
     def press(self, key, loads=False):
         self.loaded = False
-        text = {"Enter": "\r", "Space": " "}.get(key)
+        text = {"Enter": "\r", "Space": " ", "/": "/"}.get(key)
         for kind in ("keyDown", "keyUp"):
             self.call("Input.dispatchKeyEvent", type=kind, key=" " if key == "Space" else key, code=key,
                       windowsVirtualKeyCode=KEYS[key], **({"text": text} if text and kind == "keyDown" else {}))
@@ -174,7 +173,7 @@ class Browser:
             self.picture(Path(folder, f"{name}-{width}-{'dark' if dark else 'light'}.png"))
 
     def findings(self, options: dict) -> list[str]:
-        """What axe-core calls serious or critical on the page as it is shown, and what accessibility.js finds."""
+        """What axe-core, with rules of any impact, and accessibility.js find on the page as it is shown."""
         if not self.run("'axe' in window"):
             package = Path(importlib.util.find_spec("axe_playwright_python").origin).parent
             self.run((package / "axe.min.js").read_text() + "; null")
