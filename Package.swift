@@ -473,7 +473,8 @@ let portal: [Target] = [
         [
             "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
             "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RowStore", "PortalAPI",
-            "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode", "Logging",
+            "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
+            "Logging",
         ],
         exclude: ["Snapshots"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore", "GRDB"]),

@@ -75,7 +75,7 @@ package struct RecordFilter: Sendable {
             return ConditionFlaw(flaw.message, isCertain: false)
         }
         guard flaws.isEmpty, isTextComparison, !hasHits else { return flaws.first(where: \.isCertain) ?? flaws.first }
-        let message = "looks for this very text. A comparison belongs into 'field', which the page calls Where"
+        let message = "looks for this very text. A comparison belongs into 'field', and has no quotation marks"
         return ConditionFlaw(message, of: "contains", isCertain: false)
     }
 

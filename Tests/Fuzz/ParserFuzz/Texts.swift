@@ -115,6 +115,11 @@ func checkSearch(_ bytes: SharedBytes) {
         RecordFilter(field: condition),
     ]
     for filter in filters { _ = filter.matches(key: text, value: text, headers: headers) }
+    if let terms = try? SearchBar(today: "2027-01-31", isTime: { $0.hasSuffix("h") }).read(condition) {
+        _ = SearchTerms([.field: text]).adding(terms).comparisons
+        require(MatchMarks(terms).parts(of: text).joined() == text, "the marks change '\(text)'")
+    }
+    TimeHistogram(condition).map { require(TimeHistogram("\($0)") == $0, "'\(condition)' is not read back") }
     for filter in [RecordFilter(key: text), RecordFilter(text: text)] {
         require(filter.matches(key: text, value: text, headers: []), "'\(text)' does not find itself")
     }

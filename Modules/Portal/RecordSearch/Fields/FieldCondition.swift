@@ -45,17 +45,30 @@ struct FieldCondition: Sendable {
     private var beginsAlternative: [Bool] = []
 
     init(_ text: String, time: RecordFilter.TimeReader) throws(ConditionFlaw) {
-        var clauses: [Substring] = []
-        for (piece, isAlternative) in Self.pieces(of: text) {
-            // In `title = war and peace`, what follows the joint has no operator, and so belongs to the value.
-            if let last = clauses.last, !FieldComparison.hasOperator(piece) {
-                clauses[clauses.count - 1] = text[last.startIndex..<piece.endIndex]
-            } else {
-                clauses.append(piece)
-                beginsAlternative.append(isAlternative)
+        for clauses in Self.alternatives(of: text) {
+            for (index, clause) in clauses.enumerated() {
+                beginsAlternative.append(index == 0 && !comparisons.isEmpty)
+                comparisons.append(try FieldComparison(clause, time: time))
             }
         }
-        for clause in clauses { comparisons.append(try FieldComparison(clause.trimmed, time: time)) }
+    }
+
+    /// The parts that `or` joins, each with the comparisons that `and` joins.
+    static func alternatives(of text: String) -> [[Substring]] {
+        var alternatives: [[Substring]] = []
+        for (piece, isAlternative) in pieces(of: text) {
+            let last = alternatives.count - 1
+            // In `title = war and peace`, what follows the joint has no operator, and so belongs to the value.
+            if last >= 0, !FieldComparison.hasOperator(piece) {
+                let clause = alternatives[last].removeLast()
+                alternatives[last].append(text[clause.startIndex..<piece.endIndex])
+            } else if last < 0 || isAlternative {
+                alternatives.append([piece])
+            } else {
+                alternatives[last].append(piece)
+            }
+        }
+        return alternatives.map { $0.map(\.trimmed) }
     }
 
     /// The text between the joints that stand outside of quotation marks.
@@ -124,6 +137,8 @@ struct QuotedText {
     /// The same, with the escapes of JSON resolved.
     let text: String
     let rest: Substring
+
+    static func opens(_ mark: Character) -> Bool { closers[mark] != nil }
 
     /// Nil unless the text begins with a mark that is closed.
     init?(leading whole: Substring) {

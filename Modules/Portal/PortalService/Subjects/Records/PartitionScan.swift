@@ -33,8 +33,11 @@ struct PartitionScan: Sendable {
         return isBackward ? rest.lowerBound..<first.offset.next : first.offset..<rest.upperBound
     }
 
+    /// The time from which the scan goes on; nil before its first step.
+    var nextTime: Timestamp? { hits.first?.timestamp ?? time }
+
     /// The partition with the lowest rank has the next record in time, or may have it.
-    var rank: Int64 { (hits.first?.timestamp ?? time).map { isBackward ? ~$0.rawValue : $0.rawValue } ?? .min }
+    var rank: Int64 { nextTime.map { isBackward ? ~$0.rawValue : $0.rawValue } ?? .min }
 
     /// The next part of the rest, with all of its committed batches.
     struct Step: Sendable {

@@ -36,6 +36,8 @@ package struct RecordQuery: Sendable {
     var keepsEnvelopes = false
     /// The records of an answer end before they take more bytes of JSON. The first is cut to fit.
     package var byteCountMax: Int?
+    /// If set, the scan returns no records. It adds the matches to this histogram, until it reaches its limits.
+    package var histogram: TimeHistogram?
 
     package init() {}
 
@@ -49,7 +51,11 @@ package struct RecordQuery: Sendable {
 
     /// - Parameter now: What an age in a comparison counts from.
     func filter(at now: Timestamp) -> RecordFilter {
-        RecordFilter(key: key, text: contains, header: header, field: field) { text, isEnd in
+        RecordFilter(key: key, text: contains, header: header, field: field, time: Self.timeReader(at: now))
+    }
+
+    package static func timeReader(at now: Timestamp) -> RecordFilter.TimeReader {
+        { text, isEnd in
             // A field is compared with a number as a number.
             guard Int64(text) == nil, let time = try? TypedTime(text, at: now) else { return nil }
             return isEnd ? time.end : time.start
@@ -68,6 +74,10 @@ package struct FoundRecords: Sendable {
     package var scannedCount: Int64 = 0
     package var remainingCount: Int64 = 0
     package var partitionCount = 0
+    /// The query's histogram with the matches of this scan.
+    package var histogram: TimeHistogram?
+    /// The time that the scan has reached in all partitions with offsets left; nil if it has not begun one of them.
+    package var reachedTime: Timestamp?
     /// Why records may be missing or undecoded, in sentences.
     package var warnings: [String] = []
     /// Counts and names the records that the conditions needed and that were not decoded.
@@ -76,4 +86,6 @@ package struct FoundRecords: Sendable {
     package var omissions: [Int64: String] = [:]
     /// What the records of this scan have shown to be wrong with a condition.
     package var flaw: ConditionFlaw?
+
+    package init() {}
 }

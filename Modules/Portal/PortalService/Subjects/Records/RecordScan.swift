@@ -72,11 +72,17 @@ struct RecordScan {
         partitions = bounds.ranges.map {
             PartitionScan($0.partition, $0.offsets, isBackward: query.isNewestFirst, count: query.count)
         }
+        var histogram = query.histogram
         while taken.count < query.count, let index = nextPartition() {
             if let hit = partitions[index].hits.popFirst() {
                 taken.append((hit, index))
-            } else {
-                try await advance(index)
+                continue
+            }
+            try await advance(index)
+            if histogram != nil {
+                for hit in partitions[index].hits { histogram?.add(1, at: hit.timestamp) }
+                partitions[index].hits = []
+                hitByteCount = 0
             }
         }
         let records = try await shown()
@@ -84,10 +90,16 @@ struct RecordScan {
             warnings.append("\(furtherWarningCount) more records or batches were left out or cut.")
         }
         let unanswered = partitions.map(\.unanswered)
-        var found = FoundRecords(records: records, end: "\(bounds.end)", warnings: warnings, omissions: omissions)
+        var found = FoundRecords()
+        found.records = records
+        found.end = "\(bounds.end)"
+        found.warnings = warnings
+        found.omissions = omissions
         // The few records that have arrived since an earlier scan prove nothing.
         if query.after == nil { found.flaw = filter.flaw(after: findings, hasHits: !records.isEmpty) }
         found.undecoded = undecoded.summary
+        found.histogram = histogram
+        found.reachedTime = partitions.filter { !$0.unanswered.isEmpty }.min { $0.rank < $1.rank }?.nextTime
         found.partitionCount = bounds.partitionCount
         found.remainingCount = unanswered.reduce(0) { $0 + $1.length }
         found.scannedCount = bounds.ranges.reduce(0) { $0 + $1.offsets.length } - found.remainingCount

@@ -2,7 +2,7 @@
 
 internal import PortalAPI
 internal import Primitives
-internal import RecordSearch
+package import RecordSearch
 internal import SchemaRegistry
 package import Tenancy
 internal import Text
@@ -26,7 +26,7 @@ package struct RecordService: SubjectService {
     ) async throws -> FoundRecords {
         try Self.check(query)
         let view = try await currentEntry(of: name, in: environment, for: account)
-        guard view.showsRecords else { throw TenancyRefusal.forbidden(needs: "access to topic '\(name)'") }
+        try requireReader(of: view)
         try check(query, under: FieldMask(view.topic.maskedFields))
         var found = try await RecordScan(
             of: view.topic, query, registry: schemaService.registry(of: view.topic, for: account)
@@ -42,6 +42,23 @@ package struct RecordService: SubjectService {
         }
         if let undecoded = found.undecoded { found.warnings.append("\(undecoded).") }
         return found
+    }
+
+    /// Refuses a viewer who may not see the topic's records.
+    package func requireReader(of view: TopicView) throws {
+        if let storage = view.storage { throw storage.refusal }
+        guard view.showsRecords else { throw TenancyRefusal.forbidden(needs: "access to topic '\(view.topic.name)'") }
+    }
+
+    /// Estimates from offsets how many records of a query without conditions lie in each step of a histogram.
+    ///
+    /// - Returns: Nil if the topic has too many partitions for that.
+    package func estimate(
+        _ histogram: TimeHistogram, of name: String, in environment: String?, matching query: RecordQuery,
+        for account: Account
+    ) async throws -> TimeHistogram? {
+        try requireReader(of: try await topicService.entry(of: name, in: environment, for: account))
+        return try await OffsetEstimate(of: name, query, in: self.environment(environment)).filling(histogram)
     }
 
     /// The latest records, newest first.

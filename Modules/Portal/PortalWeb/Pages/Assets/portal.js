@@ -107,9 +107,8 @@ const addCopyButtons = root => {
 }
 addCopyButtons(document)
 
-document.addEventListener("click", async ({ target: button }) => {
-  if (!button.matches("button.copy")) return
-  const source = button.matches(".link") ? button.previousElementSibling : button.nextElementSibling
+// Copies the text of an element, and says so in a button's label for a moment.
+const copyText = async (source, label) => {
   // Browsers offer the clipboard only to pages that came by TLS or from this machine.
   if (navigator.clipboard) {
     await navigator.clipboard.writeText(source.dataset.copy || source.textContent)
@@ -117,8 +116,14 @@ document.addEventListener("click", async ({ target: button }) => {
     getSelection().selectAllChildren(source)
     document.execCommand("copy")
   }
-  button.textContent = "Copied"
-  setTimeout(() => { button.textContent = "Copy" }, 2000)
+  const words = label.textContent
+  if (words === "Copied") return
+  label.textContent = "Copied"
+  setTimeout(() => { label.textContent = words }, 2000)
+}
+document.addEventListener("click", ({ target: button }) => {
+  if (!button.matches("button.copy")) return
+  copyText(button.matches(".link") ? button.previousElementSibling : button.nextElementSibling, button)
 })
 
 // The key / leads to the search, which a narrow window has in its closed menu.

@@ -6,166 +6,151 @@ internal import RecordSearch
 internal import Tenancy
 internal import Text
 
-/// Records with a column for each field. A row opens into its value and headers.
+/// Records with a column for each field. A row leads to the record's panel.
 struct RecordTable: PageContent {
     static let template = Template("record-table", PackageResources.record_table_mustache)
-    private static let columnCountMax = 24
+    private static let fieldCountMax = 24
     /// About as many fit a page beside the time and the key.
-    private static let columnCountInView = 6
+    private static let fieldCountInView = 6
 
     struct Column: Sendable {
-        /// The field's name; empty for the column of the values that have no fields.
         let column: String
         let caption: String
-        let isFigure: Bool
+        let classes: String
+        let isMasked: Bool
     }
 
     struct Row: Sendable {
-        struct Header: Sendable {
-            let header, content: String
-        }
-
-        let moment, day, clock, place: String
-        let key: String?
-        /// The HTML of the key's and the fields' cells. A template would take too long for a thousand of them.
+        let place: String
+        /// Nil for a record of today.
+        let day: String?
+        let clock: String
         let cells: String
-        /// The value, indented if it is JSON; nil for a tombstone.
-        let formatted: String?
-        let headers: [Header]
-        /// For an update of a row, the HTML of each line about what changed.
-        let changes: [String]
-        /// How the value is stored, and the size.
-        let facts: String
-        let isCut: Bool
         let recordHref: PagePath
-        var isOpen = false
+        let isOpen: Bool
+    }
+
+    /// A checkbox of the menu Columns.
+    struct Option: Sendable {
+        let checkbox, column, caption: String
+        let isShown: Bool
     }
 
     let columns: [Column]
-    var records: [Row]
-    /// Whether some fields have no column.
+    let records: [Row]
+    let options: [Option]
+    /// Whether some fields have no column, although the viewer has not chosen any.
     let hasMore: Bool
 }
 
 extension RecordTable {
-    init(_ records: [SeenRecord], href: (SeenRecord) -> PagePath) {
-        let layout = RecordColumns(
-            of: records.compactMap(\.fields), countMax: Self.columnCountMax, countInView: Self.columnCountInView)
-        let rows = records.map { layout.cells(of: $0.fields) }
-        let fields = layout.names.enumerated().map { index, name in
-            Column(column: name, caption: name, isFigure: rows.contains { $0[index]?.kind == .number })
+    init(
+        _ records: [SeenRecord], choice: ColumnChoice?, marks: MatchMarks, open: RecordPlace?, now: Timestamp,
+        href: (RecordPlace) -> PagePath
+    ) {
+        let fields = records.compactMap(\.fields)
+        let layout = RecordColumns(of: fields, countMax: Self.fieldCountMax, countInView: Self.fieldCountInView)
+        let value: [ColumnChoice.Column] = fields.count < records.count ? [.value] : []
+        let shown = choice?.columns ?? [.partition, .offset, .key] + value + layout.names.map { .field($0) }
+        let rows = records.map { record in
+            Dictionary(record.fields?.all.map { ($0.name, $0) } ?? []) { first, _ in first }
         }
-        let others =
-            records.contains { $0.fields == nil } ? [Column(column: "", caption: "Value", isFigure: false)] : []
-        self.init(
-            columns: others + fields,
-            records: zip(records, rows).map { record, row in
-                let key = (record.plainKey ?? record.key).map(Self.html) ?? Self.quiet("none")
-                let cells =
-                    others.map { Self.cell(record.fields == nil ? Self.html(ofValue: record) : "", in: $0) }
-                    + zip(row, fields).map { field, column in
-                        Self.cell(field.map { Self.html(of: $0, in: record.fields?.change) } ?? "", in: column)
-                    }
-                return Row(record, cells: "<td class=\"key\">\(key)</td>" + cells.joined(), href: href(record))
-            }, hasMore: layout.hasMore)
-    }
-
-    private static let maskTag = #"<span class="tag" data-tone="sensitive">\#(FieldMask.placeholder) masked</span>"#
-
-    private static func cell(_ html: String, in column: Column) -> String {
-        let name = TemplateLanguage.page.escapeText(column.column)
-        return "<td data-column=\"\(name)\"\(column.isFigure ? " class=\"n\"" : "")>\(html)</td>"
-    }
-
-    private static func quiet(_ word: String) -> String { "<i class=\"quiet\">\(word)</i>" }
-
-    private static func html(of field: RecordFields.Field) -> String {
-        guard field.kind != .null else { return quiet("null") }
-        // The browser may cut a list before its masked part.
-        return html(field.text) + (field.hasMask && field.kind != .masked ? " " + maskTag : "")
-    }
-
-    private static func html(of field: RecordFields.Field, in change: RowChange?) -> String {
-        guard let change else { return html(of: field) }
-        switch field.name {
-        case RowChange.operationField:
-            let tone = ["insert": "good", "update": "warning", "delete": "bad", "truncate": "bad"][change.operation]
-            return "<span class=\"tag\"\(tone.map { " data-tone=\"\($0)\"" } ?? "")>\(change.operation)</span>"
-        case RowChange.changedField:
-            guard let columns = change.columns else { return change.operation == "update" ? quiet("unknown") : "" }
-            return columns.isEmpty
-                ? quiet("no visible column") : html(columns.map(\.after.name).joined(separator: ", "))
-        default: return html(of: field)
+        columns = shown.map { Column($0, rows: rows) }
+        let today = Text.TimeText.format(now).prefix(10)
+        let html = RecordHTML(marks: marks)
+        let starts = columns.map { "<td data-column=\"\($0.column)\" class=\"\($0.classes)\">" }
+        self.records = zip(records, rows).map { record, row in
+            let place = RecordPlace(record)
+            let moment = Text.TimeText.format(record.timestamp)
+            let day = moment.prefix { $0 != "T" }
+            let cells = zip(starts, shown).map { "\($0)\(html.cell($1, of: record, fields: row))</td>" }
+            return Row(
+                place: place.description, day: day == today ? nil : String(day),
+                clock: String(moment.dropFirst(day.count + 1).dropLast()), cells: cells.joined(),
+                recordHref: href(place), isOpen: place == open)
         }
-    }
-
-    fileprivate static func changes(of record: SeenRecord) -> [String] {
-        guard let change = record.fields?.change, change.operation == "update" else { return [] }
-        guard let columns = change.columns else { return ["The database did not send the former row."] }
-        let lines = columns.map {
-            "<span class=\"quiet\">\(html($0.after.name)):</span> \(html(of: $0.before)) → \(html(of: $0.after))"
+        let names = layout.hasMore ? RecordColumns(of: fields, countMax: RecordFields.countMax).names : layout.names
+        let offered: [ColumnChoice.Column] = [.partition, .offset, .key, .value] + names.map { .field($0) }
+        options = (offered + shown.filter { !offered.contains($0) }).enumerated().map { index, column in
+            Option(
+                checkbox: "\(ColumnChoice.checkboxPrefix)\(index)", column: column.id, caption: column.caption,
+                isShown: shown.contains(column))
         }
-        return lines + (record.hasMasks ? ["Masked columns are not compared."] : [])
+        hasMore = choice == nil && layout.hasMore
     }
 
-    private static func html(ofValue record: SeenRecord) -> String {
-        guard let value = record.plainValue ?? record.value else { return #"<span class="tag">tombstone</span>"# }
-        return value == "\"\(FieldMask.placeholder)\"" ? maskTag : html(value)
-    }
-
-    /// A text with parts that cannot be seen is written as in JSON, and a condition takes it in that form.
-    private static func html(_ whole: String) -> String {
-        guard whole != FieldMask.placeholder else { return maskTag }
-        let text = whole.utf8.count > 1_000 ? String(whole.unicodeScalars.prefix(250)) + "…" : whole
-        let isPlain = text.first?.isWhitespace == false && text.last?.isWhitespace == false
-        let shown = isPlain && !text.utf8.contains { $0 < 0x20 } ? text : JSONValue.string(text).text
-        return "<bdi>\(TemplateLanguage.page.escapeText(shown))</bdi>"
-    }
-}
-
-extension RecordTable.Row {
-    /// A page indents by itself, so a larger value stays as it is.
-    private static let indentingLimits = WorkLimits(stepCountMax: 100_000, byteCountMax: 4 << 20)
-    private static let formats = [
-        "avro": "Avro", "protobuf": "Protobuf", "json": "JSON with a schema", "text": "Text",
-        "binary": #"Binary, with bytes shown as \xNN"#,
-    ]
-
-    fileprivate init(_ record: SeenRecord, cells: String, href: PagePath) {
-        let (moment, value) = (Text.TimeText.format(record.timestamp), record.plainValue ?? record.value)
-        let document = value.flatMap { try? JSONValue(parsing: $0, budget: WorkBudget(Self.indentingLimits)) }
-        let format = record.format.flatMap { $0 == "text" && document != nil ? "JSON" : Self.formats[$0] }
-        let size = record.hasMasks ? "" : " · \(Words.size(Int64(record.byteCount)))"
-        self.init(
-            moment: moment, day: String(moment.prefix { $0 != "T" }),
-            clock: String(moment.drop { $0 != "T" }.dropFirst().dropLast()),
-            place: "\(record.partition) · \(record.offset)", key: record.plainKey ?? record.key, cells: cells,
-            formatted: document?.indentedTextIfSmall ?? value,
-            headers: record.headers.map { Header(header: $0.name, content: $0.value ?? "") },
-            changes: RecordTable.changes(of: record),
-            facts: (record.isTooLarge ? "Too large to show whole" : format ?? "Tombstone") + size,
-            isCut: record.isCut, recordHref: href)
-    }
-}
-
-extension RecordPages {
-    func table(of records: [SeenRecord], in topic: OwnedTopic) -> RecordTable {
-        RecordTable(records) {
-            href(RecordPath.page(of: topic.name, "\($0.partition)", "\($0.offset)"), in: topic.environment)
-        }
-    }
-}
-
-extension RecordTable {
     static var examples: [RecordTable] {
-        let (time, value) = (Timestamp(1_830_211_200_250), #"{"cents":1250,"to":{"email":"•••","<b>":" a"},"":null}"#)
-        var order = SeenRecord(partition: 2, offset: 41, timestamp: time, key: "4711", value: value)
-        (order.format, order.byteCount, order.isCut) = ("avro", 38, true)
+        let tombstone = SeenRecord(partition: 0, offset: 7, timestamp: Timestamp(0), key: nil, value: nil)
+        let order = SeenRecord.example
+        let table = RecordTable(
+            [order, tombstone], choice: nil, marks: MatchMarks(SearchTerms([.field: "cents > 5", .contains: "47"])),
+            open: RecordPlace(order), now: order.timestamp
+        ) { RecordPath.list(of: "payments.orders").with("record", $0) }
+        return [table]
+    }
+}
+
+extension RecordTable.Column {
+    fileprivate init(_ column: ColumnChoice.Column, rows: [[String: RecordFields.Field]]) {
+        var cells: [RecordFields.Field] = []
+        if case .field(let name) = column { cells = rows.compactMap { $0[name] } }
+        let classes =
+            switch column {
+            case .partition, .offset: "n quiet roomy"
+            case .key, .value: ""
+            case .field: cells.contains { $0.kind == .number } ? "n" : ""
+            }
+        self.init(
+            column: column.id, caption: column.caption, classes: classes, isMasked: cells.contains(where: \.hasMask))
+    }
+}
+
+extension RecordHTML {
+    private static let operationTones = ["insert": "good", "update": "warning", "delete": "bad", "truncate": "bad"]
+
+    fileprivate func cell(_ column: ColumnChoice.Column, of record: SeenRecord, fields: [String: RecordFields.Field])
+        -> String
+    {
+        switch column {
+        case .partition: return "\(record.partition)"
+        case .offset: return "\(record.offset)"
+        case .key:
+            return (record.plainKey ?? record.key).map { text($0, isMatch: marks.marksKey) } ?? Self.quiet("none")
+        case .value:
+            guard let value = record.plainValue ?? record.value else { return #"<span class="tag">tombstone</span>"# }
+            return value == "\"\(FieldMask.placeholder)\"" ? Self.masked : text(value)
+        case .field(let name): return fields[name].map { cell($0, in: record.fields?.change) } ?? ""
+        }
+    }
+
+    private func cell(_ cell: RecordFields.Field, in change: RowChange?) -> String {
+        guard let change else { return field(cell) }
+        switch cell.name {
+        case RowChange.operationField:
+            let tone = Self.operationTones[change.operation] ?? Tone.neutral.rawValue
+            return "<span class=\"tag\" data-tone=\"\(tone)\">\(change.operation)</span>"
+        case RowChange.changedField:
+            guard let columns = change.columns else { return change.operation == "update" ? Self.quiet("unknown") : "" }
+            let names = columns.map(\.after.name).joined(separator: ", ")
+            return columns.isEmpty ? Self.quiet("no visible column") : text(names, isMatch: marks.marks(cell))
+        default: return field(cell)
+        }
+    }
+}
+
+extension RecordPlace {
+    init(_ record: SeenRecord) { self.init(partition: record.partition, offset: record.offset) }
+}
+
+extension SeenRecord {
+    static var example: SeenRecord {
+        let value = #"{"cents":12.500000,"to":{"email":"•••","<b>":" a"},"":null}"#
+        var order = SeenRecord(
+            partition: 2, offset: 41, timestamp: Timestamp(1_830_211_200_250), key: "4711", value: value)
+        order.format = "avro"
+        order.byteCount = 38
         order.fields = RecordFields(of: value, WorkBudget())
         order.headers = [SeenRecord.Header(name: "trace", value: "7f3a")]
-        let tombstone = SeenRecord(partition: 0, offset: 7, timestamp: time, key: nil, value: nil)
-        var table = RecordTable([order, tombstone]) { _ in RecordPath.page(of: "payments.orders", "2", "41") }
-        table.records[0].isOpen = true
-        return [table]
+        return order
     }
 }

@@ -4,7 +4,7 @@
 enum RecordsSubject {
     static let definition = Subject(
         api: RecordAPI.self, pages: RecordPages.self,
-        contents: [RecordsView.self, RecordTable.self],
+        contents: [RecordsView.self, RecordSummary.self, RecordTable.self, RecordPanel.self],
         styles: [PackageResources.records_css],
         scripts: [PackageResources.records_js])
 }
