@@ -49,6 +49,8 @@ package struct ListView: PageContent {
     package var emptyState: EmptyState
     package let position: String?
     package let previousHref, nextHref: PagePath?
+    /// Whether each row is one line, at whose end the note of its first cell is cut off.
+    package var isDense = false
 
     /// - Parameters:
     ///   - rows: Those of this page.

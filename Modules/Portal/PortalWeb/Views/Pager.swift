@@ -4,7 +4,7 @@
 package struct Pager: PageContent {
     package static let template = Template("pager", PackageResources.pager_mustache)
 
-    package let previousHref, nextHref: PagePath?
+    package private(set) var firstHref, previousHref, nextHref: PagePath?
 
     /// Nil if the list has one page.
     package init?(_ list: PagePath, start: Int, count: Int, hasMore: Bool) {
@@ -13,5 +13,14 @@ package struct Pager: PageContent {
         nextHref = hasMore ? list.with("from", start + count) : nil
     }
 
-    package static let examples = [Pager(PagePath("community"), start: 20, count: 20, hasMore: true)].compactMap(\.self)
+    /// For a list whose cursor only leads forward. Nil if the list has one page.
+    package init?(first: PagePath?, next: PagePath?) {
+        guard first != nil || next != nil else { return nil }
+        firstHref = first
+        nextHref = next
+    }
+
+    package static let examples = [
+        Pager(PagePath("community"), start: 20, count: 20, hasMore: true), Pager(first: PagePath("schemas"), next: nil),
+    ].compactMap(\.self)
 }

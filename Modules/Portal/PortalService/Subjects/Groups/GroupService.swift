@@ -47,16 +47,27 @@ package struct GroupService: SubjectService {
         return try await seen(groups.map { $0.limited(to: [topic]) }, by: account)
     }
 
-    /// The groups for which the brokers have seen an application commit.
-    ///
-    /// - Parameter user: `tenant.name`.
-    package func list(
-        ofApplication user: String, in environment: String? = nil, for account: Account
-    ) async throws -> [SeenGroup] {
-        let environment = try self.environment(environment)
-        let names = try await environment.usage.read { Set(try $0.contacts(of: .principal(user)).map(\.group)) }
-        let groups = await environment.groups.memory.groups(claimedBy: [user.tenantPrefix])
-        return try await seen(groups.filter { names.contains($0.name) }, by: account)
+    /// The groups for which the brokers have seen some applications commit, by the ids of the applications.
+    package func lists(ofApplications applications: [ClientApplication], for account: Account) async throws
+        -> [String: [SeenGroup]]
+    {
+        var lists: [String: [SeenGroup]] = [:]
+        for environment in environments {
+            let own = applications.filter { $0.environment == environment.name }
+            guard !own.isEmpty else { continue }
+            let names = try await environment.usage.read { rows in
+                try own.map { Set(try rows.contacts(of: .principal($0.user)).map(\.group)) }
+            }
+            let used = names.reduce(into: Set<String>()) { $0.formUnion($1) }
+            let claimed = await environment.groups.memory.groups(claimedBy: Set(own.map(\.tenant)))
+            let groups = try await seen(claimed.filter { used.contains($0.name) }, by: account)
+            for (application, names) in zip(own, names) {
+                lists[application.id] = groups.filter {
+                    $0.status.claimant == application.tenant && names.contains($0.status.name)
+                }
+            }
+        }
+        return lists
     }
 
     /// Whether the cluster has so many groups that the lists lack the least active ones.

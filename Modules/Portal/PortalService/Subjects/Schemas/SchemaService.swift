@@ -154,11 +154,11 @@ extension SchemaService {
     }
 
     /// The names of the people who registered these versions in the portal, by the numbers of the versions.
-    package func authors(of versions: [SchemaVersion], of topic: OwnedTopic) async throws -> [Int32: String] {
+    package func authors(of versions: [SchemaVersion], in environment: String) async throws -> [Int32: String] {
         try await store.read { rows in
             var names: [Int32: String] = [:]
             for version in versions {
-                let id = SchemaAuthor.id(topic.environment, version.subject.rawValue, version.number)
+                let id = SchemaAuthor.id(environment, version.subject.rawValue, version.number)
                 let author = try rows.find(SchemaAuthor.self, id)
                 if author?.registeredAt == version.timestamp { names[version.number] = author?.name }
             }

@@ -29,15 +29,22 @@ package struct VisibleRegistry: Sendable {
         }
     }
 
-    private func isVisible(_ subject: SubjectName, in rows: StoredRows) throws -> Bool {
+    func isVisible(_ subject: SubjectName, in rows: StoredRows) throws -> Bool {
         try rows.showsSchemas(of: topic(of: subject, in: rows), in: environment.name, to: account)
     }
 
     /// `orders-com.example.Order` follows the topic `orders` if there is one, as it does in the registry.
-    private func topic(of subject: SubjectName, in rows: StoredRows) throws -> String {
+    func topic(of subject: SubjectName, in rows: StoredRows) throws -> String {
         let named = subject.topic { _ in true }
         let exists = try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, named)) != nil
         return subject.topic { _ in exists }
+    }
+
+    /// The topic that a subject belongs to; nil if there is none.
+    package func topic(of subject: SubjectName) async throws -> OwnedTopic? {
+        try await store.read {
+            try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, topic(of: subject, in: $0)))
+        }
     }
 
     /// - Parameter count: How many of the most recent versions to fetch.

@@ -69,6 +69,7 @@ extension ClusterTopics {
             for topic in topics {
                 var activity = try rows.activity(of: MeteredTopic(topic.name, topic.topicID), at: now)
                 activity.byteCount = topic.byteCount < 0 ? nil : topic.byteCount
+                activity.partitionCount = Int(topic.partitionCount)
                 activity.tieredByteCount = topic.tier?.byteCount
                 measured[OwnedTopic.id(name, topic.name)] = (topic.topicID, activity)
             }

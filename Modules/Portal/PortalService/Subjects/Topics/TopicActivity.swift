@@ -19,11 +19,23 @@ package struct TopicActivity: Sendable {
     package var readerCount = 0
     /// The size of the leaders' logs; nil if a leader has not told it.
     package var byteCount: Int64?
+    /// Nil until the cluster has told it.
+    package var partitionCount: Int?
     /// The size in the object store; nil unless the topic is tiered.
     package var tieredByteCount: Int64?
 
     /// About how much the topic holds. Disks and store have the newer records in common, so they are not added.
     package var size: Int64? { tieredByteCount.map { max($0, byteCount ?? 0) } ?? byteCount }
+}
+
+extension TopicActivity {
+    /// The rate and the last write of several topics together; nil if there are none. The rest is the first topic's.
+    package init?(sumOf activities: [TopicActivity]) {
+        guard let first = activities.first else { return nil }
+        self = first
+        recordsPerHour = activities.clampedSum(\.recordsPerHour)
+        writtenAt = activities.compactMap(\.writtenAt).max()
+    }
 }
 
 /// The activity of all topics of one cluster, so that a list asks neither the cluster nor the usage index.
@@ -33,7 +45,7 @@ final class ActivityMemory: Sendable {
 }
 
 extension UsageRows {
-    /// Everything but the size.
+    /// Everything but the size and the partitions.
     func activity(of topic: MeteredTopic, at now: Timestamp) throws -> TopicActivity {
         var activity = TopicActivity()
         let contacts = try contacts(of: .topic(topic.name))

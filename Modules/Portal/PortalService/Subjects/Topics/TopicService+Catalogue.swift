@@ -88,6 +88,22 @@ extension TopicService {
         }
     }
 
+    /// A topic's signs of life as of the last report of usage, from memory. Nil until the topic has been measured.
+    package func recentActivity(of name: String, in environment: String) -> TopicActivity? {
+        let memory = try? self.environment(environment).topics.activity
+        return memory?.topics.withLock { $0[OwnedTopic.id(environment, name)]?.activity }
+    }
+
+    /// The sum of some topics. Nil until each has been measured, so that a part never passes for the whole.
+    package func recentActivity(of topics: [OwnedTopic]) -> TopicActivity? {
+        let activities = topics.compactMap { topic -> TopicActivity? in
+            let memory = try? environment(topic.environment).topics.activity
+            // The memory may still have an earlier topic of the same name.
+            return memory?.topics.withLock { $0[topic.id] }.flatMap { $0.id == topic.topicID ? $0.activity : nil }
+        }
+        return activities.count == topics.count ? TopicActivity(sumOf: activities) : nil
+    }
+
     /// A topic's signs of life, without its size. Nil while the usage cannot be read.
     package func activity(of topic: OwnedTopic) async -> TopicActivity? {
         guard let id = topic.topicID, let environment = try? environment(topic.environment) else { return nil }

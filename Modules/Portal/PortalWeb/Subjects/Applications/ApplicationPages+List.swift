@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
 // The list of applications, and the form for a new one.
@@ -21,27 +22,44 @@ extension ApplicationPages {
         let page = try await service.applications.list(
             matching: words, from: query.start, atMost: query.count, for: visit.account)
         let lastUses = try await service.applications.lastUses(of: page.items)
+        let groups = try await service.groups.lists(ofApplications: page.items, for: visit.account)
         let rows: [[TableView.Cell]] = page.items.map {
             let tags = environmentTags($0.environment) + ($0.trouble == nil ? [] : [Tag("not ready", .warning)])
             return [
                 .init(
-                    $0.user, note: $0.title, href: href(ApplicationPath.page($0.user), in: $0.environment),
-                    tags: tags),
+                    $0.user, href: href(ApplicationPath.page($0.user), in: $0.environment), tags: tags),
+                .init($0.title), .init($0.tenant), lagCell(of: groups[$0.id] ?? []),
                 .init(lastUses[$0.id].map { TimeText($0).ago } ?? "none yet"),
                 $0.keyedAt.map { .init(TimeText($0).ago) } ?? .init("no key", isWarning: true),
             ]
         }
         let isFirstVisit = rows.isEmpty && words == nil
-        let list = ListView(
-            query, columns: [.text("Application"), .figure("Last use"), .figure("Key issued")], rows: rows,
+        var list = ListView(
+            query,
+            columns: [
+                .text("Application"), .text("Type"), .text("Team"), .figure("Lag"), .figure("Last use"),
+                .figure("Key issued"),
+            ], rows: rows,
             hasMore: page.next != nil, filters: isFirstVisit ? [] : [.text("search", "Name or team", visit.values)],
-            empty: isFirstVisit ? "There is none yet. Create one to get a key." : "No application has such a name.")
-        let whose = visit.account.isPlatformAdmin ? "all teams" : "your teams"
+            empty: "No application has such a name.")
+        if isFirstVisit {
+            list.emptyState = EmptyState(
+                .app, "No applications yet",
+                text: "An application writes and reads records. It logs in with a key of its own.")
+        }
         let head = PageHead(
-            heading: "Applications", buttons: [PageLink("New HTTP sender", ApplicationPath.newSender)],
-            mainAction: PageLink("New application", ApplicationPath.new),
-            intro: "The applications of \(whose) write and read records. Each logs in with a key of its own.")
+            heading: "Applications", note: visit.account.isPlatformAdmin ? "All teams" : "Your teams",
+            buttons: [PageLink("Create HTTP sender", ApplicationPath.newSender)],
+            mainAction: PageLink("Create application", ApplicationPath.new))
         return .page(PageView(head, at: .applications, [list]))
+    }
+
+    /// The lag of all consumer groups of an application; a dash if it has none, or if that of one is unknown.
+    private func lagCell(of groups: [SeenGroup]) -> TableView.Cell {
+        let groups = groups.map(\.status)
+        guard !groups.isEmpty, !groups.contains(where: { $0.cause == .unknown }) else { return .init("–") }
+        return .init(
+            Words.grouped(groups.clampedSum(\.lag)), tags: groups.filter(\.cause.needsAttention).prefix(1).map(\.tag))
     }
 
     /// It makes the team too, for an account that may not make applications in any.
@@ -76,7 +94,7 @@ extension ApplicationPages {
         }
         let detour = visit.next == nil ? "" : " Afterwards you continue where you left off."
         return FormView(
-            heading: "New application", intro: "It gets a key, and may use all topics of its team.\(detour)",
+            heading: "Create application", intro: "It gets a key, and may use all topics of its team.\(detour)",
             action: ApplicationPath.new.with("next", visit.next), csrf: visit.session.csrfToken, groups: groups,
             submit: "Create it and show the key", cancelHref: ApplicationPath.list)
     }

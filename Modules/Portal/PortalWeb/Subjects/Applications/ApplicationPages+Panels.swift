@@ -28,9 +28,9 @@ extension ApplicationPages {
     func groupsPanel(of application: ClientApplication, _ visit: Visit) async throws -> Panel? {
         guard application.sender == nil else { return nil }
         guard service.environments.contains(where: { $0.name == application.environment }) else { return nil }
-        let groups = try await service.groups.list(
-            ofApplication: application.user, in: application.environment, for: visit.account)
-        return Panel("Consumer groups", GroupPages(self).groupsTable(groups), empty: "It has committed no offsets.")
+        let groups = try await service.groups.lists(ofApplications: [application], for: visit.account)[application.id]
+        return Panel(
+            "Consumer groups", GroupPages(self).groupsTable(groups ?? []), empty: "It has committed no offsets.")
     }
 
     func accessPanel(of application: ClientApplication) async throws -> Panel {

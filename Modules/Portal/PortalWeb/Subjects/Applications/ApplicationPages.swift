@@ -77,13 +77,11 @@ struct ApplicationPages: SubjectPages {
         let settings = PageLink("Its settings", href(ApplicationPath.program(of: user), in: environment))
         let script = href(FlinkPath.script(of: team), in: environment).with("application", user)
         let head = PageHead(
-            heading: user, tags: environmentTags(environment),
+            heading: user, tags: [Tag(application.title)] + environmentTags(environment),
+            note: "Team \(team) · created by \(application.createdBy) on \(Words.date(application.createdAt))",
             buttons: [PageLink("Its team", TenantPath.page(team))]
                 + (application.program == .client || added.isManaged ? [] : [settings]),
-            mainAction: application.program == .flink ? PageLink("Write a script", script) : nil,
-            intro:
-                "\(application.title). Made by \(application.createdBy) on \(Words.date(application.createdAt))."
-        )
+            mainAction: application.program == .flink ? PageLink("Write a script", script) : nil)
         let trouble = application.trouble.map {
             Callout("The cluster does not know it yet: \($0.reason). It is tried again.", .warning)
         }

@@ -9,6 +9,7 @@ enum ApplicationsSubject {
         api: ApplicationAPI.self, pages: ApplicationPages.self,
         contents: [KeyView.self, ProgramView.self],
         templates: [Template("snippets", PackageResources.snippets_mustache)] + Snippets.templates,
+        styles: [PackageResources.applications_css],
         provisionedRows: [ClientApplication.self, WorkerTopic.self],
         indexedMembers: ["createdBy", "keyedBy", "olderKeyBy", "state", "tenant"],
         searchedMembers: [ClientApplication.kind: ["name", "tenant"]])

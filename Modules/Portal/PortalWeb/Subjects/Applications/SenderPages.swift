@@ -38,7 +38,7 @@ struct SenderPages: SubjectPages {
             fields.append(.choice("environment", "Cluster", visit.environment ?? names[0].0, names))
         }
         return FormView(
-            heading: "New HTTP sender",
+            heading: "Create HTTP sender",
             intro: "Its key can write one topic and read no records, so it suits a webhook, a partner or a web page.",
             action: ApplicationPath.newSender, csrf: visit.session.csrfToken, groups: [.init(fields: fields)],
             submit: "Create it and show its address", cancelHref: ApplicationPath.list)

@@ -83,7 +83,6 @@ package struct Snippets: Sendable {
     let group: String
     package private(set) var snippets: [Snippet] = []
     /// Whether the section is expanded when the page loads.
-    var isOpen = true
     /// nil unless the page waits for the first record.
     var arrival: ArrivalView?
     /// Why there are no programs.

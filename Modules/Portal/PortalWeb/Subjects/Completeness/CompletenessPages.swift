@@ -24,7 +24,7 @@ struct CompletenessPages: SubjectPages {
         let audit = try await service.completeness.promptAudit(
             of: name, in: visit.environment, from: from, to: visit.values.filled("to"), for: visit.account)
         let environment = view.topic.environment
-        let periods = [("1 hour", "1h"), ("24 hours", "24h"), ("7 days", "7d")].map {
+        let periods = [("1 h", "1h"), ("24 h", "24h"), ("7 d", "7d")].map {
             PageLink($0, href(CompletenessPath.page(of: name), in: environment).with("from", $1), isCurrent: $1 == from)
         }
         var objectives = Self.panel(of: audit.objectives)
@@ -34,7 +34,7 @@ struct CompletenessPages: SubjectPages {
         }
         let groups = audit.groupsPanel { href(GroupPath.page($0), in: environment) }
         let parts: [(any PageContent)?] = [
-            PeriodChoice(sentence: Self.period(audit.times), periods: periods), Tiles(audit.facts),
+            PeriodChoice(sentence: Self.period(audit.times), periods: Switch("Period", periods)), Tiles(audit.facts),
             audit.isExact ? nil : Callout("Some figures are estimates, because transactions also take offsets."),
             audit.gapsPanel, Stack([groups, objectives], as: .columns), audit.hoursPanel,
         ]
@@ -117,11 +117,11 @@ struct PeriodChoice: PageContent {
     static let examples = [
         PeriodChoice(
             sentence: "The records that were written today.",
-            periods: [PageLink("1 hour", CompletenessPath.page(of: "payments.orders"), isCurrent: true)])
+            periods: Switch("Period", [PageLink("1 h", CompletenessPath.page(of: "payments.orders"), isCurrent: true)]))
     ]
 
     let sentence: String
-    let periods: [PageLink]
+    let periods: Switch
 }
 
 extension Completeness.Verdict {
@@ -152,7 +152,7 @@ extension TopicAudit {
         if let impairment { return warning("At risk", impairment.summary) }
         let meaning =
             switch completeness.verdict {
-            case .pending: "some records wait to be read or counted"
+            case .pending: "the newest records are not counted yet"
             case .unverified where completeness.precedesRestore:
                 "the topic was restored, and records from before that may be lost"
             case .unverified: "nothing is known to be missing, but some reads cannot be proved"

@@ -7,7 +7,6 @@ enum CompletenessSubject {
     static let definition = Subject(
         api: CompletenessAPI.self, pages: CompletenessPages.self,
         contents: [PeriodChoice.self],
-        styles: [PackageResources.period_css],
         jobs: [.objectives],
         indexedMembers: ["nextAttemptAt"])
 }

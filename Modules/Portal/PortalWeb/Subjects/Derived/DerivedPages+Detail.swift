@@ -47,17 +47,19 @@ extension DerivedPages {
         let role = try await service.tenants.role(of: visit.account, in: derived.tenant) ?? .viewer
         let csrf = visit.session.csrfToken
         var head = PageHead(
-            heading: derived.topic, tags: environmentTags(derived.environment),
+            heading: derived.topic, tags: [Tag("Derived topic", icon: .derived)] + environmentTags(derived.environment),
+            note: "Team \(derived.tenant) · from \(derived.input)",
             buttons: [PageLink("Lineage", href(LineagePath.page(of: derived.topic), in: derived.environment))],
-            mainAction: PageLink("Records", href(RecordPath.list(of: derived.topic), in: derived.environment)),
-            intro: "A query derives it from each record of \(derived.input).")
+            mainAction: PageLink("Records", href(RecordPath.list(of: derived.topic), in: derived.environment)))
         if role >= .developer { head.buttons.append(PageLink("Change the query", address("edit", of: derived))) }
         let trouble = derived.health?.remedy == nil ? derived.cause : derived.health?.text
         var live: [(any PageContent)?] = [trouble.map { Callout($0, derived.tone) }]
         live += derived.warnings.map { Callout($0, .warning) }
         let letters = await deadLetters(of: derived, visit)
         live.append(lastError(among: letters, derived))
-        live.append(Tiles([state(of: derived), lag(of: derived), count(of: letters, derived), cost(of: derived)]))
+        let rate = Fact(rateOf: service.topics.recentActivity(of: derived.topic, in: derived.environment))
+        live.append(
+            Tiles([state(of: derived), rate, lag(of: derived), count(of: letters, derived), cost(of: derived)]))
         let main = Stack([
             Panel("Query", [CodeBlock(derived.query)]),
             DerivedPanels.columns(derived.columns, key: derived.key, lookups: derived.lookups),
@@ -74,11 +76,11 @@ extension DerivedPages {
         let meaning =
             switch derived.state {
             case .starting: "waits for a worker"
-            case .running where derived.health?.state == .failing: "somebody has to act"
+            case .running where derived.health?.state == .failing: "needs attention"
             case .running: "processes each record exactly once"
             case .paused: "continues where it was when you resume it"
             case .held: "continues by itself once the cause is gone"
-            case .stopped: "somebody has to act"
+            case .stopped: "needs attention"
             }
         return Fact(
             fact: "State", figure: Words.capitalized(derived.shownState), meaning: meaning,
@@ -87,7 +89,7 @@ extension DerivedPages {
 
     private func lag(of derived: DerivedTopicView) -> Fact {
         guard let lag = derived.lag else { return Fact(fact: "Lag", figure: "Unknown", meaning: "not measured yet") }
-        let age = derived.lagMilliseconds.map { "the oldest has waited \(Words.duration(milliseconds: $0))" }
+        let age = derived.lagMilliseconds.map { "\(Words.duration(milliseconds: $0)) behind" }
         return Fact(
             fact: "Lag", figure: Words.count(lag, "record"),
             meaning: lag == 0 ? "up to date" : age ?? "still to process")

@@ -78,7 +78,7 @@ extension DerivedPages {
         let head =
             editor.earlier == nil
             ? PageHead(
-                heading: "New derived topic", tags: environmentTags(editor.environment),
+                heading: "Create derived topic", tags: environmentTags(editor.environment),
                 intro: "The query runs on each record of its input, from the earliest on, and fills a new Avro topic.")
             : PageHead(
                 heading: "Change the query", tags: environmentTags(editor.environment),
@@ -111,7 +111,7 @@ extension DerivedPages {
         ]
         var form = FormView(
             heading: "", action: href(visit.path, in: environment), csrf: visit.session.csrfToken,
-            groups: [.init(fields: fields)], submit: earlier == nil ? "Create the topic" : "Save",
+            groups: [.init(fields: fields)], submit: earlier == nil ? "Create derived topic" : "Save",
             cancelHref: earlier.map(href(of:)), isPart: true, hasPreviewButton: true)
         if let earlier { return Editor(earlier: earlier, team: earlier.tenant, environment: environment, form: form) }
 

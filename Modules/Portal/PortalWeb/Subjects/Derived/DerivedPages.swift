@@ -52,22 +52,27 @@ struct DerivedPages: SubjectPages {
                 .init(derived.topic, note: derived.cause, href: href(of: derived)),
                 .init(derived.input, href: href(TopicPath.page(derived.input), in: environment)),
                 .init("", tags: [Tag(derived.shownState, derived.tone)]),
-                .init(derived.lag.map(Words.grouped) ?? "unknown"),
+                .init(derived.lag.map(Words.grouped) ?? "–"),
+                .init(rateOf: service.topics.recentActivity(of: derived.topic, in: environment)),
             ]
         }
-        let list = ListView(
-            query, columns: [.text("Derived topic"), .text("Input"), .text("State"), .figure("Lag")], rows: rows,
+        var list = ListView(
+            query,
+            columns: [.text("Derived topic"), .text("Input"), .text("State"), .figure("Lag"), .figure("Records/s")],
+            rows: rows,
             total: found.count, filters: all.isEmpty ? [] : [.text("search", "Name or input", visit.values)],
-            empty: all.isEmpty
-                ? "Your teams have none yet. Write a query under SQL, and choose Keep running."
-                : "None has such a name or input.")
+            empty: "No derived topic has such a name or input.")
+        if all.isEmpty {
+            list.emptyState = EmptyState(
+                .derived, "Your teams have no derived topics yet",
+                text: "A derived topic has the rows that a SQL query makes from each record of another topic.")
+        }
         let tabs = service.environments.map {
             PageLink($0.name, href(DerivedPath.list, in: $0.name), isCurrent: $0.name == environment)
         }
         let head = PageHead(
-            heading: "Derived topics",
-            mainAction: PageLink("New derived topic", href(DerivedPath.new, in: environment)),
-            intro: "A derived topic has the rows that a SQL query makes from each record of another topic.",
+            heading: "Derived topics", note: Words.count(Int64(all.count), "derived topic"),
+            mainAction: PageLink("Create derived topic", href(DerivedPath.new, in: environment)),
             tabs: tabs.count > 1 ? tabs : [])
         return .page(PageView(head, at: .derived, [list]))
     }

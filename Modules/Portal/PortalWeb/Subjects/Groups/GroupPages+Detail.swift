@@ -15,17 +15,16 @@ extension GroupPages {
     @Sendable private func showGroup(_ visit: Visit) async throws -> PageAnswer {
         let seen = try await service.groups.group(try visit.groupName(), in: visit.environment, for: visit.account)
         let (group, environment) = (seen.status, seen.status.environment)
-        let noun = group.kind == .share ? "share group" : "consumer group"
-        var owner = "A \(noun) of \(seen.tenant.map { "team \($0)" } ?? "no team")."
-        if group.kind == .share { owner += " Its members take single records, as from a queue." }
         var head = PageHead(
-            heading: group.name, tags: environmentTags(environment),
-            intro: seen.role == nil ? "\(owner) You see only its lag in the topics of your teams." : owner)
+            heading: group.name,
+            tags: (group.kind == .share ? [Tag("Share group")] : []) + environmentTags(environment),
+            note: seen.tenant.map { "Team \($0)" } ?? "No team",
+            intro: seen.role == nil ? "You see only its lag in the topics of your teams." : "")
         if seen.mayEdit {
             head.mainAction = PageLink("Replay", href(GroupPath.replay(of: group.name), in: environment))
         }
         let present = Stack([
-            Self.staleWarning([group]), Callout(group.explanation, group.tone), Tiles(group.facts),
+            Self.staleWarning([group]), Tiles(group.facts), Callout(group.explanation, group.tone),
             group.uncommittedNote, group.migrationNote,
         ])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
@@ -77,10 +76,10 @@ extension GroupPages {
             if isShare { cells.insert(.init(lag.inFlightCount.map(Words.grouped) ?? "–"), at: 3) }
             return cells
         }
-        let figures = isShare ? ["In flight", "Behind", "Finished below"] : ["Behind", "Committed"]
+        let figures = isShare ? ["In flight", "Time lag", "Start offset"] : ["Time lag", "Committed offset"]
         return Panel(
             title: "Partitions", text: rows.isEmpty ? "It reads no topic." : nil,
-            table: TableView(["Topic", "Partition", "Lag"] + figures + ["End"], rows: rows))
+            table: TableView(["Topic", "Partition", "Lag"] + figures + ["End offset"], rows: rows))
     }
 
     /// Nil for a classic group, whose clients hold all its settings.
@@ -112,25 +111,23 @@ extension GroupPages {
 
 extension GroupStatus {
     fileprivate var facts: [Fact] {
-        func rate(_ value: Double) -> String {
-            // A client can commit any offset, so a group can seem to read at any rate.
-            let tenths = Int64(min(1e18, value * 10).rounded())
-            return tenths < 100 && tenths % 10 != 0 ? "\(tenths / 10).\(tenths % 10)" : Words.grouped((tenths + 5) / 10)
-        }
-        let inFlight = kind == .share ? ", \(Words.grouped(inFlightCount)) in flight" : ""
-        var age = behind == nil ? "no record waits long" : "since the oldest of them came"
+        let inFlight = kind == .share ? "\(Words.grouped(inFlightCount)) in flight" : "not yet committed"
+        var age = "age of the oldest unread record"
         if case .catchingUp(let seconds) = cause {
             age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))"
         }
         return [
             Fact(
-                fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag),
-                meaning: (lag == 1 ? "record waits" : "records wait") + inFlight),
-            Fact(fact: "Behind", figure: behind ?? "–", meaning: age, isWarning: cause.needsAttention),
+                fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag), meaning: inFlight,
+                unit: lag == 1 ? "record" : "records"),
             Fact(
-                fact: "Reads a second", figure: rates.map { rate($0.read) } ?? "–",
-                meaning: rates.map { "while \(rate($0.written)) arrive" } ?? "not measured yet"),
-            Fact(fact: "Members", figure: "\(members.count)", meaning: "its state is \(state)"),
+                fact: "Time lag", figure: behind ?? (cause == .unknown ? "–" : "< 1 s"), meaning: age,
+                isWarning: cause.needsAttention),
+            Fact(
+                fact: "Consumed", figure: rates.map { Throughput(perSecond: $0.read).figure } ?? "–",
+                meaning: rates.map { "\(Throughput(perSecond: $0.written).text(of: "records")) produced" }
+                    ?? "not measured yet", unit: "records/s"),
+            Fact(fact: "Members", figure: "\(members.count)", meaning: "state: \(state)"),
         ]
     }
 

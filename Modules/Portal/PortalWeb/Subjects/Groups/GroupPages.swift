@@ -13,9 +13,10 @@ struct GroupPages: SubjectPages {
         [.get(GroupPath.list, showGroups), .get(GroupPath.consumers(of: ":topic"), showConsumers)]
     }
 
+    private static let overviewGroupCount = 5
     private static let columns: [TableView.Column] = [
-        .text("Consumer group", sortKey: "name"), .text("State"), .figure("Behind", sortKey: "behind"),
-        .figure("Lag", sortKey: "lag"), .figure("Members", sortKey: "members"),
+        .text("Consumer group", sortKey: "name"), .text("State"), .figure("Lag", sortKey: "lag"),
+        .figure("Time lag", sortKey: "behind"), .figure("Records/s"), .figure("Members", sortKey: "members"),
     ]
 
     /// The groups with their state and lag, the one that is furthest behind first; nil if there are none.
@@ -24,16 +25,30 @@ struct GroupPages: SubjectPages {
         return TableView(columns: Self.columns, rows: sorted.map { row(of: $0) })
     }
 
+    /// The groups with the most lag, for a topic's overview; nil if the viewer may not see its consumers.
+    func consumersPanel(of view: TopicView, for account: Account) async throws -> Panel? {
+        guard TopicTab.consumers.isOffered(in: view, of: service) else { return nil }
+        let topic = view.topic
+        let groups = try await service.groups.list(ofTopic: topic.name, in: topic.environment, for: account)
+            .map(\.status).sorted { $0.lagMilliseconds > $1.lagMilliseconds }
+        let rows = groups.prefix(Self.overviewGroupCount).map { row(of: $0, naming: false) }
+        let all = PageLink("All groups", href(GroupPath.consumers(of: topic.name), in: topic.environment))
+        return Panel(
+            "Consumer groups", TableView(columns: Array(Self.columns.prefix(3)), rows: rows),
+            empty: Self.noReaders(of: view), link: all)
+    }
+
+    private static func noReaders(of view: TopicView) -> String {
+        "\(view.role == nil ? "No consumer group of your teams" : "No consumer group") reads this topic."
+    }
+
     @Sendable private func showGroups(_ visit: Visit) async throws -> PageAnswer {
         try await service.groups.refreshGroups(in: visit.environment)
         let groups = try await service.groups.list(in: visit.environment, for: visit.account)
         let environments = service.environments.map(\.name)
         let choice = FormField.choice(
             "environment", "Environment", visit.environment ?? "", environments.map { ($0, $0) })
-        let head = PageHead(
-            heading: "Consumer groups",
-            intro: "A consumer group shares the partitions of its topics among its members, and remembers how far "
-                + "they have read. Its lag is the number of records that still wait.")
+        let head = PageHead(heading: "Consumer groups", note: Words.count(Int64(groups.count), "group"))
         let list = list(
             of: groups, visit, filters: environments.count > 1 ? [choice] : [],
             empty: "Your teams have no consumer group yet. One appears as soon as an application reads with a "
@@ -50,8 +65,7 @@ struct GroupPages: SubjectPages {
         let topic = view.topic
         try await service.groups.refreshGroups(in: topic.environment)
         let groups = try await service.groups.list(ofTopic: topic.name, in: topic.environment, for: visit.account)
-        let readers = view.role == nil ? "No consumer group of your teams" : "No consumer group"
-        let list = list(of: groups, visit, topic: topic.name, empty: "\(readers) reads this topic.")
+        let list = list(of: groups, visit, topic: topic.name, empty: Self.noReaders(of: view))
         let letters = try await deadLetterPanel(of: topic.tenant, about: [topic.name], in: topic.environment, visit)
         let lags = groups.map(\.status).compactMap { group in
             group.topics.first { $0.name == topic.name }.map { (name: group.name, topic: $0) }
@@ -87,10 +101,12 @@ struct GroupPages: SubjectPages {
             .name("name", topic == nil ? "Group or topic" : "Group", visit.values, help: ""),
             .checkbox("attention", "Only those that need attention", isOn: isBehindOnly),
         ]
-        return ListView(
+        var list = ListView(
             query, columns: Self.columns, rows: query.page(of: sorted).map { row(of: $0.group, naming: topic == nil) },
             total: sorted.count, filters: filters + (groups.isEmpty ? [] : own),
             empty: groups.isEmpty ? empty : "No consumer group matches.")
+        list.isDense = true
+        return list
     }
 
     private func row(of group: GroupStatus, naming namesTopics: Bool = true) -> [TableView.Cell] {
@@ -100,8 +116,9 @@ struct GroupPages: SubjectPages {
         return [
             .init(group.name, note: reads, href: href(GroupPath.page(group.name), in: group.environment)),
             .init("", tags: [group.tag] + (group.kind == .share ? [Tag("share group")] : [])),
-            .init(group.behind ?? "–", isWarning: cause.needsAttention),
-            .init(cause == .unknown ? "–" : Words.grouped(group.lag)), .init("\(group.members.count)"),
+            .init(cause == .unknown ? "–" : Words.grouped(group.lag)),
+            .init(group.behind ?? (cause == .unknown ? "–" : "< 1 s"), isWarning: cause.needsAttention),
+            .init(group.rates.map { Throughput(perSecond: $0.read).figure } ?? "–"), .init("\(group.members.count)"),
         ]
     }
 

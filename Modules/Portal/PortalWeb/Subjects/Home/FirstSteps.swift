@@ -31,7 +31,7 @@ struct FirstSteps: PageContent {
                 action: "Continue", href: HomePath.start),
             Step(
                 step: "Send the first record", meaning: "Paste a few lines in the language you like.",
-                action: "Show me how", href: topic.map { TopicPath.page($0).at("write") } ?? HomePath.start),
+                action: "Show me how", href: topic.map { TopicPath.connect(to: $0) } ?? HomePath.start),
         ]
         let next = all.firstIndex { !$0.isDone } ?? 0
         for index in all.indices {

@@ -82,8 +82,8 @@ struct LakePages: SubjectPages {
                 "name", "Name", visit.values, help: "Empty: \(LakeName.standardFullName(for: topic))", isOptional: true)
             let fields = [name, currentField(isOn: visit.values["current"] == "true"), .hidden("infer", "true")]
             let offer = offer(
-                "Keep an Iceberg table of this topic, with all its records so far, for SQL here and in the lakehouse.",
-                submit: "Create the table", fields, to: path,
+                "An Iceberg table gets all records of this topic, for SQL here and in the lakehouse.",
+                submit: "Create table", fields, to: path,
                 isAllowed: view.mayEdit, of: topic.tenant, visit)
             return TopicPages(self).topicPage(.table, of: view, visit, offer)
         }
@@ -114,7 +114,7 @@ struct LakePages: SubjectPages {
         } else {
             let access = href(TopicPath.access(to: topic.name), in: topic.environment)
             parts.append(
-                Callout("Whoever may read the topic may read its table.", link: PageLink("Ask for access", access)))
+                Callout("To read the table, you need access to its topic.", link: PageLink("Ask for access", access)))
         }
         parts += [table.gapsPanel, view.mayEdit ? settingsPanel(of: table, isAdmin: view.role == .admin, visit) : nil]
         return TopicPages(self).topicPage(.table, of: view, visit, Stack(parts))
@@ -146,8 +146,8 @@ struct LakePages: SubjectPages {
         } else {
             parts.append(
                 offer(
-                    "Keep an Iceberg table of each topic, later ones too, for SQL here and in the lakehouse.",
-                    submit: "Create the tables", [], to: LakePath.tables(of: product.name), isAllowed: details.mayEdit,
+                    "Each topic gets an Iceberg table, later ones too, for SQL here and in the lakehouse.",
+                    submit: "Create tables", [], to: LakePath.tables(of: product.name), isAllowed: details.mayEdit,
                     of: product.tenant, visit))
         }
         if details.role == .admin, list != nil || all.lagSeconds != nil {
@@ -171,7 +171,7 @@ struct LakePages: SubjectPages {
         guard service.lake.access != nil else {
             return Callout("This platform has no tables. An operator has to set myelin.lake.url.")
         }
-        guard isAllowed else { return Callout("A developer of the team \(tenant) can switch tables on.") }
+        guard isAllowed else { return Callout("A developer of the team \(tenant) can create tables.") }
         let fields = [lagField(visit.values.filled("lagSeconds") ?? "\(LakeTable.standardLagSeconds)")] + more
         return FormView(
             heading: "", intro: "\(intro) Masked fields stay out. Only the bucket’s own permissions guard the files.",
@@ -195,7 +195,7 @@ struct LakePages: SubjectPages {
         let deletions =
             isAdmin ? [deletion("rebuild", "Rebuild the table"), deletion("delete", "Delete the table")] : []
         let current = ActionView(
-            csrf: csrf, does: "Keep the current state",
+            csrf: csrf, does: "Change the current-state table",
             consequence: "It is the table \(table.fullName)\(LakeCurrent.nameSuffix).",
             button: "Set the current state", href: path("current"), fields: [currentField(isOn: table.current == true)])
         let days = FormField(
@@ -265,10 +265,10 @@ extension LakeTableView {
     fileprivate var facts: [Fact] {
         let backlog = lagRecords > 0 && state != .current ? "\(Words.count(lagRecords, "record")) to go" : fullName
         return [
-            Fact(fact: "State", figure: shownState, meaning: backlog, isWarning: needsAttention),
+            Fact(fact: "State", figure: Words.capitalized(shownState), meaning: backlog, isWarning: needsAttention),
             Fact(
                 fact: "Complete up to", figure: freshness,
-                meaning: "the lag may be \(Words.count(Int64(lagSeconds), "second"))"),
+                meaning: "maximum lag: \(Words.count(Int64(lagSeconds), "second"))"),
             Fact(
                 fact: "Rows", figure: Words.grouped(records),
                 meaning: errorRecords == 0 ? "none with an error" : "\(Words.grouped(errorRecords)) with an error",

@@ -3,7 +3,7 @@
 internal import PortalService
 internal import Tenancy
 
-/// A product's promises beside their measured values, and below them what its factors lack.
+/// A product's SLOs beside their measured values, and below them the quality checks that it fails.
 struct FactorRow: PageContent {
     static let template = Template("factor-row", PackageResources.factor_row_mustache)
 
@@ -15,7 +15,8 @@ struct FactorRow: PageContent {
         var mend: PageLink?
     }
 
-    let summary: String
+    let score: Tag
+    let summary: String?
     var promises: TableView?
     var gaps: [Gap] = []
     var publishing: PostButton?
@@ -31,14 +32,17 @@ extension ProductPages {
                 missing: $0.text, factor: $0.factor.rawValue, isNeeded: blocking.contains($0.factor),
                 mend: details.mayEdit ? remedy(for: $0, of: product) : nil)
         }
-        var sentences = ["\(holding.count) of \(Factor.allCases.count) factors are met."]
+        var sentences = [String]()
         if !details.isCurrent { sentences.append("Its cluster cannot be asked now, so this is the last assessment.") }
         let isReady = blocking.isEmpty && !product.topics.isEmpty
         if product.state == .draft {
             sentences.append(isReady ? "It is ready to be published." : "Only the team sees it until it is published.")
         }
         let promises = TableView(promises: details.objectives, namingTopics: product.topics.count > 1)
-        var row = FactorRow(summary: sentences.joined(separator: " "), promises: promises, gaps: gaps)
+        let score = "\(holding.count) of \(Factor.allCases.count) checks passed"
+        var row = FactorRow(
+            score: Tag(score, gaps.isEmpty ? .good : .neutral),
+            summary: sentences.isEmpty ? nil : sentences.joined(separator: " "), promises: promises, gaps: gaps)
         if product.state == .draft, isReady, details.mayEdit {
             row.publishing = PostButton(
                 csrf: visit.session.csrfToken, label: "Publish", href: ProductPath.page(product.name, "publish"),

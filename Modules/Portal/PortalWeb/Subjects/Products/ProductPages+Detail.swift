@@ -21,7 +21,17 @@ struct ProductTopicView: PageContent {
     var noFields: String?
 }
 
-// The tab Overview: is it alive, can I trust it, what is in it.
+/// What a product adds to an overview: to its own, or to that of its only topic.
+struct ProductSummary {
+    let alert: Stack
+    /// Who reads it, and what that costs.
+    let facts: [Fact]
+    let quality: FactorRow
+    let moves: Panel?
+    let additions: [any PageContent]
+}
+
+// The tab Overview, and the tabs that lead on to the product's topics.
 extension ProductPages {
     /// Further topics are shown without their fields.
     private static let detailedTopicCount = 5
@@ -35,54 +45,84 @@ extension ProductPages {
             let text = product.topics.isEmpty ? "It had no topics left." : product.topics.joined(separator: ", ")
             return productPage(.overview, of: details, Panel(title: "The topics that it had", text: text))
         }
+        if let topic = details.soleTopic?.topic {
+            return try await TopicPages(self).overview(of: topic.name, in: topic.environment, product: details, visit)
+        }
         async let traffic =
             details.topics.isEmpty
             ? nil : TopicPages(self).trafficPanel(of: details.topics.map(\.topic), at: visit.path, visit)
-        let cost = try await service.products.cost(of: details, for: visit.account)
+        let summary = try await summary(of: details, visit)
         var topics: [any PageContent] = []
         for (index, entry) in details.topics.enumerated() {
             let showsFields = details.isCurrent && index < Self.detailedTopicCount
-            var part = await view(of: entry, withFields: showsFields, for: visit.account)
-            // The head has the tags of a product's only topic.
-            if details.soleTopic != nil { part.topicTags = [] }
-            topics.append(part)
+            topics.append(await view(of: entry, withFields: showsFields, for: visit.account))
         }
-        let contents = Panel("What is in it?", text: topics.isEmpty ? "It has no topics." : nil, topics)
-        let terms = PageLink("See its terms", ProductTab.terms.path(of: product.name))
-        let breach = ["It does not keep all that it has promised."] + details.breaches.prefix(3).map(\.sentence)
+        let activity = TopicActivity(sumOf: details.topics.compactMap(\.activity))
         let parts: [(any PageContent)?] = [
+            summary.alert, Tiles([Fact(rateOf: activity), Fact(freshnessOf: activity)] + summary.facts),
+            Stack.row(await traffic, AboutCard(topic: nil, product: details, in: self)), summary.moves, summary.quality,
+            topics.isEmpty ? Panel(title: "Topics", text: "It has no topics.") : Stack(topics),
+        ]
+        return productPage(.overview, of: details, Stack(parts + summary.additions))
+    }
+
+    /// Lists the product's topics, each with a link to its own page `topicTab`.
+    func showTopics(_ tab: ProductTab, _ topicTab: TopicTab, _ visit: Visit) async throws -> PageAnswer {
+        let details = try await service.products.details(ofProduct: visit.part("product"), for: visit.account)
+        if let topic = details.soleTopic?.topic {
+            return .seeOther(href(topicTab.path(of: topic.name), in: topic.environment))
+        }
+        var rows: [[TableView.Cell]] = []
+        for entry in details.topics {
+            let topic = entry.topic
+            let view = try await service.topics.entry(of: topic.name, in: topic.environment, for: visit.account)
+            let isOffered = topicTab.isOffered(in: view, of: service)
+            let activity = service.topics.recentActivity(of: [topic])
+            let name = TableView.Cell(
+                topic.name, note: topic.description.isEmpty ? nil : topic.description,
+                href: isOffered ? href(topicTab.path(of: topic.name), in: topic.environment) : nil,
+                tags: TopicPages(self).tags(topic, isRetiring: entry.isRetiring) + (isOffered ? [] : [Tag("No access")])
+            )
+            let partitions = TableView.Cell(activity?.partitionCount.map { "\($0)" } ?? "–")
+            rows.append([name, partitions, .init(rateOf: activity), .init(lastRecordOf: activity)])
+        }
+        let table = TableView(["Topic", "Partitions", "Records/s", "Last record"], rows: rows)
+        let title = "Choose a topic to see its \(tab.rawValue.lowercased())"
+        return productPage(tab, of: details, Panel(title, table, empty: "The product has no topics."))
+    }
+
+    /// Nil unless a product has only this topic.
+    func summary(ofProductWith view: TopicView, _ known: ProductDetails?, _ visit: Visit) async throws
+        -> ProductSummary?
+    {
+        if let known { return try await summary(of: known, visit) }
+        guard let name = view.asProduct?.product.name else { return nil }
+        return try await summary(of: service.products.details(ofProduct: name, for: visit.account), visit)
+    }
+
+    private func summary(of details: ProductDetails, _ visit: Visit) async throws -> ProductSummary {
+        let name = details.product.name
+        let terms = PageLink("See its terms", ProductTab.terms.path(of: name))
+        let breach = ["It does not keep all that it has promised."] + details.breaches.prefix(3).map(\.sentence)
+        let alert = Stack([
             details.breaches.isEmpty ? nil : Callout(breach.joined(separator: " "), .bad, link: terms),
             details.hasAnnouncedLoss
                 ? Callout("Its team has announced that it will promise less.", .warning, link: terms) : nil,
-            details.soleTopic.map { TopicPages(self).notes($0, visit) }, Tiles(signsOfLife(details, cost)),
-            movePanel(details), factorRow(details, visit), contents, await traffic,
-        ]
-        let added = try await frame.additions(to: .product(product.name), visit)
-        return productPage(.overview, of: details, Stack(parts + added.panels))
+        ])
+        let cost = try await service.products.cost(of: details, for: visit.account)
+        return ProductSummary(
+            alert: alert, facts: [readersFact(details), Fact(costOfReading: cost)], quality: factorRow(details, visit),
+            moves: movePanel(details), additions: try await frame.additions(to: .product(name), visit).panels)
     }
 
-    private func signsOfLife(_ details: ProductDetails, _ cost: ProductCost?) -> [Fact] {
-        let activities = details.topics.compactMap(\.activity)
-        var sum = activities.first
-        sum?.recordsPerHour = activities.clampedSum(\.recordsPerHour)
-        sum?.writtenAt = activities.compactMap(\.writtenAt).max()
+    private func readersFact(_ details: ProductDetails) -> Fact {
+        guard details.topics.contains(where: { $0.activity != nil }) else { return Fact(unknown: "Read by") }
         let others = details.readingTenants.filter { $0 != details.product.tenant }
         let names = others.prefix(Self.readingTeamCountMax).joined(separator: ", ")
-        let readers = Fact(
+        return Fact(
             fact: "Read by", figure: Words.count(Int64(others.count), "other team"),
             meaning: "in 30 days" + (names.isEmpty ? "" : ": \(names)")
                 + (others.count > Self.readingTeamCountMax ? ", …" : ""))
-        let price = cost.map { cost in
-            let paid = cost.total.map { "; all teams paid \(cost.currency.words($0))" } ?? ""
-            return Fact(
-                fact: "Cost of reading", figure: cost.currency.words(cost.ofReading),
-                meaning:
-                    "to read all \(Words.size(cost.writtenByteCount)) written in the last \(cost.period.length)\(paid)")
-        }
-        return [
-            Fact(rateOf: sum), Fact(freshnessOf: sum), sum == nil ? Fact(unknown: readers.fact) : readers,
-            price ?? Fact(unknown: "Cost of reading"),
-        ]
     }
 
     private func view(of entry: CatalogueEntry, withFields: Bool, for account: Account) async -> ProductTopicView {
@@ -113,5 +153,18 @@ extension ProductPages {
             view.noFields = "The schema registry does not answer now."
         }
         return view
+    }
+}
+
+extension Fact {
+    fileprivate init(costOfReading cost: ProductCost?) {
+        guard let cost else {
+            self.init(unknown: "Cost of reading")
+            return
+        }
+        let paid = cost.total.map { "; all teams paid \(cost.currency.words($0))" } ?? ""
+        self.init(
+            fact: "Cost of reading", figure: cost.currency.words(cost.ofReading),
+            meaning: "for the \(Words.size(cost.writtenByteCount)) of the last \(cost.period.length)\(paid)")
     }
 }

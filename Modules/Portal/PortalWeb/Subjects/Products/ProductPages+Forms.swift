@@ -14,13 +14,14 @@ extension ProductPages {
         let teams = try await service.home.overview(for: visit.account).memberships.filter { $0.role >= .developer }
         let isPlain = teams.count == 1 && service.environments.count == 1
         guard let team = visit.values.filled("team") ?? (isPlain ? teams.first?.tenant : nil) else {
-            return .page(PageView(PageHead(heading: "New product"), at: .products, [teamChoice(teams.map(\.tenant))]))
+            return .page(
+                PageView(PageHead(heading: "Create product"), at: .products, [teamChoice(teams.map(\.tenant))]))
         }
         _ = try await service.tenants.tenant(team, for: visit.account, as: .developer)
         let environment = try service.environment(visit.environment).name
         let name = FormField.name("name", "Name", visit.values, help: "For example orders. It becomes \(team).orders.")
         let form = FormView(
-            heading: "New product", intro: "It begins as a draft, which only the team \(team) sees.",
+            heading: "Create product", intro: "It begins as a draft, which only the team \(team) sees.",
             action: href(ProductPath.new.with("team", team), in: environment), csrf: visit.session.csrfToken,
             groups: [
                 .init(title: "What is it?", fields: [name] + descriptionFields(visit.values)),

@@ -37,20 +37,23 @@ struct ProductPages: SubjectPages {
                 return .seeOther(ProductPath.list, .deleted)
             },
         ] + PublishingPages(self).routes
+            + ProductTab.byTopic.map { tab, topicTab in
+                .get(tab.path(of: ":product")) { try await showTopics(tab, topicTab, $0) }
+            }
     }
 
     @Sendable private func showGate(_ visit: Visit) async throws -> PageAnswer {
         let needed = try await service.products.productGate().factors
         let head = PageHead(
             heading: "What publishing needs",
-            intro: "The portal computes seven factors for each product. A product that is published stays so.")
+            intro: "The portal runs seven quality checks on each product. A product that is published stays so.")
         guard visit.account.isPlatformAdmin else {
             let rows: [[TableView.Cell]] = Factor.allCases.map {
                 [.init($0.title, tags: needed.contains($0) ? [Tag("needed", .good)] : []), .init($0.meaning)]
             }
-            let table = TableView(columns: [.text("Factor"), .text("Holds when")], rows: rows)
+            let table = TableView(columns: [.text("Check"), .text("Passes when")], rows: rows)
             let text = "The platform’s administrators decide which of them a draft needs."
-            return .page(PageView(head, at: .products, [Panel("The seven factors", text: text, [table])]))
+            return .page(PageView(head, at: .products, [Panel("Quality checks", text: text, [table])]))
         }
         let fields = Factor.allCases.map {
             FormField.checkbox($0.rawValue, $0.title, isOn: needed.contains($0), help: $0.meaning)
@@ -69,6 +72,6 @@ extension Factor {
 extension Product {
     /// Empty for a published product, since that is what people expect.
     var stateTags: [Tag] {
-        state == .published ? [] : [Tag(state.rawValue, state == .deprecated ? .warning : .neutral)]
+        state == .published ? [] : [Tag(Words.capitalized(state.rawValue), state == .deprecated ? .warning : .neutral)]
     }
 }

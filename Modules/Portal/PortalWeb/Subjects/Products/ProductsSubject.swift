@@ -7,8 +7,7 @@ internal import Tenancy
 enum ProductsSubject {
     static let definition = Subject(
         api: ProductAPI.self, pages: ProductPages.self,
-        contents: [ProductCatalogue.self, ProductIntro.self, FactorRow.self, ProductTopicView.self],
-        styles: [PackageResources.products_css],
+        contents: [FactorRow.self, ProductTopicView.self],
         jobs: [.productReview, .productEnd],
         indexedMembers: ["domain", "domainKey", "endsAt", "state", "tenant", "topic"],
         searchedMembers: [Product.kind: ["name", "description", "domain", "tags"]],

@@ -4,7 +4,7 @@ internal import Primitives
 internal import Tenancy
 
 extension TableView {
-    /// Each SLO beside what was measured, and over which period; nil if there is none.
+    /// Each SLO beside what was measured, and how much; nil if there is none.
     init?(promises objectives: [TopicObjectives], namingTopics: Bool) {
         var rows: [[Cell]] = []
         for topic in objectives {
@@ -13,7 +13,7 @@ extension TableView {
                 let (target, budget) = (objective.target, objective.budget)
                 let terms = "Records reach \(target.group ?? "every consumer group")"
                 rows.append(
-                    [Cell("Complete", note: place + terms), Cell("\(target.percentage) %")]
+                    [Cell("Completeness", note: place + terms), Cell("\(target.percentage) %")]
                         + budget.cells(against: target.percentage, allowing: objective.allowed, counting: "record"))
             }
             if let objective = topic.freshness {
@@ -26,27 +26,25 @@ extension TableView {
                 ]
                 let terms = Words.capitalized(limits.compactMap(\.self).joined(separator: ", and "))
                 rows.append(
-                    [Cell("Fresh", note: place + terms), Cell("\(target.percentage) %")]
+                    [Cell("Freshness", note: place + terms), Cell("\(target.percentage) %")]
                         + budget.cells(against: target.percentage, allowing: objective.allowed, counting: "minute"))
             }
         }
-        self.init(columns: ["SLO", "Promised", "Measured", "Period"].map { .text($0) }, rows: rows)
+        self.init(
+            columns: ["SLO", "Target", "Last \(ErrorBudget.dayCount) days", "Measured"].map { .text($0) }, rows: rows)
     }
 }
 
 extension ErrorBudget {
-    /// The measured value and its period. Without a measurement, `achieved` would claim 100 %.
+    /// The measured value, and how much was measured. Without a measurement, `achieved` would claim 100 %.
     fileprivate func cells(against target: Percentage, allowing allowed: Int64, counting noun: String) -> [TableView
         .Cell]
     {
-        guard let first = days.first(where: { $0.total > 0 }) else { return [.init("not yet"), .init("–")] }
+        guard total > 0 else { return [.init("unknown"), .init("not yet")] }
         let verdict =
             bad > allowed
             ? Tag("missed", .bad)
             : achieved.partsPerMillion < target.partsPerMillion ? Tag("at risk", .warning) : Tag("met", .good)
-        return [
-            .init("\(achieved) %", tags: [verdict]),
-            .init("since \(Words.day(first.start))", note: Words.count(total, noun)),
-        ]
+        return [.init("\(achieved) %", tags: [verdict]), .init(Words.count(total, noun))]
     }
 }

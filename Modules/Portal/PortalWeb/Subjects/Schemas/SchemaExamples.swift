@@ -8,15 +8,18 @@ extension SchemaPage {
     static let examples = [
         SchemaPage(
             subject: "payments.orders-value", promises: "Any change is allowed.", levelName: "NONE",
-            links: [PageLink("Keys", SchemaPath.page(of: "payments.orders", "key"))],
+            path: SchemaPath.page(of: "payments.orders", "value"),
             environment: "staging", changeHref: SchemaPath.change(of: "payments.orders", "value"),
             rulesHref: SchemaPath.rules(of: "payments.orders", "value"), versions: [.example],
-            comparison: Comparison(diffTitle: "Changes from version 1 to 2", diff: .example, choices: [.example]),
-            shown: Shown(edition: "Version 2 · Avro", schema: .example, conditions: "positive: message.id > 0"),
+            comparison: Comparison(
+                diffTitle: "Changes from version 1 to 2", changedFields: TableView(["Field"], rows: [[.init("id")]]),
+                fieldSummary: "Fields: 1 changed", diff: .example, choices: [.example]),
+            shown: Shown(
+                edition: "Version 2 · Avro", schemaID: "7", schema: .example, conditions: "positive: message.id > 0"),
             unmatchedMasks: "emial"),
         SchemaPage(
             subject: "payments.orders-value", promises: "Any change is allowed.", levelName: "NONE",
-            links: [PageLink("Keys", SchemaPath.page(of: "payments.orders", "key"))], environment: nil,
+            path: SchemaPath.page(of: "payments.orders", "value"), environment: nil,
             noSchema: NoSchemaView(
                 subject: "payments.orders-value", addHref: SchemaPath.change(of: "payments.orders", "value"))),
     ]
@@ -47,13 +50,16 @@ extension RulesPage {
 }
 
 extension SchemaPanel {
-    static let example = SchemaPanel(
-        parts: [
-            Part(
-                schemaHeading: "Schema", edition: "Version 2 · Avro",
-                schemaHref: SchemaPath.page(of: "payments.orders", "value"),
-                predates: "It was registered before the topic was created.", schema: .example)
-        ])
+    static let examples = [
+        SchemaPanel(withheld: "You see it once an application of yours has access to the topic."),
+        SchemaPanel(
+            parts: [
+                Part(
+                    schemaHeading: "Schema", edition: "Version 2 · Avro",
+                    schemaHref: SchemaPath.page(of: "payments.orders", "value"),
+                    predates: "It was registered before the topic was created.", schema: .example)
+            ]),
+    ]
 }
 
 extension SchemaTextView {

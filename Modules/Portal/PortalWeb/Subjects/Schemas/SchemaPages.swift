@@ -7,7 +7,9 @@ internal import SchemaRegistry
 internal import Tenancy
 
 /// What a topic's page says about its schemas.
-struct SchemaPanel: Sendable {
+struct SchemaPanel: PageContent {
+    static let template = Template("schema-panel", PackageResources.schema_panel_mustache)
+
     struct Part: Sendable {
         let schemaHeading, edition: String
         let schemaHref: PagePath
@@ -41,21 +43,27 @@ struct SchemaPage: PageContent {
 
     struct Comparison: Sendable {
         let diffTitle: String
+        /// Nil if the fields cannot be compared, or do not differ.
+        let changedFields: TableView?
+        /// Counts the changed fields; nil if they cannot be compared.
+        let fieldSummary: String?
         let diff: DiffView
         let choices: [FormField]
     }
 
     struct Shown: Sendable {
         let edition: String
+        let schemaID: String
         let schema: SchemaTextView
         /// Its rules; nil if it has none.
         var conditions: String?
     }
 
-    let subject, promises: String
+    let subject: String
+    var promises: String
     let levelName: String
-    /// The schemas of the values and of the keys.
-    let links: [PageLink]
+    /// The address of this page.
+    let path: PagePath
     /// Set if it is not the default one. A form that is sent with GET loses the query of its action.
     let environment: String?
     var changeHref, rulesHref: PagePath?
@@ -66,6 +74,14 @@ struct SchemaPage: PageContent {
     var noSchema: NoSchemaView?
 }
 
+extension SchemaPage {
+    init(_ subject: SubjectName, level: CompatibilityLevel, at path: PagePath, _ visit: Visit) {
+        self.init(
+            subject: subject.rawValue, promises: level.meaning, levelName: level.rawValue, path: path,
+            environment: visit.environment)
+    }
+}
+
 struct SchemaPages: SubjectPages {
     let frame: PageFrame
 
@@ -74,6 +90,8 @@ struct SchemaPages: SubjectPages {
 
     var routes: [PageRoute] {
         [
+            .get(SchemaPath.list, showSubjects),
+            .get(SchemaPath.anySubject, showSubject),
             .get(SchemaPath.page(of: ":topic", ":part"), showSchema),
             .get(SchemaPath.change(of: ":topic", ":part"), proposeSchema),
             .post(SchemaPath.change(of: ":topic", ":part"), changeSchema),
@@ -141,43 +159,58 @@ struct SchemaPages: SubjectPages {
         let view = try await service.topics.topic(try visit.part("topic"), in: visit.environment, for: visit.account)
         let (topic, part) = (view.topic, try RecordPart(path: visit.part("part")))
         let registry = try service.schemas.registry(of: topic, for: visit.account)
-        let subject = try await registry.subject(part, of: topic.name, recent: Self.listedVersionCount)
-        let links = RecordPart.allCases.map {
-            PageLink($0 == .value ? "Values" : "Keys", href($0, of: topic), isCurrent: $0 == part)
-        }
-        var page = SchemaPage(
-            subject: subject.name.rawValue, promises: view.promises(subject), levelName: subject.level.rawValue,
-            links: links, environment: visit.environment)
-        if view.mayEditSchemas { page.rulesHref = href(part, of: topic, SchemaPath.rules) }
-        guard let latest = subject.numbers.last else {
+        let subject = try await registry.subject(part, of: topic.name, recent: 0)
+        var page = SchemaPage(subject.name, level: subject.level, at: href(part, of: topic), visit)
+        page.promises = view.promises(subject)
+        offerChanges(of: part, in: view, on: &page)
+        if subject.numbers.isEmpty {
             page.noSchema = noSchema(subject, view)
-            return TopicPages(self).topicPage(.schema, of: view, visit, page)
+        } else {
+            try await addVersions(subject.numbers, to: &page, of: topic, from: registry, visit)
+            let unmatched = try await registry.unmatchedMasks(of: topic)
+            if !unmatched.isEmpty { page.unmatchedMasks = unmatched.joined(separator: ", ") }
         }
-        if view.mayEditSchemas { page.changeHref = href(part, of: topic, SchemaPath.change) }
-        let new = try await registry.version(VersionKey(subject.name, visit.version("to") ?? latest))
-        let shown = new.number
+        return TopicPages(self).topicPage(part == .value ? .schema : .keySchema, of: view, visit, page)
+    }
+
+    func offerChanges(of part: RecordPart, in view: TopicView, on page: inout SchemaPage) {
+        guard view.mayEditSchemas else { return }
+        page.rulesHref = href(part, of: view.topic, SchemaPath.rules)
+        page.changeHref = href(part, of: view.topic, SchemaPath.change)
+    }
+
+    /// Adds the list of versions, the version that the address names, and its differences from another one.
+    ///
+    /// - Parameter numbers: Those of all versions of the page's subject, ascending.
+    func addVersions(
+        _ numbers: [Int32], to page: inout SchemaPage, of topic: OwnedTopic?, from registry: VisibleRegistry,
+        _ visit: Visit
+    ) async throws {
+        let subject = SubjectName(page.subject)
+        let path = page.path
+        let new = try await registry.version(VersionKey(subject, visit.version("to") ?? SchemaVersion.latest))
         page.shown = SchemaPage.Shown(
-            edition: new.edition, schema: try await .of(new.definition, masking: FieldMask(topic.maskedFields)),
+            edition: new.edition, schemaID: "\(new.id.rawValue)",
+            schema: try await .of(new.definition, masking: FieldMask(topic?.maskedFields ?? [])),
             conditions: new.definition.ruleSet.rules.isEmpty ? nil : new.definition.ruleSet.typedText)
-        let unmatched = try await registry.unmatchedMasks(of: topic)
-        if !unmatched.isEmpty { page.unmatchedMasks = unmatched.joined(separator: ", ") }
-        let authors = try await service.schemas.authors(of: subject.recent, of: topic)
-        page.versions = subject.recent.map {
+        var recent: [SchemaVersion] = []
+        for number in numbers.suffix(Self.listedVersionCount).reversed() {
+            recent.append(try await registry.version(VersionKey(subject, number)))
+        }
+        let authors = try await service.schemas.authors(of: recent, in: registry.environment.name)
+        page.versions = recent.map {
             VersionRow(
-                $0, href: href(part, of: topic, version: $0.number), isShown: $0.number == shown,
-                author: authors[$0.number])
+                $0, href: path.with("to", $0.number), isShown: $0.number == new.number, author: authors[$0.number])
         }
-        if let number = try visit.version("from") ?? subject.numbers.last(where: { $0 < shown }) {
-            let old = try await registry.version(VersionKey(subject.name, number))
-            let options = subject.numbers.reversed().map { ("\($0)", "Version \($0)") }
-            page.comparison = SchemaPage.Comparison(
-                diffTitle: "Changes from version \(old.number) to \(shown)",
-                diff: DiffView(try await .between(old.definition, new.definition)),
-                choices: [
-                    .choice("from", "From", "\(old.number)", options), .choice("to", "To", "\(shown)", options),
-                ])
-        }
-        return TopicPages(self).topicPage(.schema, of: view, visit, page)
+        guard let number = try visit.version("from") ?? numbers.last(where: { $0 < new.number }) else { return }
+        let old = try await registry.version(VersionKey(subject, number))
+        let changes = try await registry.fieldChanges(from: old, to: new)
+        let options = numbers.reversed().map { ("\($0)", "Version \($0)") }
+        page.comparison = SchemaPage.Comparison(
+            diffTitle: "Changes from version \(old.number) to \(new.number)",
+            changedFields: changes.flatMap(TableView.init(fieldChanges:)), fieldSummary: changes?.summary,
+            diff: DiffView(try await .between(old.definition, new.definition)),
+            choices: [.choice("from", "From", "\(old.number)", options), .choice("to", "To", "\(new.number)", options)])
     }
 }
 

@@ -257,3 +257,30 @@ extension SchemaValidation {
 extension RecordPart {
     var heading: String { self == .value ? "Schema" : "Key schema" }
 }
+
+extension FieldChange {
+    fileprivate var tag: Tag {
+        before == nil ? Tag("Added", .good) : after == nil ? Tag("Removed", .bad) : Tag("Changed", .warning)
+    }
+}
+
+extension [FieldChange] {
+    /// `2 added, 1 removed`
+    var summary: String {
+        let counts = [
+            (count { $0.before == nil }, "added"), (count { $0.after == nil }, "removed"),
+            (count { $0.before != nil && $0.after != nil }, "changed"),
+        ]
+        let words = counts.filter { $0.0 > 0 }.map { "\($0) \($1)" }
+        return words.isEmpty ? "Same fields and types" : "Fields: " + words.joined(separator: ", ")
+    }
+}
+
+extension TableView {
+    init?(fieldChanges changes: [FieldChange]) {
+        let rows: [[Cell]] = changes.map {
+            [.init($0.path, isCode: true), .init("", tags: [$0.tag]), .init($0.before ?? "–"), .init($0.after ?? "–")]
+        }
+        self.init(columns: ["Field", "Change", "Before", "After"].map { .text($0) }, rows: rows)
+    }
+}

@@ -1,28 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 
-extension TopicIntro {
+extension TopicAlerts {
     static let examples = [
-        TopicIntro(
-            about: "Orders as they come in", owner: "payments", ownerHref: TenantPath.page("payments"),
-            contact: "https://chat.example.com/payments", contactHref: "https://chat.example.com/payments",
-            products: [PageLink("payments.sales", ProductPath.page("payments.sales"))],
+        TopicAlerts(
             warnings: ["The cluster does not have it like this yet."],
-            retirement: RetirementBanner(summary: "It is to be retired.", choices: [.example])),
-        TopicIntro(about: "", owner: ""),
-        TopicIntro(
-            about: "", owner: "payments", ownerHref: TenantPath.page("payments"),
-            origin: "payments.orders in production",
-            originHref: TopicPath.page("payments.orders")),
+            retirement: RetirementBanner(summary: "It is to be retired.", choices: [.example]))
+    ]
+}
+
+extension AboutCard {
+    static let examples = [
+        AboutCard(
+            descriptions: ["Every paid order"], team: PageLink("payments", TenantPath.page("payments")),
+            ownerName: "Ann Lee", contact: "https://chat.example.com/payments",
+            contactHref: "https://chat.example.com/payments",
+            labels: [PageLink("Sales", ProductPath.list.with("domain", "Sales"))],
+            further: [.init(property: "Mirror of", cell: .init("payments.orders in production"))]),
+        AboutCard(),
     ]
 }
 
 extension TopicGlimpse {
     static let examples = [
         TopicGlimpse(
-            schemas: .example, records: [Record(at: .example, key: "4711", text: #"{"amount": 12}"#)],
+            records: [Record(at: .example, key: "4711", text: #"{"amount": 12}"#)],
             recordsHref: TopicTab.records.path(of: "payments.orders")),
-        TopicGlimpse(
-            schemas: SchemaPanel(withheld: "You see it once an application of yours has access to the topic.")),
+        TopicGlimpse(),
     ]
 }
 

@@ -8,7 +8,7 @@ internal import Primitives
 internal import Tenancy
 internal import Usage
 
-/// A first look at a topic's content: its schema and its latest records.
+/// A topic's latest records.
 struct TopicGlimpse: PageContent {
     static let template = Template("topic-glimpse", PackageResources.topic_glimpse_mustache)
 
@@ -18,18 +18,10 @@ struct TopicGlimpse: PageContent {
         let text: String
     }
 
-    var schemas: SchemaPanel
     var records: [Record] = []
     /// Why there are no records to see.
     var noRecords = "You see them once an application of yours may read the topic."
     var recordsHref: PagePath?
-}
-
-/// The sample programs for a topic.
-struct TopicPrograms: PageContent {
-    static let template = Template("topic-programs", PackageResources.topic_programs_mustache)
-
-    let programs: [Snippets]
 }
 
 /// Whether the first record of a topic is there.
@@ -45,43 +37,53 @@ struct ArrivalView: PageContent {
 
 // The tab Overview.
 extension TopicPages {
-    private static let latestRecordCount = 3
+    private static let latestRecordCount = 8
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
+        try await overview(of: visit.part("topic"), in: visit.environment, visit)
+    }
+
+    /// - Parameter known: The product that has only this topic, if the caller has read it already.
+    func overview(of name: String, in environment: String?, product known: ProductDetails? = nil, _ visit: Visit)
+        async throws -> PageAnswer
+    {
         let account = visit.account
-        let view = try await service.topics.topic(
-            try visit.part("topic"), in: visit.environment, readers: false, for: account)
-        let (topic, isLive) = (view.topic, view.live != nil)
+        let view = try await service.topics.topic(name, in: environment, readers: false, for: account)
+        let topic = view.topic
+        let isLive = view.live != nil
         async let measured = service.topics.activity(of: topic)
-        async let chart = trafficPanel(of: [topic], at: href(topic), visit)
+        async let chart = trafficPanel(of: [topic], at: known == nil ? href(topic) : visit.path, visit)
         async let completeness = view.showsRecords ? completenessFact(view, for: account) : nil
         async let cost = view.role != nil ? cost(of: topic, for: account) : nil
-        // A product shows the fields and the readers of its only topic elsewhere, and takes the questions.
-        let standsAlone = view.asProduct == nil
-        async let lineage = standsAlone ? LineagePages(self).lineagePanel(of: view, for: account) : nil
         async let places = LineagePages(self).placesPanel(of: view, for: account)
         async let storage = TierPages(self).storagePanel(of: view)
         async let savings = UsagePages(self).savingsPanel(of: view, for: account)
-        async let glimpse = isLive && standsAlone ? glimpse(view, for: account) : nil
-        async let http = SenderPages(self).httpPanel(of: view, for: account)
-        let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
+        async let records = isLive ? glimpse(view, for: account) : nil
+        async let schemas = isLive ? SchemaPages(self).schemaPanel(of: view, for: account) : nil
+        async let consumers = GroupPages(self).consumersPanel(of: view, for: account)
+        let product = try await ProductPages(self).summary(ofProductWith: view, known, visit)
 
         let activity = await measured
+        let partitions = TopicTab.partitions.isOffered(in: view, of: service) ? TopicPath.partitions(of: name) : nil
         let facts = await [
-            Fact(rateOf: activity), Fact(freshnessOf: activity), completeness ?? Fact(readersOf: activity),
-            view.live?.retentionFact, cost?.fact,
+            Fact(rateOf: activity), Fact(freshnessOf: activity),
+            view.live?.sizeFact(detailsHref: partitions.map { href($0, in: topic.environment) }),
+            view.live?.retentionFact, completeness ?? Fact(readersOf: activity), cost?.fact,
         ]
-        let traffic = await Stack([chart, storage, cost?.panel])
-        let columns = await glimpse.map { Stack([traffic, $0], as: .two) } ?? traffic
-        let added = try await frame.additions(to: .topic(topic.name, standsAlone: standsAlone), visit)
-        let parts: [(any PageContent)?] = [
+        var about = AboutCard(topic: view, product: view.asProduct, in: self)
+        for fact in product?.facts ?? [] { about.add(fact.fact, .init(fact.figure, note: fact.meaning)) }
+        let added = try await frame.additions(to: .topic(topic.name, standsAlone: product == nil), visit)
+        var parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
-            try await DerivedPages(self).origin(of: view, for: account),
-            Tiles(facts.compactMap(\.self)), columns, try await RegionPages(self).copiesPanel(of: view, for: account),
-            await savings, await lineage, await places, programs, try await http,
+            product?.alert, try await DerivedPages(self).origin(of: view, for: account),
+            Tiles(facts.compactMap(\.self)),
         ]
-        return topicPage(.overview, of: view, visit, Stack(parts + added.panels))
+        parts += [Stack.row(await chart, about), product?.moves]
+        parts += [Stack.row(await records, await schemas), Stack.row(product?.quality, try await consumers)]
+        parts += [Stack.row(await cost?.panel, await storage), await savings]
+        parts += [try await RegionPages(self).copiesPanel(of: view, for: account), await places]
+        return topicPage(.overview, of: view, visit, Stack(parts + (product?.additions ?? []) + added.panels))
     }
 
     /// Whether a topic has a record that the account may see.
@@ -95,11 +97,8 @@ extension TopicPages {
 
     private func glimpse(_ view: TopicView, for account: Account) async -> TopicGlimpse {
         let topic = view.topic
-        async let schemas = SchemaPages(self).schemaPanel(of: view, for: account)
-        if view.storage != nil {
-            return await TopicGlimpse(schemas: schemas, noRecords: "Only its Kafka Connect workers can read them.")
-        }
-        guard view.showsRecords else { return await TopicGlimpse(schemas: schemas) }
+        if view.storage != nil { return TopicGlimpse(noRecords: "Only its Kafka Connect workers can read them.") }
+        guard view.showsRecords else { return TopicGlimpse() }
         // The leader of an impaired partition may keep the page waiting.
         let isImpaired = (try? service.environment(topic.environment).health.impairment(of: topic.name)) != nil
         let records =
@@ -107,8 +106,7 @@ extension TopicPages {
             ? nil
             : try? await service.records.records(
                 of: topic.name, in: topic.environment, for: account, atMost: Self.latestRecordCount)
-        return await TopicGlimpse(
-            schemas: schemas,
+        return TopicGlimpse(
             records: (records ?? []).map {
                 .init(at: TimeText($0.timestamp), key: $0.key, text: String(($0.value ?? "deleted").prefix(500)))
             }, noRecords: records == nil ? "They are left out while the cluster has trouble." : "There are none yet.",
@@ -125,7 +123,7 @@ extension TopicPages {
         }
         let verdict = audit?.verdict ?? Fact(unknown: "")
         return Fact(
-            fact: "Last 24 hours", figure: verdict.figure, meaning: verdict.meaning, isWarning: verdict.isWarning,
+            fact: "Completeness, 24 h", figure: verdict.figure, meaning: verdict.meaning, isWarning: verdict.isWarning,
             detailsHref: href(CompletenessPath.page(of: topic.name), in: topic.environment))
     }
 
@@ -160,6 +158,14 @@ extension TopicPages {
     }
 }
 
+extension Stack {
+    /// A wide and a narrow part side by side. One part alone takes the whole width.
+    static func row(_ wide: (any PageContent)?, _ narrow: (any PageContent)?) -> (any PageContent)? {
+        guard let wide, let narrow else { return wide ?? narrow }
+        return Stack([wide, narrow], as: .two)
+    }
+}
+
 extension Fact {
     init(unknown fact: String) { self.init(fact: fact, figure: "–", meaning: "currently unavailable") }
 
@@ -167,10 +173,10 @@ extension Fact {
         self =
             activity.map {
                 Fact(
-                    fact: "Records written", figure: Throughput($0).text,
-                    meaning: $0.period.map { "the average of \($0.length)" } ?? "in the last hour")
+                    fact: "Throughput", figure: Throughput($0).figure,
+                    meaning: $0.period.map { "average of \($0.length)" } ?? "in the last hour", unit: "records/s")
             }
-            ?? Fact(unknown: "Records written")
+            ?? Fact(unknown: "Throughput")
     }
 
     init(freshnessOf activity: TopicActivity?) {
@@ -189,13 +195,17 @@ extension Fact {
 }
 
 extension LiveTopic {
+    fileprivate func sizeFact(detailsHref: PagePath?) -> Fact {
+        Fact(
+            fact: "Size", figure: Words.size(max(byteCount, tier?.sizeBytes ?? 0)),
+            meaning: "in \(Words.count(Int64(partitionCount), "partition"))", detailsHref: detailsHref)
+    }
+
     fileprivate var retentionFact: Fact {
         let isCompacted = settings["cleanup.policy"]?.contains("compact") ?? false
         let time = retentionMilliseconds.map(RetentionText.text(milliseconds:))
-        let size = Words.size(max(byteCount, tier?.sizeBytes ?? 0))
         return Fact(
             fact: isCompacted && time != nil ? "Retention, compacted" : "Retention",
-            figure: time ?? (isCompacted ? "Compacted" : "Forever"),
-            meaning: "\(size) in \(Words.count(Int64(partitionCount), "partition"))")
+            figure: time ?? (isCompacted ? "Compacted" : "Forever"), meaning: "replication factor \(replicationFactor)")
     }
 }

@@ -66,7 +66,7 @@ extension TopicPages {
         let hasStore = service.environments.contains(where: \.tier.hasStore)
         let others = FormField.clusterFields(values, isNew: true, hasStore: hasStore)
         return FormView(
-            heading: "New topic", intro: "A topic holds records of one kind, such as every paid order.",
+            heading: "Create topic", intro: "A topic holds records of one kind, such as every paid order.",
             action: TopicPath.new, csrf: visit.session.csrfToken,
             groups: [
                 .init(fields: fields + FormField.catalogueFields(values)),

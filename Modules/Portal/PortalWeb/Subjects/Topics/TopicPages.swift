@@ -14,6 +14,8 @@ struct TopicPages: SubjectPages {
             .post(TopicPath.new, createTopic),
             .get(TopicPath.page(":topic"), showTopic),
             .get(TopicPath.arrival(at: ":topic")) { .part(try await arrival(at: $0.part("topic"), $0)) },
+            .get(TopicPath.partitions(of: ":topic"), showPartitions),
+            .get(TopicPath.connect(to: ":topic"), showConnection),
             .get(TopicPath.edit(":topic"), showTopicSettings),
             .post(TopicPath.edit(":topic"), editTopic),
             .post(TopicPath.delete(":topic")) { visit in
@@ -46,20 +48,25 @@ struct TopicPages: SubjectPages {
             query, from: list.start, atMost: list.count, for: visit.account)
 
         let isFiltered = ["search", "team", "environment", "tag", "mine"].contains { values.filled($0) != nil }
-        let table = ListView(
+        var table = ListView(
             list,
             columns: [
-                .text("Topic", sortKey: "name"), .figure("Records", sortKey: "rate"), .figure("Size", sortKey: "size"),
+                .text("Topic", sortKey: "name"), .text("Team"), .figure("Partitions"),
+                .figure("Records/s", sortKey: "rate"), .figure("Size", sortKey: "size"), .figure("Consumers"),
                 .figure("Last record", sortKey: "written"),
-            ], rows: found.items.map(cells), total: total, filters: topicFilters(values),
-            empty: isFiltered
-                ? "No topic matches. The search finds words of names, descriptions, schema fields and tags."
-                : "There are no topics yet. A topic holds records of one kind, such as every paid order.")
+            ], rows: found.items.map(cells), total: total,
+            filters: total == 0 && !isFiltered ? [] : topicFilters(values),
+            empty: "No topic matches. The search finds words of names, descriptions, schema fields and tags.")
+        table.isDense = true
+        if total == 0, !isFiltered {
+            table.emptyState = EmptyState(
+                .topic, "No topics yet", text: "A topic holds records of one kind, such as every paid order.")
+        }
         let head = PageHead(
             heading: query.tenant.map { "Topics of \($0)" } ?? "Topics",
+            note: Words.count(Int64(total), "topic") + (isFiltered ? " found" : ""),
             buttons: [PageLink("Idle and retired", RetirementPath.idle), PageLink("Deleted", TierPath.deletedTopics)],
-            mainAction: PageLink("New topic", TopicPath.new),
-            intro: Words.count(Int64(total), "topic") + (isFiltered ? " found." : " in all teams."))
+            mainAction: PageLink("Create topic", TopicPath.new))
         return .page(PageView(head, at: .topics, [table]))
     }
 
@@ -78,21 +85,28 @@ struct TopicPages: SubjectPages {
 
     private func cells(_ entry: CatalogueEntry) -> [TableView.Cell] {
         let (topic, activity) = (entry.topic, entry.activity)
-        var notes = topic.description.isEmpty ? [] : [topic.description]
-        if !topic.name.hasPrefix("\(topic.tenant).") {
-            notes.append(topic.tenant.isEmpty ? "no owner" : "owned by \(topic.tenant)")
-        }
+        var notes = entry.matchedFields.isEmpty ? [] : ["has \(entry.matchedFields.prefix(5).joined(separator: ", "))"]
         if let name = entry.product?.name, name != topic.name { notes.append("offered as \(name)") }
-        let product = entry.product.map { $0.state == .published ? Tag("product", .good) : Tag("deprecated", .warning) }
-        if !entry.matchedFields.isEmpty { notes.append("has \(entry.matchedFields.prefix(5).joined(separator: ", "))") }
+        if !topic.description.isEmpty { notes.append(topic.description) }
+        var tags = entry.product.map { [Tag("Product", .good, icon: .product)] + $0.stateTags } ?? []
+        tags += self.tags(topic, isRetiring: entry.isRetiring)
+        if let health = try? service.environment(topic.environment).health.impairment(of: topic.name) {
+            tags.append(health.offlineCount > 0 ? Tag("Offline partitions", .bad) : Tag("Under-replicated", .warning))
+        }
         return [
             .init(
-                topic.name, note: notes.isEmpty ? nil : notes.joined(separator: " · "),
-                href: entry.product.map { ProductPath.page($0.name) } ?? href(topic),
-                tags: (product.map { [$0] } ?? []) + tags(topic, isRetiring: entry.isRetiring)),
-            .init(activity.map { Throughput($0).text } ?? "–"),
-            .init(activity?.size.map(Words.size) ?? "–", note: activity?.tieredByteCount.map { _ in "object store" }),
-            .init(activity?.writtenAt.map { TimeText($0).ago } ?? "–"),
+                topic.name, note: notes.isEmpty ? nil : notes.joined(separator: " · "), href: href(topic), tags: tags),
+            .init(topic.tenant.isEmpty ? "No owner" : topic.tenant),
+            .init(activity?.partitionCount.map { "\($0)" } ?? "–"), .init(rateOf: activity),
+            .init(activity?.size.map(Words.size) ?? "–", tags: activity?.tieredByteCount == nil ? [] : [Tag("Tiered")]),
+            .init(activity.map { "\($0.readerCount)" } ?? "–"), .init(lastRecordOf: activity),
         ]
     }
+}
+
+extension TableView.Cell {
+    /// For a column "Records/s".
+    init(rateOf activity: TopicActivity?) { self.init(activity.map { Throughput($0).figure } ?? "–") }
+
+    init(lastRecordOf activity: TopicActivity?) { self.init(activity?.writtenAt.map { TimeText($0).ago } ?? "–") }
 }

@@ -7,7 +7,7 @@ internal import Tenancy
 enum TopicsSubject {
     static let definition = Subject(
         api: TopicAPI.self, pages: TopicPages.self,
-        contents: [TopicIntro.self, TopicGlimpse.self, TopicPrograms.self, ArrivalView.self],
+        contents: [TopicAlerts.self, AboutCard.self, TopicGlimpse.self, TopicPrograms.self, ArrivalView.self],
         styles: [PackageResources.topics_css],
         jobs: [.reconciliation, .columnWatch, .storageTopics, .topicActivity, .topicFields, DerivedWatch.job],
         provisionedRows: [OwnedTopic.self],
@@ -22,6 +22,8 @@ package enum TopicPath {
     package static let new = PagePath("topics", "new")
     package static func page(_ topic: String) -> PagePath { PagePath("topics", topic) }
     package static func arrival(at topic: String) -> PagePath { PagePath("topics", topic, "arrival") }
+    package static func partitions(of topic: String) -> PagePath { PagePath("topics", topic, "partitions") }
+    package static func connect(to topic: String) -> PagePath { PagePath("topics", topic, "connect") }
     package static func edit(_ topic: String) -> PagePath { PagePath("topics", topic, "edit") }
     package static func delete(_ topic: String) -> PagePath { PagePath("topics", topic, "delete") }
     package static func owner(of topic: String) -> PagePath { PagePath("topics", topic, "owner") }
