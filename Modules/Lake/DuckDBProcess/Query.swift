@@ -74,7 +74,8 @@ public final class Query: Sendable {
 
     /// In lower case, and in order.
     public let tables: [TableName]
-    private let text: String
+    private let source: QuerySource
+    private var text: String { source.text }
     private let maySkipFiles: Bool
     private let aliases: ValueAliases
     private let duckDB: DuckDB
@@ -102,13 +103,13 @@ public final class Query: Sendable {
         } catch is ParseError {
             throw .refused("the query is nested too deeply")
         } catch {
-            throw Self.fault(error, files: [])
+            throw Self.fault(error, in: QuerySource(text: text, tree: .null), files: [])
         }
-        let syntax = try QuerySyntax(answer)
+        source = QuerySource(text: text, tree: answer)
+        let syntax = try QuerySyntax(source)
         self.maySkipFiles = syntax.maySkipFiles
         self.tables = syntax.tables.sorted { $0.description < $1.description }
         self.aliases = ValueAliases(in: answer)
-        self.text = text
         self.duckDB = duckDB
         self.runner = Mutex(runner)
         self.folders = folders
@@ -131,7 +132,7 @@ public final class Query: Sendable {
         } catch let failure as Script.Failure where !["Binder", "Catalog"].contains(failure.kind) {
             return QueryPlan()
         } catch {
-            throw Self.fault(error, files: [])
+            throw Self.fault(error, in: source, files: [])
         }
         return plan.withLock { $0 }
     }
@@ -182,19 +183,19 @@ public final class Query: Sendable {
         } catch is ParseError {
             throw .refused("a JSON value of the result is nested too deeply or repeats a name; cast it to VARCHAR")
         } catch {
-            throw Self.fault(error, files: script.readable)
+            throw Self.fault(error, in: source, files: script.readable)
         }
         return result.withLock { $0 }
     }
 
     /// The process knows only what the caller may read, so its messages are for the caller, but for the node's paths.
-    private static func fault(_ error: any Error, files: [String]) -> DuckDBFault {
+    private static func fault(_ error: any Error, in source: QuerySource, files: [String]) -> DuckDBFault {
         guard let failure = error as? Script.Failure else { return error as? DuckDBFault ?? .failed("\(error)") }
         let folders = Set(files.map(DuckDB.folder))
         guard failure.kind != "IO", !folders.contains(where: { failure.message.firstRange(of: $0) != nil }) else {
             return .failed("a file of the table could not be read")
         }
-        return .refused("\(failure.kind) Error: \(failure.message.prefix(1_000))")
+        return .refused(source.message(of: failure))
     }
 }
 

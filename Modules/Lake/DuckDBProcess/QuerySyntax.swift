@@ -23,15 +23,22 @@ struct QuerySyntax {
     /// Whether it has a DESCRIBE, or names `_timestamp`. No other query is worth the time of a plan.
     private(set) var maySkipFiles = false
 
-    /// - Parameter answer: What `json_serialize_sql` returns.
-    init(_ answer: JSONValue) throws(DuckDBFault) {
+    private let source: QuerySource
+
+    init(_ source: QuerySource) throws(DuckDBFault) {
+        self.source = source
+        let answer = source.tree
         if answer["error_type"] == "parser", let message = answer["error_message"]?.stringValue {
-            throw .refused(String(message.prefix(1_000)))
+            throw .refused(source.message(String(message.prefix(1_000)), at: QuerySource.Location(answer)?.start))
         }
         guard case .array(let statements)? = answer["statements"], statements.count == 1 else {
             throw .refused("a query must be one SELECT statement; a PIVOT must list its values with IN")
         }
         try check(statements[0], isSource: false, with: [])
+    }
+
+    private func refusal(_ message: String, at node: JSONValue) -> DuckDBFault {
+        .refused(source.message(message, at: QuerySource.offset(of: node)))
     }
 
     private static func folded(_ name: JSONValue?) -> Name {
@@ -50,7 +57,7 @@ struct QuerySyntax {
         if type.hasSuffix("_NODE"), !Self.queries.contains(type) { throw .refused("a query may only read") }
         if isSource { try checkSource(node, type, with: visible) }
         if case let function = Self.text(node["function_name"]), Self.hiddenFunctions.contains(function) {
-            throw .refused("the function \(function) is not available")
+            throw refusal("the function \(function) is not available", at: node)
         }
         if node["show_type"] == "DESCRIBE" || Self.text(node.list("column_names").last) == TableMetadata.timeColumn {
             maySkipFiles = true
@@ -82,13 +89,14 @@ struct QuerySyntax {
             if path.count == 3, Self.text(path[0]) == "memory" { path.removeFirst() }
             guard path.count == 2 else {
                 let name = path.compactMap(\.stringValue).joined(separator: ".").prefix(200)
-                throw .refused("there is no table \(name); a table's name has two parts, such as shop.orders")
+                throw refusal("there is no table \(name); a table's name has two parts, such as shop.orders", at: node)
             }
             tables.insert(TableName(namespace: Self.text(path[0]), name: Self.text(path[1])))
         case "TABLE_FUNCTION":
             let function = Self.text(node["function"]?["function_name"])
             guard Self.tableFunctions.contains(function) else {
-                throw .refused("the function \(function.prefix(200)) is not available: a query reads only tables")
+                throw refusal(
+                    "the function \(function.prefix(200)) is not available: a query reads only tables", at: node)
             }
         case "SHOW_REF":
             guard node["query"] != nil, node["table_name"] == nil, ["DESCRIBE", "SUMMARY"].contains(node["show_type"])

@@ -10,6 +10,7 @@ struct Script: Sendable {
     struct Failure: Error {
         let kind: String
         let message: String
+        var location: QuerySource.Location?
     }
 
     var statements: [String]
@@ -122,7 +123,8 @@ struct Script: Sendable {
         let said = lines.lazy.compactMap { try? JSONValue(parsing: $0.drop { $0 != UInt8(ascii: "{") }) }.first
         if let kind = said?["exception_type"]?.stringValue, let message = said?["exception_message"]?.stringValue {
             let isMemory = kind == "Out of Memory" || message.hasSuffix("bad_alloc")
-            return isMemory ? DuckDBFault.outOfMemory : Failure(kind: kind, message: message)
+            let failure = Failure(kind: kind, message: message, location: QuerySource.Location(said))
+            return isMemory ? DuckDBFault.outOfMemory : failure
         }
         return switch status {
         // Only the kernel kills it, when memory runs out.

@@ -20,9 +20,11 @@ public struct DerivedQuery: Sendable {
         }
         guard !text.utf8.contains(0) else { throw .invalid("the query has a zero byte; save it as UTF-8") }
         let parsing = "SELECT json_serialize_sql(\(SQL.encoded(text)),skip_null:=true,skip_empty:=true)"
-        let answer = try await Self.answers(to: [parsing], count: 1, by: duckDB, limits: limits)[0]
+        let answer = try await Self.answers(to: [parsing], count: 1, about: nil, by: duckDB, limits: limits)[0]
         do {
-            tables = try QuerySyntax(answer).tables.sorted { $0.description < $1.description }
+            tables = try QuerySyntax(QuerySource(text: text, tree: answer)).tables.sorted {
+                $0.description < $1.description
+            }
         } catch {
             throw DerivedRefusal(error)
         }
@@ -61,7 +63,9 @@ public struct DerivedQuery: Sendable {
             "ALTER TABLE \(stream.sql) ADD \(SQL.name(DerivedAnalysis.recordColumn)) BIGINT",
             Self.planning(rewriting), "SELECT to_json(\(rewriting))",
         ]
-        let answers = try await Self.answers(to: creations + questions, count: 4, by: duckDB, limits: limits)
+        let answers = try await Self.answers(
+            to: creations + questions, count: 4, about: QuerySource(text: text, tree: syntax), by: duckDB,
+            limits: limits)
         let lineage = try PlanLineage(answers[1], stream: stream, schemas: schemas)
         guard case .array(let described) = answers[0], let tracedText = answers[3].stringValue,
             described.count == lineage.result.columns.count, described.count == lineage.types.count
@@ -114,7 +118,7 @@ public struct DerivedQuery: Sendable {
     }
 
     private static func answers(
-        to statements: [String], count: Int, by duckDB: DuckDB, limits: QueryLimits
+        to statements: [String], count: Int, about source: QuerySource?, by duckDB: DuckDB, limits: QueryLimits
     ) async throws(DerivedRefusal) -> [JSONValue] {
         let script = Script(
             statements: statements, memoryBytes: limits.memoryBytes, timeoutMilliseconds: limits.timeoutMilliseconds,
@@ -125,6 +129,7 @@ public struct DerivedQuery: Sendable {
         } catch is ParseError {
             throw .invalid("the query is nested too deeply")
         } catch {
+            if let source, let failure = error as? Script.Failure { throw .invalid(source.message(of: failure)) }
             throw DerivedRefusal(error)
         }
         guard answers.count == count else { throw .unavailable(.failed("it left a question unanswered")) }

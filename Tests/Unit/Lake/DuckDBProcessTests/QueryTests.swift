@@ -69,6 +69,30 @@ struct QueryTests {
         #expect(fault?.description.contains(cause) == true, "\(String(describing: fault))")
     }
 
+    @Test(
+        "an error names its line and column in the author's text",
+        arguments: [
+            ("SELECT 'ää',\n  'é' FROM range(1) WHERE AND", "(line 2, column 27)"),
+            ("SELECT 'ää', price FROM range(1)", "(line 1, column 14)"),
+            ("SELECT range,\n\n ('x' || range)::INT FROM range(1)", "(line 3, column 16)"),
+            ("SELECT 1\nFROM orders", "(line 2, column 6)"),
+        ])
+    func place(text: String, place: String) async throws {
+        let fault = await #expect(throws: DuckDBFault.self) { try await run(text) }
+        #expect(fault?.description.contains(place) == true, "\(String(describing: fault))")
+    }
+
+    @Test("an error within a macro of the portal names no place of the query")
+    func placeInMacro() async throws {
+        let text = "SELECT json_extract_string('{}', [[1]]) AS a_name_that_makes_the_query_longer_than_the_macro"
+        let query = try await Query(checking: text, by: Fixture().duckDB, limits: Fixture.limits)
+        let fault = await #expect(throws: DuckDBFault.self) {
+            try await query.run(on: [:], toleratesText: true, limits: Fixture.limits)
+        }
+        let message = try #require(fault?.description)
+        #expect(message.hasPrefix("Binder Error") && !message.contains("(line "), "\(message)")
+    }
+
     @Test("a result is cut off at its rows or bytes, and says so")
     func cutOff() async throws {
         let long = try await run("FROM range(1000000000000)")
