@@ -450,6 +450,7 @@ let portal: [Target] = [
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates",
             "Subjects/Applications/Snippets", "Subjects/Applications/Templates",
+            "Subjects/Cluster/Templates",
             "Subjects/Completeness/Templates", "Subjects/Contracts/Templates", "Subjects/Erasure/Templates",
             "Subjects/Home/Templates",
             "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",

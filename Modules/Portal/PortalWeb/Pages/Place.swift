@@ -19,7 +19,7 @@ extension PageView {
         package static let sql = Place("SQL", SQLPath.page)
         package static let applications = Place("Applications", ApplicationPath.list)
         package static let groups = Place("Consumer groups", GroupPath.list)
-        package static let cluster = Place("Overview", PagePath("cluster"), for: .administrators)
+        package static let cluster = Place("Overview", ClusterPath.overview, for: .administrators)
         package static let risks = Place("Risks", PlatformPath.risks, for: .administrators)
         package static let requests = Place("Requests", RequestPath.list)
         package static let teams = Place("Teams", TenantPath.list)

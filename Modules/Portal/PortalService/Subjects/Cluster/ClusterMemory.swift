@@ -29,7 +29,7 @@ final class ClusterMemory: Sendable {
             let history = try ClusterHistory(decoding: [UInt8](try Data(contentsOf: URL(filePath: path))))
             change { $0.history = history }
         } catch {
-            logger.warning("the cluster's history in \(path) cannot be read, and begins anew: \(error)")
+            logger.warning("the cluster's history in \(path) cannot be read, and begins again: \(error)")
         }
     }
 

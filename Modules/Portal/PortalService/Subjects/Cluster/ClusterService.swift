@@ -23,10 +23,10 @@ package struct ClusterService: SubjectService {
             await Examination(of: environment.admin)
         }
         let health = environment.health.including(context.jobFailures.failing)
-        let (info, rates) = (health.info, latestReading(in: environment)?.brokers)
+        let info = health.info
         var view = ClusterView(
             health: HealthView(health),
-            brokers: info.brokers.map { BrokerView($0, rates: rates?[$0.nodeID], isCurrent: health.answers) },
+            brokers: brokers(of: health, in: environment),
             controllers: info.controllers.map {
                 ControllerView($0, isCurrent: health.answers && info.controllerID != .none)
             },
@@ -36,6 +36,12 @@ package struct ClusterService: SubjectService {
         view.passedChecks = examination?.value.passedChecks
         view.unknownChecks = examination?.value.unknownChecks
         return view
+    }
+
+    /// From memory.
+    package func brokers(in name: String?, for account: Account) throws -> [BrokerView] {
+        let environment = try environment(name, for: account)
+        return brokers(of: environment.health, in: environment)
     }
 
     /// The findings of the last minute, without any wait. If they are missing or getting old, the doctor starts.
@@ -100,6 +106,11 @@ package struct ClusterService: SubjectService {
         return try environment(name)
     }
 
+    private func brokers(of health: ClusterHealth, in environment: ClusterEnvironment) -> [BrokerView] {
+        let rates = latestReading(in: environment)?.brokers
+        return health.info.brokers.map { BrokerView($0, rates: rates?[$0.nodeID], isCurrent: health.answers) }
+    }
+
     private func latestReading(in environment: ClusterEnvironment) -> ClusterReading? {
         let oldest = clock.now.advanced(byMilliseconds: -Self.readingMillisecondsValid)
         guard let reading = environment.memory.contents.latest, reading.sample.time.timestamp >= oldest else {
@@ -117,7 +128,7 @@ package struct BrokerSettingRow: Sendable {
 
     package let name, meaning: String
     /// Nil if it is not set, or is secret.
-    package let value, defaultValue: String?
+    package let value: String?
     package let isSecret, needsRestart: Bool
     package let origin: Origin
 
@@ -125,7 +136,6 @@ package struct BrokerSettingRow: Sendable {
         name = entry.name
         meaning = entry.documentation
         value = entry.isSensitive ? nil : entry.value
-        defaultValue = entry.defaultValue
         isSecret = entry.isSensitive
         needsRestart = entry.isReadOnly
         origin =

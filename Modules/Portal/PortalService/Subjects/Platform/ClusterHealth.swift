@@ -29,6 +29,9 @@ package struct ClusterHealth: Sendable {
     package var impairedCount: Int { impairedTopics.values.reduce(0) { $0 + $1.underReplicatedCount } }
     package var offlineCount: Int { impairedTopics.values.reduce(0) { $0 + $1.offlineCount } }
 
+    /// The ids of all registered brokers, ascending.
+    package var brokers: [Int] { info.brokers.map { Int($0.nodeID.rawValue) } }
+
     /// Ascending by id.
     package var answeringBrokers: [Int] {
         let silent = info.silentBrokers

@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import Logging
 internal import MyelinClient
 internal import PortalAPI
 internal import Primitives
@@ -21,6 +22,33 @@ extension Job {
         }
     }
     .paced(.vigilant)
+
+    /// Adds what `Job.health` and `Job.groups` have seen to each cluster's history. It asks no broker.
+    package static let clusterHistory = Job("cluster history", seconds: 5, in: .eachEnvironment, needs: .nothing) {
+        worker, environment in
+        var recorder = HistoryRecorder(environment, logger: worker.service.logger)
+        return { _ in
+            await recorder.round()
+            return .zero
+        }
+    }
+
+    /// Follows the progress of the replicas that are moving.
+    package static let reassignments = Job("reassignments", seconds: 5, in: .eachEnvironment, needs: .nothing) {
+        _, environment in
+        { _ in
+            let (health, memory) = (environment.health, environment.memory)
+            var reassignment: Reassignment?
+            defer { memory.change { $0.reassignment = reassignment } }
+            guard health.answers, health.checkedAt != nil else { return .zero }
+            var list = Admin.PartitionMoveListResponse()
+            if health.info.brokers.count > 1 {
+                list = try await environment.admin.call(Admin.partitionMoveList, .init())
+            }
+            reassignment = Reassignment(list, after: memory.contents.reassignment, at: environment.clock.uptime)
+            return min(Job.rest(afterHandling: list.moves.count), .seconds(30))
+        }
+    }
 
     /// Tells the platform's administrators of a cluster that is not healthy.
     package static let healthNotices = Job.inEachEnvironment("health notices", seconds: 2, needs: .account) {

@@ -75,7 +75,7 @@ package actor Survey<Value: Sendable> {
         return try last.map { Surveyed(value: try $0.value.get(), at: $0.at) }
     }
 
-    /// The recent result without any wait. The work begins anew only after half of that result's time.
+    /// The recent result without any wait. The work begins again only after half of that result's time.
     package func remembered(by clock: PortalClock, _ work: @escaping @Sendable () async throws -> Value) throws
         -> Surveyed<Value>?
     {

@@ -20,6 +20,14 @@ extension FindingView {
         "clock-skew": "a-clock-is-wrong",
     ]
 
+    /// The summary, with its subject in front unless it names that itself.
+    var title: String {
+        let name = subject.split(separator: " ").last.map(String.init) ?? ""
+        let isNamed =
+            subject == "cluster" || summary.lowercased().contains(Int(name) == nil ? name.lowercased() : subject)
+        return isNamed ? Words.sentence(summary) : "\(Words.capitalized(subject)): \(Words.sentence(summary))"
+    }
+
     var tone: Tone { severity == "info" || isAcknowledged ? .neutral : severity == "warning" ? .warning : .bad }
 
     /// For a page that does not show the finding's remedy and command.

@@ -12,16 +12,16 @@ struct PlatformAPI: SubjectAPI {
         Route(PlatformEndpoints.health) { call in
             OK(List(items: service.platform.health.map(HealthView.init)))
         }
-        .offered(on: PlatformPath.admin, by: "cluster health")
+        .offered(on: ClusterPath.overview, by: "cluster health")
         Route(PlatformEndpoints.cluster) {
             OK(try await service.clusters.describe($0.query(.environment), within: .pagePart, for: $0.account))
         }
-        .offered(on: PlatformPath.admin, by: "cluster brokers", "cluster controllers", "doctor")
+        .offered(on: ClusterPath.overview, by: "cluster brokers", "cluster controllers", "doctor")
         Route(PlatformEndpoints.clusterHistory) { call in
             let period = try call.choice(HistoryPeriod.self, .historyPeriod) ?? .hour
             return OK(try service.clusters.figures(in: call.query(.environment), over: period, for: call.account))
         }
-        .offered(on: PlatformPath.admin, gap: "The history is for charts, and the tool shows only the present.")
+        .offered(on: ClusterPath.overview, gap: "The history is for charts, and the tool shows only the present.")
         Route(PlatformEndpoints.risks) { call in
             let report = try Self.finished(
                 await service.platform.risks(in: call.query(.environment), within: .call, for: call.account))

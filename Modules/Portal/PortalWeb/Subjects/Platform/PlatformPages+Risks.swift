@@ -24,7 +24,7 @@ extension PlatformPages {
                 overview($0.value, visit)
             }
         }
-        return .page(Place.risks.page([try environmentChoice(visit), risks, try await important]))
+        return try ClusterPages(self).page(at: .risks, visit, [risks, try await important])
     }
 
     private func overview(_ report: RiskReport, _ visit: Visit) -> Stack {
@@ -153,7 +153,7 @@ extension RiskView.Kind {
 extension RiskView {
     fileprivate var remedy: PageLink {
         switch kind {
-        case .underReplicated: PageLink("See the brokers", PlatformPath.admin)
+        case .underReplicated: PageLink("See the brokers", ClusterPath.overview)
         case .oneReplica: PageLink("Add replicas", PlatformPath.replicas(of: topic))
         case .noOwner: PageLink("Give it a team", TopicPath.edit(topic))
         case .breaksPolicy: PageLink("Change its settings", TopicPath.edit(topic))

@@ -6,12 +6,12 @@ internal import PortalService
 enum PlatformSubject {
     static let definition = Subject(
         api: PlatformAPI.self, pages: PlatformPages.self,
-        contents: [FindingList.self],
         styles: [PackageResources.platform_css],
-        jobs: [.healthNotices, .failingJobs, .clusterHistory, .reassignments])
+        jobs: [.healthNotices, .failingJobs])
 }
 
 enum PlatformPath {
+    /// Notices of earlier releases lead here. It redirects to `ClusterPath.overview`.
     static let admin = PagePath("admin")
     static let risks = PagePath("admin", "risks")
     static func replicas(of topic: String) -> PagePath { PagePath("admin", "risks", topic) }

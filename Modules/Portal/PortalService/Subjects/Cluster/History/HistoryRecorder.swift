@@ -1,42 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminClient
 internal import AdminProtocol
 internal import Logging
 internal import PortalAPI
 internal import Primitives
 internal import WireProtocol
 
-extension Job {
-    /// Adds what `Job.health` and `Job.groups` have seen to each cluster's history. It asks no broker.
-    package static let clusterHistory = Job("cluster history", seconds: 5, in: .eachEnvironment, needs: .nothing) {
-        worker, environment in
-        var recorder = HistoryRecorder(environment, logger: worker.service.logger)
-        return { _ in
-            await recorder.round()
-            return .zero
-        }
-    }
-
-    /// Follows the progress of the replicas that are moving.
-    package static let reassignments = Job("reassignments", seconds: 5, in: .eachEnvironment, needs: .nothing) {
-        _, environment in
-        { _ in
-            let (health, memory) = (environment.health, environment.memory)
-            var reassignment: Reassignment?
-            defer { memory.change { $0.reassignment = reassignment } }
-            guard health.answers, health.checkedAt != nil else { return .zero }
-            var list = Admin.PartitionMoveListResponse()
-            if health.info.brokers.count > 1 {
-                list = try await environment.admin.call(Admin.partitionMoveList, .init())
-            }
-            reassignment = Reassignment(list, after: memory.contents.reassignment, at: environment.clock.uptime)
-            return min(Job.rest(afterHandling: list.moves.count), .seconds(30))
-        }
-    }
-}
-
-private struct HistoryRecorder {
+/// The rounds of `Job.clusterHistory`.
+struct HistoryRecorder {
     /// A portal that is killed loses this much of the history.
     private static let saveInterval = Duration.seconds(300)
     /// `Job.groups` rests for up to a minute.

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Primitives
+
+/// The tabs Partitions and Reassignments.
+extension ClusterPages {
+    private typealias Cell = TableView.Cell
+
+    @Sendable func showPartitions(_ visit: Visit) async throws -> PageAnswer {
+        let list = try await PlatformPages(self).survey("partitions", visit, everySeconds: 10) {
+            try await service.clusters.partitions(in: visit.environment, for: visit.account).map {
+                try partitionList($0.value, visit)
+            }
+        }
+        return try page(at: .partitions, visit, [list])
+    }
+
+    private func partitionList(_ all: [PartitionRow], _ visit: Visit) throws -> ListView {
+        let (text, broker) = (visit.values["topic"], Int(visit.values["broker"]))
+        let found = all.filter { partition in
+            (text.isEmpty || partition.topic.utf8.contains(text.utf8))
+                && broker.map(partition.replicas.contains) != false
+        }
+        let query = ListQuery(visit)
+        let rows = query.page(of: found).map { partition -> [Cell] in
+            let isListed = !InternalTopic.isInternal(partition.topic)
+            let missing = partition.replicas.filter { !partition.inSync.contains($0) }
+            return [
+                Cell(partition.topic, href: isListed ? TopicPath.page(partition.topic).inEnvironment(of: visit) : nil),
+                Cell("\(partition.index)"),
+                partition.state.tag.map { Cell("", tags: [$0]) } ?? Cell("In sync"),
+                Cell(partition.leader.map { "\($0)" } ?? "None", isWarning: partition.leader == nil),
+                Cell(Self.list(partition.replicas)),
+                Cell(Self.list(missing), isWarning: !missing.isEmpty),
+                Cell(partition.byteCount.map(Words.size) ?? "–"),
+            ]
+        }
+        let columns: [TableView.Column] = [
+            .text("Topic"), .figure("Partition"), .text("State"), .figure("Leader"), .text("Replicas"),
+            .text("Out of sync"), .figure("Size"),
+        ]
+        let brokers = try service.environment(visit.environment).health.brokers.map { ("\($0)", "Broker \($0)") }
+        let filters: [FormField] = [
+            .text("topic", "Topic", visit.values),
+            .choice("broker", "Broker", visit.values["broker"], [("", "All")] + brokers),
+        ]
+        return ListView(
+            query, columns: columns, rows: rows, total: found.count, filters: filters, empty: "No partition matches.")
+    }
+
+    @Sendable func showReassignments(_ visit: Visit) async throws -> PageAnswer {
+        let reassignment = try service.clusters.reassignment(in: visit.environment, for: visit.account)
+        let moves = reassignment?.moves ?? []
+        let query = ListQuery(visit)
+        let rows = query.page(of: moves).map { move -> [Cell] in
+            let share = move.byteCount > 0 ? move.copiedByteCount.map { Double($0) / Double(move.byteCount) } : nil
+            return [
+                Cell(move.topic), Cell("\(move.partition)"), Cell(Self.list(move.removing)),
+                Cell(Self.list(move.adding)),
+                share.map { Cell("\(Int(100 * $0))%", drawing: MeterBar($0).html) } ?? Cell("–"),
+                Cell(move.copiedByteCount == nil ? "–" : Words.size(move.byteCount)),
+            ]
+        }
+        let columns: [TableView.Column] = [
+            .text("Topic"), .figure("Partition"), .text("From broker"), .text("To broker"), .text("Copied"),
+            .figure("Size"),
+        ]
+        let list = ListView(query, columns: columns, rows: rows, total: moves.count, empty: "These moves have ended.")
+        let live = Refreshing(
+            id: "reassignments", from: visit.address,
+            Stack([ReassignmentProgress.panel(reassignment), moves.isEmpty ? nil : list]))
+        return try page(at: .reassignments, visit, [live, try commands(visit)])
+    }
+
+    private func commands(_ visit: Visit) throws -> Refreshing {
+        let brokers = try service.environment(visit.environment).health.brokers
+        let runbook = PageLink("Open runbook", PagePath.manual(file: "guides/nodes.html"))
+        guard let last = brokers.last, brokers.count > 1 else {
+            let panel = Panel(
+                "Move replicas", text: "Replicas can move once the cluster has a second broker.", link: runbook, [])
+            return Refreshing(id: "commands", from: nil, panel)
+        }
+        let commands = [
+            ("Balance the brokers", "cluster balance"),
+            ("Drain a broker", "cluster drain \(last) --dry-run"),
+            ("Move a topic", "partition move TOPIC --from \(brokers[0]) --to \(last) --dry-run"),
+            ("Restore preferred leaders", "partition elect-leader --all --dry-run"),
+            ("Cancel all moves", "partition cancel --all --dry-run"),
+        ]
+        let rows = try commands.map { ($0, Cell(try command($1, visit), isCode: true, isCopyable: true)) }
+        let panel = Panel(
+            "Move replicas", text: "Each of these commands only shows its plan, and says how to apply it.",
+            link: runbook, [Properties(rows)])
+        return Refreshing(id: "commands", from: nil, panel)
+    }
+
+    private static func list(_ brokers: [Int]) -> String {
+        brokers.isEmpty ? "–" : brokers.map { "\($0)" }.joined(separator: ", ")
+    }
+}
+
+extension PartitionRow.State {
+    fileprivate var tag: Tag? {
+        switch self {
+        case .offline: Tag("Offline", .bad)
+        case .underMinInSync: Tag("Under min ISR", .bad)
+        case .underReplicated: Tag("Under-replicated", .warning)
+        case .moving: Tag("Moving")
+        case .inSync: nil
+        }
+    }
+}

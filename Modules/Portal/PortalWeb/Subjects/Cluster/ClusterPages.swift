@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+/// The tab Overview, and the header that all tabs share.
+struct ClusterPages: SubjectPages {
+    private static let statePart = "cluster-state"
+
+    let frame: PageFrame
+
+    var routes: [PageRoute] {
+        [
+            .get(ClusterPath.overview, showOverview),
+            .get(PlatformPath.admin) { .seeOther(ClusterPath.overview.inEnvironment(of: $0)) },
+            .get(ClusterPath.partitions, showPartitions),
+            .get(ClusterPath.reassignments, showReassignments),
+            .get(ClusterPath.links, showLinks),
+            .get(ClusterPath.settings, showSettings),
+        ]
+    }
+
+    /// A tab below the cluster's name, its state and the choice of another cluster.
+    func page(at place: Place, _ visit: Visit, periods: PeriodSwitch? = nil, _ parts: [(any PageContent)?]) throws
+        -> PageAnswer
+    {
+        let name = try service.environment(visit.environment).name
+        let clusters = service.platform.health.map { health in
+            PageLink(
+                health.state == .healthy ? health.environment : "\(health.environment) (\(health.state))",
+                href(visit.path, in: health.environment).with("period", visit.query.filled("period")),
+                isCurrent: health.environment == name)
+        }
+        let head = PageHead(
+            heading: name, beside: try state(visit).html,
+            choice: clusters.count > 1 ? Switch("Cluster", clusters) : nil,
+            controls: periods?.html ?? "")
+        var page = PageView(head, at: place, parts)
+        page.title = "Cluster \(name)"
+        page.tab = place == .cluster ? nil : place.link?.label
+        return .page(page)
+    }
+
+    /// A command for the cluster that the page shows, whichever one the operator's profile names.
+    func command(_ words: String, _ visit: Visit) throws -> String {
+        "myelin \(words) --cluster \(try service.environment(visit.environment).rpcAddresses)"
+    }
+
+    private func state(_ visit: Visit) throws -> Refreshing {
+        try visit.account.checkIsPlatformAdmin()
+        let name = try service.environment(visit.environment).name
+        let health = service.platform.health.filter { $0.environment == name }
+        return Refreshing(
+            id: Self.statePart, from: ClusterPath.overview.inEnvironment(of: visit), everySeconds: 5,
+            StateTag(health[0]))
+    }
+
+    @Sendable private func showOverview(_ visit: Visit) async throws -> PageAnswer {
+        guard visit.refreshedPart != Self.statePart else { return .part(try state(visit)) }
+        let (clusters, name, account) = (service.clusters, visit.environment, visit.account)
+        let path = ClusterPath.overview.inEnvironment(of: visit)
+        let periods = PeriodSwitch([.hour, .day, .week, .month], standard: .hour, at: path, visit.query)
+        let period = HistoryPeriod(rawValue: periods.chosen.rawValue) ?? .hour
+        let cluster = try await clusters.describe(name, for: account)
+        let background = try clusters.background(in: name, over: period, for: account)
+        let charts = HistoryCharts(try clusters.figures(in: name, over: period, for: account), background.events)
+        let brokers = BrokerTable(cluster, traffic: background.traffic, over: periods.chosen, in: name)
+        var reassignment = ReassignmentProgress.panel(try clusters.reassignment(in: name, for: account))
+        reassignment.link = PageLink("Details", ClusterPath.reassignments.inEnvironment(of: visit))
+        let parts = Stack([
+            Stack([charts.throughput, charts.latency], as: .columns),
+            brokers,
+            Stack(
+                [FindingList(cluster, in: name), Stack([reassignment, ControllerList(cluster.controllers)])], as: .two),
+        ])
+        let live = Refreshing(
+            id: "cluster", from: path.with("period", period.rawValue), everySeconds: cluster.findings == nil ? 3 : 10,
+            parts)
+        return try page(at: .cluster, visit, periods: periods, [live])
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+
+/// The charts of a cluster's history.
+struct HistoryCharts {
+    /// More marks would hide the lines.
+    private static let eventCountMax = 6
+
+    private let samples: [ClusterSample]
+    private let events: [ClusterEvent]
+
+    init(_ figures: ClusterFigures, _ events: [ClusterEvent]) {
+        let steps = Self.shownSteps(isKnown: figures.samples.map { $0.partitionCount != nil })
+        samples = Array(figures.samples[steps])
+        self.events = events.suffix(Self.eventCountMax)
+    }
+
+    /// Leaves out most of the time before the first figure, so that a young history fills its chart, and the step that
+    /// has begun without a figure so far.
+    static func shownSteps(isKnown: [Bool]) -> Range<Int> {
+        let stepCountMin = 12
+        let end = isKnown.last == false ? isKnown.count - 1 : isKnown.count
+        return max(0, min(isKnown.firstIndex(of: true) ?? end, end - stepCountMin))..<end
+    }
+
+    var throughput: Panel {
+        let series = [
+            Chart.Series("In", samples.map(\.bytesInPerSecond)), Chart.Series("Out", samples.map(\.bytesOutPerSecond)),
+        ]
+        return panel("Throughput", series, .bytesPerSecond)
+    }
+
+    var latency: Panel {
+        // The buckets of the brokers' histograms do not justify more digits.
+        func rounded(_ milliseconds: Double?) -> Double? {
+            milliseconds.map { $0 < 1 ? $0.inHundredths : ($0 * 10).rounded() / 10 }
+        }
+        let series = [
+            Chart.Series("p50", samples.map { rounded($0.produceP50Milliseconds) }),
+            Chart.Series("p99", samples.map { rounded($0.produceP99Milliseconds) }),
+        ]
+        return panel("Produce latency", series, .milliseconds)
+    }
+
+    private func panel(_ title: String, _ series: [Chart.Series], _ unit: ChartUnit) -> Panel {
+        let marks = events.map { Chart.Event($0.label, at: $0.since, until: $0.until, isWarning: $0.isWarning) }
+        let chart = Chart(.lines, over: .times(samples.map(\.time.timestamp)), series, unit: unit, events: marks)
+        return Panel(title, chart: chart, hasTable: false)
+    }
+}

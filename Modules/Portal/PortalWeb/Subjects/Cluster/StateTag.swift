@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+
+/// The worst that is wrong with a cluster, beside its name.
+struct StateTag: PageContent {
+    static let template = Template("cluster-state", PackageResources.cluster_state_mustache)
+    static let examples = [StateTag(state: Tag("3 partitions under-replicated", .warning, icon: .warn))]
+
+    let state: Tag
+}
+
+extension StateTag {
+    init(_ health: ClusterHealth) {
+        func partitions(_ count: Int) -> String { Words.count(Int64(count), "partition") }
+        state =
+            if health.checkedAt == nil {
+                Tag("Not checked yet")
+            } else if !health.answers {
+                Tag("No broker answers", .bad, icon: .warn)
+            } else if health.offlineCount > 0 {
+                Tag("\(partitions(health.offlineCount)) offline", .bad, icon: .warn)
+            } else if health.state == .down {
+                Tag("Down", .bad, icon: .warn)
+            } else if health.impairedCount > 0 {
+                Tag("\(partitions(health.impairedCount)) under-replicated", .warning, icon: .warn)
+            } else {
+                health.state == .healthy ? Tag("Healthy", .good, icon: .check) : Tag("Degraded", .warning, icon: .warn)
+            }
+    }
+}
