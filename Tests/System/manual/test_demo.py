@@ -197,13 +197,13 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Approve")
 
         enter("sara")
-        shows("2-home", "Product deprecated: tills.receipts", "What you read.*tills.receipts deprecated.*tills.sales")
-        assert "New topic" not in browser.text() and "0 topics" not in browser.text()
+        shows("2-home", "Product deprecated: tills.receipts", "What you read.*tills.receipts Deprecated.*tills.sales")
+        assert "Create topic" not in browser.text() and "0 topics" not in browser.text()
 
         browser.click("=Products")
-        shows("3-catalogue", "tills.sales personal data")
+        shows("3-catalogue", "tills.sales Personal data")
         browser.click("=tills.sales")
-        shows("3-product", "Start reading", "Complete .* 99.99 %", r"Fresh .*5 minutes.* 99 % [\d.]+ % (met|at risk) since ",
+        shows("3-product", "Connect a client", "Completeness .* 99.99 %", r"Freshness .*5 minutes.* 99 % [\d.]+ % (met|at risk) [\d,]+ minute",
               "fraud, inventory", "Cost of reading [0-9]", "loyaltyCard string, optional masked", "negative for a refund", "How do I tell a refund.* answered")
         browser.click("=Schema")
         browser.click("=Contract")
@@ -218,8 +218,8 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         shows("5-records", "loyaltyCard", "••• masked", "kettle")
         assert "milk" not in browser.text()
         assert not re.search(r"card-\d", browser.run("document.body.textContent"))
-        browser.click("=Operations")
-        shows("5-operations", "Records written per (minute|hour)", "tills.sales-rejected")
+        browser.click("=Overview")
+        shows("5-overview", "Records written per (minute|hour)", "tills.sales-rejected")
         browser.click("=Lineage")
         shows("5-lineage", "tills.checkout", "marketing.offers")
 
@@ -279,7 +279,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Keep running")
         shows("12-preview", r"rows? from the latest [\d,]+ records of fulfilment.orders", "homeStore", reloading=False)
         browser.fill("#name", "large-orders")
-        browser.click("=Create the topic")
+        browser.click("=Create derived topic")
         shows("12-derived", "State Running", "Dead letters None")
         assert "have a gap" not in browser.text()
         browser.click("=Records")

@@ -91,7 +91,7 @@ def derive_a_topic(ann: Person) -> None:
     ann.fill("#query", "SELECT store, total FROM shop.orders WHERE total > 10")
     ann.click("=Keep running")
     ann.fill("#name", "large")
-    ann.click("=Create the topic")
+    ann.click("=Create derived topic")
     ann.click("=Records")
     until(lambda: ann.visit("topics/shop.large/records") or "2 records" in ann.text(), "the derived records", ann.text)
 
@@ -126,7 +126,7 @@ def read_as_another_team(ben: Person, ann: Person, portal: Portal) -> None:
     ann.click("=Approve")
 
     ben.visit("products/shop.orders")
-    ben.click("=Start reading")
+    ben.click("=Connect a client")
     # The records are plain JSON from before the schema.
     printed = ben.run_program(snippet(ben, "Python", "read") + "; break", "Python", PASSWORD=key)
     assert "Rome" in printed and EMAIL not in printed

@@ -80,7 +80,7 @@ def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_brows
     ann.click("=Approve")
     assert "Of course." in ann.text()
 
-    ben.open(f"{portal.address}/topics/shop.orders")
+    ben.open(f"{portal.address}/topics/shop.orders/connect")
     program = snippet(ben, "Python", "read") + "; break"
     done = run(program, "Python", tmp_path, PASSWORD=secret)
     assert "Rome" in done.stdout, done.stderr
@@ -131,7 +131,7 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
     administrator.click("=Say who owns it", loads=False)
     administrator.fill("#team", "lab")
     administrator.click("=Save")
-    assert "Owned by lab" in administrator.text()
+    assert "Team lab" in administrator.text()
 
 
 @pytest.mark.long
@@ -228,7 +228,8 @@ def test_every_page_is_for_everybody(portal, open_browser):
     check = (Path(__file__).parents[1] / "harness/portal/accessibility.js").read_text()
     pages = {
         "": "", "start": "", "topics": TEXT, "topics?search=nothing": "", "topics/new": "", f"topics/{topic}": TEXT,
-        f"topics/{topic}/edit": "", "applications": "", "applications/new": "", "applications/long.writer": "", "requests": "",
+        f"topics/{topic}/edit": "", f"topics/{topic}/partitions": "", f"topics/{topic}/connect": "", "schemas": "",
+        "applications": "", "applications/new": "", "applications/long.writer": "", "requests": "",
         f"requests/{asked.json()['request']}": TEXT, "teams": "", "teams/new": "", "teams/long": TEXT[:190], "account": "",
         "nowhere": "",
     }

@@ -157,7 +157,7 @@ def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
 
     browser.sign_in(tills.account)
     browser.visit("products")
-    browser.click("=New product")
+    browser.click("=Create product")
     browser.fill("#name", "Sales")
     browser.fill("#description", "Every paid order\nand each refund, within a second of the till.")
     browser.fill("#domain", "Retail")
@@ -182,8 +182,9 @@ def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
 
     browser.sign_in(fraud.account)
     browser.visit("products?domain=retail")
-    assert browser.run("[...document.querySelectorAll('.products h2 a')].map(one => one.innerText)") == [baskets, product]
-    browser.click("=All domains")
+    assert browser.run("[...document.querySelectorAll('.listing tbody th a')].map(one => one.innerText)") == [baskets, product]
+    browser.choose("#filter-domain", "")
+    browser.click("=Filter")
     browser.click(f"={product}")
     browser.click("=Ask for access")
     browser.fill("#purpose", "Stops stolen cards")
@@ -198,17 +199,25 @@ def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
     scorer.read(orders, 500, "scorer", partition=0)
 
 
+TABS = ["Overview", "Records", "Schema", "Consumers", "Partitions", "Lineage", "Access", "Settings"]
+
+
+def tabs(pages: Pages, path: str) -> list[str]:
+    return re.findall(r">([^<]+)</a>", pages.text(path).split('<nav class="tabs"')[1].split("</nav>")[0])
+
+
 @pytest.mark.long
 def test_a_product_with_one_topic_is_one_thing_at_both_addresses(portal):
     tills, fraud = Team(portal, "tills"), Team(portal, "fraud")
     topic, scorer = described_topic(tills, "orders")[0], fraud.application("scorer")
-    product = published(tills, "sales", [topic])
     owner, reader = Pages(portal.address, tills.account), Pages(portal.address, fraud.account)
+    unpublished = tabs(owner, f"/topics/{topic}")
+    product = published(tills, "sales", [topic])
 
-    def head(pages):
-        """The heading and the main button."""
+    def buttons(pages: Pages) -> tuple[str, ...]:
+        """Those of the header, which are the same at every address."""
         texts = [pages.text(path) for path in (f"/products/{product}", f"/topics/{topic}", f"/topics/{topic}/schemas/value")]
-        [found] = {tuple(re.findall(r'(?:<h1>|<a class="button primary" [^>]*>(?:<svg.*?</svg>)?)([^<]*)', text.split('class="tabs"')[0])) for text in texts}
+        [found] = {tuple(re.findall(r'<a class="button[^>]*>([^<]+)', text.split('class="tabs"')[0])) for text in texts}
         return found
 
     def ask(operation):
@@ -219,16 +228,21 @@ def test_a_product_with_one_topic_is_one_thing_at_both_addresses(portal):
         [request] = fraud.get("requests", open="true")["items"]
         return request
 
-    assert (head(owner), head(reader)) == ((product, "Edit the product"), (product, "Ask for access"))
+    assert tabs(owner, f"/topics/{topic}") == tabs(owner, f"/products/{product}") == unpublished == TABS
+    assert tabs(reader, f"/products/{product}") == ["Overview", "Schema", "Access"]
+    assert (buttons(owner), buttons(reader)) == (("Connect a client",), ("Ask for access",))
     request = ask("read")
     assert request["product"] == product
-    assert (head(owner), head(reader)) == ((product, "Review a request"), (product, "See your request"))
+    assert (buttons(owner), buttons(reader)) == (("Review a request", "Connect a client"), ("See your request",))
     answered(tills.account.post(f"requests/{request['id']}/approve"))
-    assert head(reader) == (product, "Start reading") and 'id="read"' in reader.text(f"/topics/{topic}")
+    assert buttons(reader) == ("Connect a client",) and 'id="read"' in reader.text(f"/topics/{topic}/connect")
+    assert tabs(reader, f"/products/{product}") == TABS[:-1]
     assert ask("write")["topic"] == topic and "waits for a decision" in owner.text(f"/products/{product}/access")
 
-    published(tills, "all", [topic])
-    assert f"<h1>{topic}</h1>" in reader.text(f"/topics/{topic}")
+    # A second product of the topic stands alone, under the same tabs.
+    second = published(tills, "all", [topic])
+    assert f"<h1>{topic}</h1>" in reader.text(f"/topics/{topic}") and tabs(owner, f"/products/{second}") == TABS
+    assert f'href="/topics/{topic}/partitions"' in owner.text(f"/products/{second}/partitions")
 
 
 @pytest.mark.long

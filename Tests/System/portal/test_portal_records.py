@@ -284,9 +284,8 @@ def test_the_sample_programs_use_the_schema(portal, browse, tmp_path, format, sc
     if format == "PROTOBUF":
         (tmp_path / "record.proto").write_text(schema)
         subprocess.run([sys.executable, "-m", "grpc_tools.protoc", "-I.", "--python_out=.", "record.proto"], cwd=tmp_path, check=True)
-    browser = browse(team, "")
+    browser = browse(team, "/connect")
     until(lambda: "does not answer now" not in browser.text() or browser.open(browser.run("location.href")))
-    browser.run("document.querySelectorAll('details').forEach(one => { one.open = true })")
     assert '"store": "Rome"' not in browser.run("document.body.textContent")
     password = team.key["clientConfig"]["sasl.password"]
     done = run(snippet(browser, "Python"), "Python", tmp_path, PASSWORD=password)

@@ -135,9 +135,10 @@ def test_pages_make_a_copy_and_tell_of_its_stop_until_it_goes_on(portal):
         assert "up to date" in browser.text()
         browser.screenshots("topic-with-copy")
         answered(shop.account.post(f"tenants/{shop.name}/applications", {"name": "there", "environment": "overseas"}), 201)
-        for tab, absent in [("", "Promote"), ("", "Send a record"), ("/records", "Send a test record"), ("/edit", "Delete"), ("/edit", "Save")]:
+        for tab, absent in [("", "Promote"), ("/connect", "Send a record"), ("/records", "Send a test record"), ("/edit", "Delete"), ("/edit", "Save")]:
             browser.visit(f"topics/{orders}{tab}{OVERSEAS}")
-            assert f"A read-only mirror of {orders} in production" in browser.text() and absent not in browser.text()
+            assert "Read-only mirror" in browser.text() and absent not in browser.text()
+            assert tab or f"{orders} in production" in browser.text(".about")
         browser.screenshots("mirror-settings")
 
         portal.overseas.myelin("link", "pause", "home")

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Schemas in the portal: what teams see, what a change would break, and what stays hidden."""
 
+import html
 import json
 import os
+import re
 import subprocess
 from pathlib import Path
 
@@ -12,10 +14,11 @@ from confluent_kafka import KafkaException
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 
 from harness import manual
+from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
 from harness.portal.browser import Browser
 from harness.portal.first_steps import sign_in
-from harness.portal.schemas import EMAIL, ID, NOTE, Team, record, tag
+from harness.portal.schemas import EMAIL, ID, NOTE, Team, record, registry, tag
 from harness.waiting import PATIENCE, until
 
 DEAD_LETTERS = "myelin.schema.dead.letter.topic"
@@ -137,6 +140,39 @@ def test_a_confidential_schema_stays_hidden(portal):
 
     owner.let_in(other, "write")
     assert other.account.get(owner.schemas).json()["versionCount"] == 1
+
+
+def listed(pages: Pages, address: str) -> list[str]:
+    """The subjects on all pages of a list."""
+    text = pages.text(address)
+    following = re.search(r'href="([^"]*)">Next<', text)
+    subjects = re.findall(r'<th scope="row"><a href="/schemas/[^"]*"><bdi>([^<]*)', text)
+    return subjects + (listed(pages, html.unescape(following[1])) if following else [])
+
+
+def test_the_list_of_schemas_has_only_the_subjects_that_the_viewer_may_read(portal: Portal) -> None:
+    owner, other = Team(portal, classification="confidential"), Team(portal)
+    public = f"{owner.create('public')}-value"
+    # With this many hidden subjects, the list changes to its faster way of skipping them.
+    hidden = [f"{owner.topic}-example.Kind{number:03}" for number in range(105)]
+    own = [f"{owner.name}.shared/money", f"{other.name}.shared"]
+    for subject in (*hidden, public, *own):
+        registry(portal, "POST", f"subjects/{subject.replace('/', '%2F')}/versions", {"schema": record(ID)})
+    member, stranger = Pages(portal.address, owner.account), Pages(portal.address, other.account)
+
+    assert listed(member, f"/schemas?search={owner.name.upper()}.") == [*hidden, public, own[0]]
+    assert listed(stranger, f"/schemas?search={owner.name}.") == [public]
+    assert {public, own[1]} <= set(listed(stranger, "/schemas")) and "Kind" not in stranger.text("/schemas")
+    # Neither a search nor an address tells a hidden subject from one that does not exist.
+    for address in ("/schemas?search={}", "/schemas?after={}", "/schemas/{}"):
+        there, absent = (stranger.text(address.format(name)).replace(name, "") for name in (hidden[-1], hidden[-1] + "0"))
+        assert there == absent
+
+    address = f"/schemas/{owner.name}.shared%2Fmoney"
+    for fields in ((ID, NOTE), (NOTE,)):
+        registry(portal, "POST", f"subjects{address.removeprefix('/schemas')}/versions", {"schema": record(*fields)})
+    assert "Fields: 1 removed" in member.text(address) and "Fields: 1 added, 1 removed" in member.text(f"{address}?from=1&to=3")
+    assert stranger.session.get(portal.address + address).status_code == 403
 
 
 def test_events_with_a_schema_are_shown_as_json(portal):
@@ -353,6 +389,8 @@ def test_every_schema_page_is_for_everybody(portal, browse):
             assert browser.run(check) == [], f"{page}, {width} pixels wide, {'dark' if dark else 'light'}"
         assert shown in browser.run("document.body.textContent") and browser.run("document.title") != "run", page
 
+    visit(browser, f"{portal.address}/schemas/{team.topic}-value")
+    look("its subject", text)
     pages = {"": text, "/schemas/key": "No schema yet", "/schemas/value": text, "/schemas/value/rules": "",
              "/schemas/value/change": text}
     for page, shown in pages.items():

@@ -155,7 +155,7 @@ def test_a_change_past_the_portal_is_a_breach_and_the_pages_lead_through_a_chang
     browser.screenshots("terms-overview")
     for page in ("", f"products?team={shop.team.name}"):
         browser.visit(page)
-        assert "terms breached" in browser.text()
+        assert "Terms breached" in browser.text()
 
     change(shop.team, f"topics/{shop.topic}", {"settings": {"retention.ms": str(WEEK)}})
     answered(shop.team.account.post(f"{shop.path}/terms", {}))

@@ -290,7 +290,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     browser.click(f"=Retire {topic}")
 
     browser.become(reader.account)
-    assert "being retired" in browser.visit(f"topics?team={owner.name}")
+    assert "Being retired" in browser.visit(f"topics?team={owner.name}")
     browser.visit(f"topics/{topic}")
     assert "may retire" in browser.text(".banner") and "Cancel retirement" not in browser.text()
     browser.examine("topics-retiring")

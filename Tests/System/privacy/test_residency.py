@@ -199,4 +199,4 @@ def test_the_portal_demands_a_residency_of_personal_data(tmp_path):
 
         pages = Pages(portal.address, team.account)
         form = {"team": team.name, "name": "typed", "classification": "personal", RESIDENCY: " EU-west "}
-        assert "stays in eu-west" in pages.submit("/topics/new", "/topics/new", **form)
+        assert "Stays in eu-west" in pages.submit("/topics/new", "/topics/new", **form)

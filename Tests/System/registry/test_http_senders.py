@@ -92,7 +92,7 @@ def test_the_pages_give_a_curl_line_that_works_and_take_origins(portal: Portal, 
     till = team.application("till")
     assert register(till.registry, topic) == 200
     pages = Pages(portal.address, team.account)
-    run_curl(pages.text(f"/topics/{topic}"), PASSWORD=till.config["sasl.password"])
+    run_curl(pages.text(f"/topics/{topic}/connect"), PASSWORD=till.config["sasl.password"])
     form = "/applications/new-sender"
     assert all(form in pages.text(f"/search?q={word}") for word in ("http", "webhook"))
     run_curl(pages.submit(form, form, team=team.name, name="page", topic=topic, signature=""))
@@ -100,7 +100,7 @@ def test_the_pages_give_a_curl_line_that_works_and_take_origins(portal: Portal, 
     edit = f"/topics/{topic}/edit"
     fields = dict(re.findall(r'<input[^>]* name="([\w.]+)"[^>]* value="([^"]*)"', pages.text(edit)))
     pages.submit(edit, edit, **fields | {"cleanup.policy": "compact", "myelin.http.origins": "https://shop.example"})
-    assert "These origins may send: https://shop.example" in pages.text(f"/topics/{topic}")
+    assert "These origins may send: https://shop.example" in pages.text(f"/topics/{topic}/connect")
 
 
 @pytest.mark.long

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Traffic and lag are drawn by the minute, under the six tabs of a product."""
+"""Traffic and lag are drawn by the minute, under the fixed tabs of a product."""
 
 import json
 from typing import Any
@@ -18,7 +18,7 @@ TABS = "[...document.querySelectorAll('main > .tabs a')]"
 
 
 @pytest.mark.long
-def test_a_product_has_six_tabs_and_its_charts_have_the_minutes_of_the_api(portal: Portal, browser: Any) -> None:
+def test_a_product_has_the_fixed_tabs_and_its_charts_have_the_minutes_of_the_api(portal: Portal, browser: Any) -> None:
     tills = Team(portal, "tills")
     topic, record = described_topic(tills, "orders")
     product, till = published(tills, "sales", [topic]), tills.application("till")
@@ -27,8 +27,9 @@ def test_a_product_has_six_tabs_and_its_charts_have_the_minutes_of_the_api(porta
 
     browser.sign_in(tills.account)
     browser.visit(f"products/{product}")
-    assert browser.run(f"{TABS}.map(tab => tab.text)") == ["Overview", "Records", "Schema", "Operations", "Access", "Settings"]
-    for tab, page in (("Schema", "Contract"), ("Schema", "Terms"), ("Operations", "Erasure")):
+    assert browser.run(f"{TABS}.map(tab => tab.text)") == [
+        "Overview", "Records", "Schema", "Consumers", "Partitions", "Lineage", "Access", "Settings"]
+    for tab, page in (("Schema", "Contract"), ("Access", "Terms"), ("Settings", "Erasure")):
         browser.click(f"={tab}")
         browser.click(f"={page}")
         assert browser.text("main > .tabs [aria-current]") == tab and browser.run("document.title").startswith(page)

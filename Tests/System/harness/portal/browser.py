@@ -108,8 +108,11 @@ class Browser:
     def _find(name):
         if not name.startswith("="):
             return f"document.querySelector({json.dumps(name)})"
-        return ("[...document.querySelectorAll('a, button, summary, label')].find(one => one.checkVisibility() && "
-                f"one.innerText.trim().startsWith({json.dumps(name[1:])}))")
+        # The whole text wins over its beginning, so that the tab "Schema" is not taken for the menu's "Schemas".
+        label = json.dumps(name[1:])
+        return (f"(found => found.find(one => one.innerText.trim() === {label}) ?? found[0])("
+                "[...document.querySelectorAll('a, button, summary, label')].filter(one => one.checkVisibility() && "
+                f"one.innerText.trim().startsWith({label})))")
 
     def text(self, name="main"):
         return self.run(f"{self._find(name)}.innerText")

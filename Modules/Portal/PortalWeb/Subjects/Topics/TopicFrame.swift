@@ -93,7 +93,7 @@ struct TopicFrame {
             return tags + pages.environmentTags(environment) + Tag.restrictions(of: details?.topics.map(\.topic) ?? [])
         }
         tags += pages.tags(view.topic, isRetiring: view.isRetiring)
-        if view.mirror != nil { tags.append(Tag("Mirror")) }
+        if view.mirror != nil { tags.append(Tag("Read-only mirror")) }
         if let region = view.residency { tags.append(Tag("Stays in \(region)", .sensitive)) }
         if let storage = view.storage {
             tags.append(Tag(storage.isWithheld ? "Withheld" : "Only for the worker \(storage.worker)", .sensitive))
