@@ -472,7 +472,7 @@ let portal: [Target] = [
     tests(
         "Portal",
         [
-            "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
+            "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
             "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RowStore", "PortalAPI",
             "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
             "Logging",

@@ -150,18 +150,38 @@ def test_the_page_shows_a_result_as_text_and_leads_to_the_request_for_access(por
     assert "cents" in pages.text(f"/sql/columns?table={shop.orders}")
     assert "country" not in pages.text(f"/sql/columns?table={shop.stores}")
     page = pages.submit("/sql", "/sql", query=f"SELECT '<b>' || store, count(*) AS n FROM {shop.orders} GROUP BY ALL", preview=1)
-    assert "&lt;b&gt;Rome" in page and "<b>Rome" not in page and "Bar chart of n" in page and "Complete up to" in page
+    assert "&lt;b&gt;Rome" in page and "<b>Rome" not in page and ">&lt;b&gt;Rome</text>" in page and "Complete up to" in page
     assert f"/topics/{shop.stores}/access" in pages.submit("/sql", "/sql", query=f"FROM {shop.stores}", preview=1)
 
 
 @pytest.mark.long
-def test_the_page_works_in_a_browser(portal, shop, browser):
+def test_the_editor_completes_names_and_marks_an_error_at_its_place(portal, shop, browser):
+    def type_and_see(text: str, completion: str) -> None:
+        for letter in text:
+            browser.call("Input.insertText", text=letter)
+        browser.wait_for(".complete:not([hidden]) [aria-selected=true]", completion)
+
     browser.sign_in(shop.team.account)
     browser.visit("/sql")
-    browser.fill("#query", f"SELECT store, count(*) AS orders, min(_timestamp) AS first FROM {shop.orders} GROUP BY store")
+    browser.fill("#query", "SELECT count(*) FROM ")
+    type_and_see("ord", shop.orders)
+    browser.press("Enter")
+    type_and_see(" o\nWHERE o.", "store")
+    assert "email" not in browser.text(".complete") and "email masked" in browser.wait_for(".tree", "email")
+    browser.check()
+    type_and_see("ce", "cents bigint")
+    browser.press("Tab")
+    assert browser.run("document.activeElement.value") == f"SELECT count(*) FROM {shop.orders} o\nWHERE o.cents"
+    browser.call("Input.insertText", text=" > length('🙂') + o.price")
+    browser.press("Tab")
+    assert browser.run("document.activeElement.id") != "query"
+
     browser.click("=Run")
-    browser.click(".query summary", loads=False)
-    browser.wait_for(".query details", "_timestamp")
+    assert "(line 2, column 31)" in browser.text("#query-help")
+    assert browser.run("[...document.querySelectorAll('.painted .fault')].map(one => one.textContent).join('')") == "o.price"
+    browser.fill("#query", f"SELECT store, count(*) AS orders FROM {shop.orders} GROUP BY store")
+    browser.click("=Run")
+    assert "Rome" in browser.text(".result tbody") and not browser.run("document.querySelector('.plot').checkVisibility()")
     browser.examine("sql")
 
 

@@ -263,7 +263,8 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.fill("#query", textwrap.dedent(query).strip())
         browser.click("=Run")
         shows("10-sql", r"Ashford [\d,.]+", r"Frome [\d,.]+", "tills.sales", reloading=False)
-        assert browser.run("document.querySelectorAll('.query-chart rect').length") == 6
+        browser.click("[name=view][value=chart]", loads=False)
+        assert browser.run("document.querySelectorAll('.result .drawn > rect').length") == 6 and "Ashford" in browser.text(".categories")
 
         browser.click("=Products")
         browser.click("=fulfilment.customers")
@@ -276,7 +277,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         enter("mei")
         browser.click("=SQL")
         browser.fill("#query", textwrap.dedent(large_orders).strip())
-        browser.click("=Keep running")
+        browser.click("=Create derived topic")
         shows("12-preview", r"rows? from the latest [\d,]+ records of fulfilment.orders", "homeStore", reloading=False)
         browser.fill("#name", "large-orders")
         browser.click("=Create derived topic")

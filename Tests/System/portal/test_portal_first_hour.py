@@ -81,7 +81,7 @@ def ask_for_the_sum(ann: Person) -> None:
     ann.examine("first-hour-offer")
     ann.click("=Create the table and run the query")
     ann.wait_for_next_page()
-    cells = ann.run("[...document.querySelector('.query ~ section tbody').querySelectorAll('th, td')].map(one => one.innerText)")
+    cells = ann.run("[...document.querySelector('.result tbody').querySelectorAll('td')].map(one => one.innerText)")
     # Each of the two samples has written 12.5.
     assert (cells[0], float(cells[1]), len(cells)) == ("Rome", 25, 2), ann.text()
     ann.screenshots("first-hour-answer")
@@ -89,7 +89,7 @@ def ask_for_the_sum(ann: Person) -> None:
 
 def derive_a_topic(ann: Person) -> None:
     ann.fill("#query", "SELECT store, total FROM shop.orders WHERE total > 10")
-    ann.click("=Keep running")
+    ann.click("=Create derived topic")
     ann.fill("#name", "large")
     ann.click("=Create derived topic")
     ann.click("=Records")

@@ -85,6 +85,8 @@ package struct FormField: Sendable {
     package var rowCount = 3
     /// Whether a long field holds source text: monospaced, and without spell check.
     package var isCode = false
+    /// Makes a long field an editor of SQL, which completes the names that this SQL page lists.
+    package var sqlHref: PagePath?
     package var isChoice = false
     package var options: [Option] = []
     package var isOptional = false

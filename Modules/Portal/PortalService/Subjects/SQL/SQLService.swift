@@ -53,10 +53,10 @@ package struct SQLService: SubjectService {
     package var rowCountMax: Int { lakeService.access?.settings[.sqlRowCountMax] ?? 0 }
 
     package func columns(of table: String, in environment: String?, for account: Account) async throws
-        -> [(name: String, type: String)]
+        -> [TableColumn]
     {
-        try await lakeService.metadata(of: lakeService.served(table, in: environment, to: account)).schema.fields
-            .map { ($0.name, $0.type.description) }
+        let entry = try await lakeService.served(table, in: environment, to: account)
+        return TableColumn.all(in: try await lakeService.metadata(of: entry).schema, masks: entry.topic.maskedFields)
     }
 
     /// Runs a query, and writes it to the audit log however it ends.
@@ -256,7 +256,7 @@ package struct SQLService: SubjectService {
     }
 
     /// The first words with one dot. Only DuckDB's parser knows which tables the query reads.
-    private static func likelyTables(in text: String) -> Set<String> {
+    package static func likelyTables(in text: String) -> Set<String> {
         let words = text.prefix(4_000).lowercased().filter { $0 != "\"" }.split {
             !$0.isLetter && !$0.isNumber && !"._".contains($0)
         }

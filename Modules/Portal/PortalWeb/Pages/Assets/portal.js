@@ -5,6 +5,12 @@ const read = async (address, options) => {
   return answer.ok ? new DOMParser().parseFromString(await answer.text(), "text/html") : null
 }
 
+const createElement = (tag, properties, ...children) => {
+  const element = Object.assign(document.createElement(tag), properties)
+  element.append(...children)
+  return element
+}
+
 // The most bytes that the portal takes in a request.
 const formBytesMax = 64 * 1024
 const person = document.querySelector("header .me")?.textContent

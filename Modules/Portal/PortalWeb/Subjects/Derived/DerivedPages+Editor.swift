@@ -98,9 +98,11 @@ extension DerivedPages {
     private func editor(for earlier: DerivedTopicView?, _ visit: Visit) async throws -> Editor {
         let environment = try service.environment(visit.environment).name
         let values = visit.values
-        let fields = [
+        // The place of an error counts from the start of the trimmed text, which is what runs.
+        let query = values.exactly("query") == nil ? earlier?.query ?? "" : values["query"]
+        var fields = [
             FormField(
-                name: "query", label: "Query", value: values.exactly("query") ?? earlier?.query ?? "",
+                name: "query", label: "Query", value: query,
                 help: "One SELECT over one topic. It may filter, reshape, unnest, and join _current tables. "
                     + "A comment such as “-- total: The price with tax” describes a column in the schema.",
                 input: nil, isLong: true, rowCount: 6, isCode: true),
@@ -109,6 +111,7 @@ extension DerivedPages {
                 help: "Without it, each row keeps the key and the partition of its input record.", isOptional: true,
                 isName: true, autocomplete: "off"),
         ]
+        fields[0].sqlHref = href(SQLPath.page, in: environment)
         var form = FormView(
             heading: "", action: href(visit.path, in: environment), csrf: visit.session.csrfToken,
             groups: [.init(fields: fields)], submit: earlier == nil ? "Create derived topic" : "Save",

@@ -8,7 +8,9 @@ internal import Tenancy
 internal import Text
 
 struct SQLPages: SubjectPages {
-    private static let tableCountMax = 500
+    /// The columns of so many tables that the query names come with the page.
+    private static let openTableCountMax = 4
+    private static let candidateCountMax = 200
     /// Keep the page of a wide result small.
     static let cellCountMax = 4_000, cellLengthMax = 300
 
@@ -26,10 +28,14 @@ struct SQLPages: SubjectPages {
         let isFile = visit.values["format"] == "csv"
         do {
             let answer = try await service.sql.answer(
-                NewQuery(query: visit.values["query"], limit: isFile ? nil : TableView.rowCountMax),
+                NewQuery(query: visit.values["query"], limit: isFile ? nil : QueryResultView.rowCountMax),
                 in: visit.environment, byteCountMax: isFile ? SQLService.answerByteCountMax : 1 << 20,
                 for: visit.account, from: visit.host)
-            return isFile ? .file(CSVFile(answer)) : try await page(visit, parts(of: answer, visit))
+            guard !isFile else { return .file(CSVFile(answer)) }
+            let result = QueryResultView(
+                answer, visit.values, fileRowCountMax: service.sql.rowCountMax, in: visit.environment,
+                at: service.clock.now)
+            return try await page(visit, (answer.warnings ?? []).map { Callout($0, .warning) }, result: result)
         } catch let denial as TableDenied {
             let link = PageLink(
                 "Ask for access", href(TopicPath.access(to: denial.topic.name), in: denial.topic.environment))
@@ -72,12 +78,28 @@ struct SQLPages: SubjectPages {
             return try await page(
                 visit, problem: Problem(refusal as any Error).map { Words.sentence($0.details.detail) })
         }
-        return try await page(visit, [progress(ofTable: topic, keepsWatching: true, visit)])
+        let table = try await service.lake.table(of: topic, in: visit.environment, for: visit.account)
+        return try await page(
+            visit, standardQuery: Self.sample(of: table.fullName),
+            [progress(ofTable: topic, keepsWatching: true, visit)])
     }
 
     private func showProgress(_ visit: Visit) async throws -> PageAnswer {
-        guard let topic = visit.values.filled("topic") else { return try await page(visit) }
+        guard let topic = visit.values.filled("topic") else { return try await showTableForm(visit) }
         return .part(try await progress(ofTable: topic, keepsWatching: false, visit))
+    }
+
+    private func showTableForm(_ visit: Visit) async throws -> PageAnswer {
+        var own = TopicQuery()
+        own.environment = try service.environment(visit.environment).name
+        own.isMine = true
+        let topics = try await service.topics.catalogue(own, atMost: Self.candidateCountMax, for: visit.account)
+        let tables = Set(try await service.lake.names(in: visit.environment, for: visit.account))
+        let candidates = topics.page.items.map(\.topic).filter { !tables.contains(LakeName.standardFullName(for: $0)) }
+        let offer = TableOffer(
+            topic: nil, action: SQLPath.table.with("environment", visit.environment), csrf: visit.session.csrfToken,
+            query: "", candidates: candidates.map(\.name))
+        return try await page(visit, [offer])
     }
 
     /// - Parameter keepsWatching: Whether the script asks again even if the table is filled, and so runs the query.
@@ -97,76 +119,68 @@ struct SQLPages: SubjectPages {
         return href(SQLPath.page, in: view.topic.environment).with("query", query(name.sqlName))
     }
 
-    private func page(_ visit: Visit, problem: String? = nil, _ parts: [(any PageContent)?] = []) async throws
-        -> PageAnswer
-    {
+    static func sample(of table: String) -> String { "SELECT * FROM \(table.sqlName) LIMIT 20" }
+
+    /// - Parameter standardQuery: Fills the editor if the request has no query.
+    private func page(
+        _ visit: Visit, standardQuery: String? = nil, problem: String? = nil, _ notes: [any PageContent] = [],
+        result: QueryResultView? = nil
+    ) async throws -> PageAnswer {
         var head = PageHead(heading: "SQL")
         guard service.lake.access != nil else {
-            let sentence = "This platform has no tables. An operator has to set myelin.lake.url, and run myelin-lake."
-            return .page(PageView(head, at: .sql, [Callout(sentence, .neutral)]))
+            let sentence = "An operator has to set myelin.lake.url, and run myelin-lake."
+            return .page(PageView(head, at: .sql, [EmptyState(.sql, "This platform has no tables", text: sentence)]))
         }
         let environment = try service.environment(visit.environment).name
+        head.note = "DuckDB dialect · times in UTC · queries may be audited"
+        head.controls = QueryControls().html
         if service.environments.count > 1 {
-            head.tabs = service.environments.map {
+            let links = service.environments.map {
                 PageLink($0.name, href(SQLPath.page, in: $0.name), isCurrent: $0.name == environment)
             }
+            head.choice = Switch("Environment", links)
         }
         let names = try await service.lake.names(in: environment, for: visit.account)
-        let action = href(SQLPath.page, in: environment)
-        let editor = QueryEditor(
-            action: action, keepHref: href(DerivedPath.new, in: environment), csrf: visit.session.csrfToken,
-            query: visit.values.filled("query") ?? names.first.map { "SELECT * FROM \($0.sqlName) LIMIT 20" } ?? "",
-            problem: problem,
-            tables: names.prefix(Self.tableCountMax).map { name in
-                .init(
-                    name: name, columnsHref: href(SQLPath.columns, in: environment).with("table", name),
-                    sampleHref: action.with("query", "SELECT * FROM \(name.sqlName) LIMIT 20"))
-            }, omittedCount: names.count > Self.tableCountMax ? names.count - Self.tableCountMax : nil)
-        var page = PageView(head, at: .sql, [editor] + parts)
-        if visit.path == SQLPath.table { page.tab = "New table" }
+        let query = visit.values.filled("query") ?? standardQuery ?? names.first.map(Self.sample) ?? ""
+        // The editor's script asks only for the names.
+        let open = visit.refreshedPart == nil ? await columns(ofTablesIn: query, among: names, visit) : [:]
+        let content = QueryPage(
+            tree: TableTree(names, search: visit.query["search"], open: open, in: visit.environment).html,
+            action: href(SQLPath.page, in: environment), csrf: visit.session.csrfToken, query: query, problem: problem,
+            notes: notes.map(\.html), result: result?.html, deriveHref: href(DerivedPath.new, in: environment))
+        var page = PageView(head, at: .sql, [content])
+        page.isEdgeToEdge = true
+        if visit.path == SQLPath.table { page.tab = "Create table" }
         return .page(page)
     }
 
-    /// The editor's script takes the list from this page when a person opens a table.
+    /// A table whose columns do not come in time stays closed. Opening it then shows them, or the cause.
+    private func columns(ofTablesIn query: String, among names: [String], _ visit: Visit) async -> [String: ColumnList]
+    {
+        let named = SQLService.likelyTables(in: query)
+        let tables = Array(names.filter(named.contains).prefix(Self.openTableCountMax))
+        let lists = await unlessSlow {
+            var lists: [String: ColumnList] = [:]
+            for table in tables {
+                let columns = try? await service.sql.columns(of: table, in: visit.environment, for: visit.account)
+                lists[table] = columns.map { ColumnList($0) }
+            }
+            return lists
+        }
+        return lists ?? [:]
+    }
+
+    /// The scripts take the list from this page, for completion and when the viewer opens a table.
     private func columns(_ visit: Visit) async throws -> PageAnswer {
         let name = visit.values["table"]
         guard !name.isEmpty else { return try await page(visit) }
         let part: any PageContent
         do {
-            let columns = try await service.sql.columns(of: name, in: visit.environment, for: visit.account)
-            part = Properties(columns.map { ($0.name, TableView.Cell($0.type)) })
+            part = ColumnList(try await service.sql.columns(of: name, in: visit.environment, for: visit.account))
         } catch TenancyRefusal.conflict(_, let cause) {
             part = Callout(Words.sentence(cause))
         }
         return .page(PageView(PageHead(heading: name), at: .sql, [Refreshing(id: "columns", from: nil, part)]))
-    }
-
-    private func parts(of answer: QueryAnswer, _ visit: Visit) throws -> [(any PageContent)?] {
-        let environment = try service.environment(visit.environment).name
-        let rows = answer.rows.prefix(max(1, Self.cellCountMax / max(1, answer.columns.count)))
-        let count = Words.count(Int64(rows.count), "row")
-        let status =
-            answer.isCut || rows.count < answer.rows.count
-            ? "The first \(count); the query has more. The CSV file has up to \(Words.count(Int64(service.sql.rowCountMax), "row"))."
-            : "\(count) in \(Words.grouped(answer.milliseconds)) ms."
-        let table = TableView(
-            columns: answer.columns.enumerated().map { answer.isFigure($0) ? .figure($1) : .text($1) },
-            rows: rows.map { $0.map { TableView.Cell(Self.text(of: $0, lengthMax: Self.cellLengthMax)) } })
-        let sources = answer.tables.map { table -> [TableView.Cell] in
-            let age = table.completeUntil.map { max(0, service.clock.now.rawValue - $0.timestamp.rawValue) }
-            return [
-                .init(table.name, href: href(LakePath.table(of: table.topic), in: environment)),
-                age.map { .init("\(Words.duration(milliseconds: max(1_000, $0 / 1_000 * 1_000))) ago") }
-                    ?? .init("Not yet: older records are still being read", isWarning: true),
-                .init(Words.grouped(table.records)), .init(Words.size(table.sizeBytes)),
-            ]
-        }
-        let heads: [TableView.Column] = [.text("Table"), .text("Complete up to"), .figure("Rows"), .figure("Size")]
-        return [
-            answer.warnings.map { Stack($0.map { Callout($0, .warning) }) },
-            QueryChart(answer), Panel("Result", text: status, [table]),
-            TableView(columns: heads, rows: sources).map { Panel("Freshness", [$0]) },
-        ]
     }
 
     static func text(of cell: JSONValue, lengthMax: Int) -> String {

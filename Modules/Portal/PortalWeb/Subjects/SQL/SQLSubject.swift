@@ -6,13 +6,18 @@ internal import PortalService
 enum SQLSubject {
     static let definition = Subject(
         api: SQLAPI.self, pages: SQLPages.self,
-        contents: [QueryEditor.self, QueryChart.self, TableOffer.self, TableProgress.self],
-        styles: [PackageResources.sql_css], scripts: [PackageResources.sql_js], jobs: [.tableCache])
+        contents: [
+            QueryPage.self, QueryControls.self, TableTree.self, ColumnList.self, QueryResultView.self, TableOffer.self,
+            TableProgress.self,
+        ],
+        templates: [Template("query-actions", PackageResources.query_actions_mustache)],
+        styles: [PackageResources.sql_css], scripts: [PackageResources.sql_editor_js, PackageResources.sql_js],
+        jobs: [.tableCache])
 }
 
 package enum SQLPath {
     package static let page = PagePath("sql")
     package static let columns = PagePath("sql", "columns")
-    /// Creates the table that a query lacks, and shows how far it is.
+    /// Creates a table, and shows how far it is.
     static let table = PagePath("sql", "table")
 }

@@ -2,16 +2,21 @@
 
 internal import PortalAPI
 
-/// The button that creates the table which a query lacks, and then runs the query.
+/// The form that creates a table, and then runs a query on it.
 struct TableOffer: PageContent {
     static let template = Template("table-offer", PackageResources.table_offer_mustache)
 
-    let topic: String
+    /// The topic that the query names; nil if the viewer is to choose one.
+    let topic: String?
     let action: PagePath
     let csrf, query: String
+    /// Topics to choose from.
+    var candidates: [String] = []
 
     static let examples = [
-        TableOffer(topic: "shop.orders", action: SQLPath.table, csrf: "token", query: "SELECT \"<b>\" FROM shop.orders")
+        TableOffer(
+            topic: "shop.orders", action: SQLPath.table, csrf: "token", query: "SELECT \"<b>\" FROM shop.orders"),
+        TableOffer(topic: nil, action: SQLPath.table, csrf: "token", query: "", candidates: ["shop.orders"]),
     ]
 }
 

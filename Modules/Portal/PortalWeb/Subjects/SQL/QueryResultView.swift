@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import Primitives
+internal import Text
+
+/// The rows of an answer, with their chart behind a tab.
+struct QueryResultView: PageContent {
+    static let template = Template("query-result", PackageResources.query_result_mustache)
+    /// The most rows that the page asks for. The chart has them all.
+    static let rowCountMax = 1_000
+    /// A table that is further behind its topic is not called fresh.
+    private static let freshMillisecondsMax: Int64 = 120_000
+
+    struct Cell: Sendable {
+        let text: String
+        /// Its classes.
+        let look: String
+    }
+
+    struct Row: Sendable {
+        let number: Int
+        let cells: [Cell]
+    }
+
+    struct Source: Sendable {
+        let name, state: String
+        let tableHref: PagePath
+    }
+
+    let status: String
+    let freshness: Tag?
+    let heads: [Cell]
+    let rows: [Row]
+    /// Says how to get the rows that the page leaves out.
+    let rest: String?
+    let sources: [Source]
+    let chart: QueryChart?
+    let showsChart: Bool
+    let deriveHref: PagePath
+
+    /// - Parameters:
+    ///   - values: Of the form, which says how to draw the chart.
+    ///   - fileRowCountMax: The most rows of a download.
+    init(_ answer: QueryAnswer, _ values: FormValues, fileRowCountMax: Int, in environment: String?, at now: Timestamp)
+    {
+        let looks = answer.columns.indices.map { answer.isFigure($0) ? "n" : "" }
+        heads = zip(answer.columns, looks).map { Cell(text: $0, look: $1) }
+        let shown = answer.rows.prefix(max(1, SQLPages.cellCountMax / max(1, answer.columns.count)))
+        rows = shown.enumerated().map { index, row in
+            let cells = row.indices.map { column in
+                Cell(
+                    text: answer.text(of: row[column], in: column, lengthMax: SQLPages.cellLengthMax),
+                    look: row[column] == .null ? "\(looks[column]) quiet" : looks[column])
+            }
+            return Row(number: index + 1, cells: cells)
+        }
+        let isCut = answer.isCut || shown.count < answer.rows.count
+        status =
+            "\(isCut ? "First " : "")\(Words.count(Int64(shown.count), "row")) · \(Words.grouped(answer.milliseconds)) ms"
+        rest = isCut ? "The query has more rows. A download has up to \(Words.grouped(Int64(fileRowCountMax)))." : nil
+
+        let lags = answer.tables.map { table in
+            table.completeUntil.map { max(1_000, (now.rawValue - $0.timestamp.rawValue) / 1_000 * 1_000) }
+        }
+        sources = zip(answer.tables, lags).map { table, lag in
+            let progress =
+                lag.map { "Complete up to \(Words.duration(milliseconds: $0)) ago" }
+                ?? "Older records are still being read"
+            return Source(
+                name: table.name,
+                state: "\(progress) · \(Words.count(table.records, "row")) · \(Words.size(table.sizeBytes))",
+                tableHref: LakePath.table(of: table.topic).with("environment", environment))
+        }
+        freshness = Self.freshness(of: lags)
+        chart = QueryChart(answer, values)
+        showsChart = chart != nil && values["view"] == "chart"
+        deriveHref = DerivedPath.new.with("environment", environment)
+    }
+
+    /// - Parameter lags: In milliseconds, for each table; nil for one that is still being filled.
+    private static func freshness(of lags: [Int64?]) -> Tag? {
+        guard !lags.contains(nil) else { return Tag("Still being filled", .warning, icon: .warn) }
+        return lags.compactMap(\.self).max().map { lag in
+            let words = "\(Words.duration(milliseconds: lag)) behind the topic\(lags.count == 1 ? "" : "s")"
+            return Tag(words, lag <= freshMillisecondsMax ? .good : .neutral, icon: .clock)
+        }
+    }
+
+    static var examples: [QueryResultView] {
+        var answer = QueryAnswer.example
+        answer.rows += [["<Oslo>", -20_000], [.null, .null]]
+        answer.isCut = true
+        let now = Moment.example.timestamp.advanced(byMilliseconds: 8_000)
+        return [QueryResultView(answer, FormValues("view=chart"), fileRowCountMax: 10_000, in: "test", at: now)]
+    }
+}
+
+extension QueryAnswer {
+    /// A cell as the page shows it.
+    func text(of cell: JSONValue, in column: Int, lengthMax: Int) -> String {
+        let text = SQLPages.text(of: cell, lengthMax: lengthMax)
+        // The header of the page says that times are in UTC.
+        guard isTime(column), text.dropFirst(10).first == "T" else { return text }
+        return "\(text.prefix(10)) \(text.dropFirst(11).prefix { $0 != "Z" })"
+    }
+
+    func isTime(_ column: Int) -> Bool {
+        types[column] == "DATE" || types[column].hasPrefix("TIMESTAMP") && !types[column].hasSuffix("]")
+    }
+}

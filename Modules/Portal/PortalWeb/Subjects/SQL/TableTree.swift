@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+
+/// The tables that the viewer may read, by namespace. The editor's script also completes names from it.
+struct TableTree: PageContent {
+    static let template = Template("table-tree", PackageResources.table_tree_mustache)
+    /// The search finds the others.
+    static let tableCountMax = 200
+
+    struct Namespace: Sendable {
+        let namespace: String
+        let tables: [Table]
+    }
+
+    struct Table: Sendable {
+        let fullName, shortName: String
+        let columnsHref, sampleHref: PagePath
+        /// The HTML of a `ColumnList`; nil if the script fetches it when the viewer opens the table.
+        let columnList: String?
+    }
+
+    let namespaces: [Namespace]
+    let total, search: String
+    private(set) var omitted: String?
+    let environment: String?
+    let searchHref = SQLPath.page
+    let createHref: PagePath
+    let productsHref = ProductPath.list
+
+    /// - Parameters:
+    ///   - names: Sorted, as `namespace.name`.
+    ///   - open: The columns of the tables that are shown open. These tables are listed however many others there are.
+    init(_ names: [String], search: String, open: [String: ColumnList], in environment: String?) {
+        let wanted = search.lowercased()
+        let found = wanted.isEmpty ? names : names.filter { $0.contains(wanted) }
+        let shown = found.enumerated().filter { $0.offset < Self.tableCountMax || open[$0.element] != nil }.map(
+            \.element)
+        let page = SQLPath.page.with("environment", environment)
+        let byNamespace = Dictionary(grouping: shown) { String($0.prefix { $0 != "." }) }
+        namespaces = byNamespace.sorted { $0.key < $1.key }.map { namespace, names in
+            let tables = names.map { name in
+                Table(
+                    fullName: name, shortName: String(name.dropFirst(namespace.count + 1)),
+                    columnsHref: SQLPath.columns.with("environment", environment).with("table", name),
+                    sampleHref: page.with("query", SQLPages.sample(of: name)), columnList: open[name]?.html)
+            }
+            return Namespace(namespace: namespace, tables: tables)
+        }
+        total = Words.grouped(Int64(names.count))
+        omitted = found.count > shown.count ? Words.grouped(Int64(found.count - shown.count)) : nil
+        createHref = SQLPath.table.with("environment", environment)
+        self.search = search
+        self.environment = environment
+    }
+
+    static var examples: [TableTree] {
+        var many = TableTree(["shop.orders"], search: "", open: ["shop.orders": ColumnList.examples[0]], in: "test")
+        many.omitted = "2"
+        return [many, TableTree(["shop.orders"], search: "<b>", open: [:], in: "test")]
+    }
+}
+
+/// The columns of one table.
+struct ColumnList: PageContent {
+    static let template = Template("column-list", PackageResources.column_list_mustache)
+    private static let columnCountMax = 500
+
+    struct Column: Sendable {
+        let name: String
+        /// How many structs enclose it.
+        let depth: Int
+        /// Nil for a masked field.
+        let type: String?
+        let isSystem: Bool
+    }
+
+    let columns: [Column]
+    let omitted: Int?
+
+    static let examples = [
+        ColumnList(
+            columns: [
+                Column(name: "<b>", depth: 0, type: "varchar", isSystem: false),
+                Column(name: "email", depth: 0, type: nil, isSystem: false),
+                Column(name: "_offset", depth: 0, type: "bigint", isSystem: true),
+            ], omitted: 2)
+    ]
+}
+
+extension ColumnList {
+    init(_ all: [TableColumn]) {
+        columns = all.prefix(Self.columnCountMax).map {
+            Column(name: $0.path[$0.path.count - 1], depth: $0.path.count - 1, type: $0.type, isSystem: $0.isSystem)
+        }
+        omitted = all.count > columns.count ? all.count - columns.count : nil
+    }
+}
