@@ -49,8 +49,8 @@ def tool(portal, *words):
 
 def test_see_brokers_and_their_health(portal, browser):
     browser.click("=Cluster")
-    browser.wait_for("#cluster", "Broker 1 running")
-    assert "1 of 1" in browser.text("#cluster") and "active" in browser.text("#cluster")
+    browser.wait_for("#cluster", "Broker 1 Fit")
+    assert "1 of 1 up" in browser.text("#cluster") and "Active" in browser.text("#cluster")
     browser.examine("admin-clusters")
     (health,) = answered(portal.account().get("health"))["items"]
     assert health["environment"] == "production" and health["state"] in ("healthy", "degraded")
@@ -247,7 +247,7 @@ def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cl
         window.visit(page)
         assert "2 of 3 brokers do not answer" in window.text("body"), page
         assert "Temporarily unavailable" not in window.text() and "is stored" not in window.text(), page
-    window.wait_for("#cluster", "1 of 3")
+    window.wait_for("#cluster", "1 of 3 up")
     window.examine("admin-outage")
     refusal = requests.post(f"{admin.url}/tokens", json={"email": admin.email, "password": PASSWORD})
     assert "2 of 3 brokers do not answer, so the portal cannot store changes" in answered(refusal, 503)["detail"]

@@ -9,7 +9,7 @@ from harness.portal.api import Portal
 # Why the lists of these routes need no cursor.
 BOUNDS = {
     "one item for each cluster or node, and the doctor's abridged findings": ["/environments", "/health", "/cluster"],
-    "the samples of a fixed period": ["/topics/{topic}/traffic", "/groups/{group}/history"],
+    "the samples of a fixed period": ["/topics/{topic}/traffic", "/groups/{group}/history", "/cluster/history"],
     "the factors that the code declares": ["/product-gate"],
     "one item for each version of the price book": ["/prices"],
     "a report with one line for each team or cost centre, whose sums need all lines": [
