@@ -29,6 +29,7 @@ package final class SelfService: Sendable {
     package let lake: LakeService
     package let ledger: LedgerService
     package let lineage: LineageService
+    package let map: MapService
     package let notices: NoticeService
     package let patterns: PatternService
     package let platform: PlatformService
@@ -132,6 +133,7 @@ package final class SelfService: Sendable {
         lake = LakeService(
             context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess)
         lineage = LineageService(context: context, regionService: regions, topicService: topics)
+        map = MapService(context: context, lineageService: lineage)
         notices = NoticeService(context: context)
         trials = TrialService(context: context, recordService: records, schemaService: schemas)
         home = HomeService(context: context, groupService: groups, ledgerService: ledger)

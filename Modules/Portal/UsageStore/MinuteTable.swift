@@ -39,15 +39,19 @@ extension UsageRows {
         guard let since = try progress()?.minutesSince else { return [] }
         let end = WriteMinute(containing: now).start.rawValue
         let first = max(WriteMinute(containing: since).start.rawValue, end - WriteMinute.keptMilliseconds)
+        let starts = Array(stride(from: first, to: end, by: Int(WriteMinute.milliseconds)))
+        // One query for each topic, since one for each of its minutes too would take a team's page too long.
         let statement = try database.cachedStatement(
-            sql: "SELECT records FROM minutes WHERE start = ? AND topic = ? AND generation = ?")
-        return try stride(from: first, to: end, by: Int(WriteMinute.milliseconds)).map { start in
-            var minute = WriteMinute(containing: Timestamp(start))
-            for topic in topics {
-                let count = try Int64.fetchOne(statement, arguments: [start, topic.name, topic.generation])
-                minute.recordCount.addClamping(count ?? 0)
-            }
-            return minute
+            sql: """
+                SELECT start, records FROM minutes
+                WHERE start IN (SELECT value FROM json_each(?)) AND topic = ? AND generation = ?
+                """)
+        var counts: [Int64: Int64] = [:]
+        let startList = "\(starts)"
+        for topic in topics {
+            let rows = try Row.fetchCursor(statement, arguments: [startList, topic.name, topic.generation])
+            while let row = try rows.next() { counts[row[0], default: 0].addClamping(row[1]) }
         }
+        return starts.map { WriteMinute(containing: Timestamp($0), recordCount: counts[$0] ?? 0) }
     }
 }

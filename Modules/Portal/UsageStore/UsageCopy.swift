@@ -34,6 +34,8 @@ actor UsageCopy: TopicCopy {
     private var storedAt = ContinuousClock.now
     /// Whether the cluster has answered since the last failure, so that the index is being filled.
     private(set) var isReading = false
+    /// Those of the reader, which is away while it stores; nil after a failure.
+    private(set) var recent: RecentReports?
 
     init(path: String) { self.path = path }
 
@@ -75,6 +77,7 @@ actor UsageCopy: TopicCopy {
         if reader.needsArchive { reader.archived = try await context.archived().filter { $0.source == source } }
         guard self.index === index else { throw TopicInterruption.copyLost }
         (self.reader, storedAt) = (reader, .now)
+        recent = reader.recent
         if reader.position >= offsets.upperBound {
             position = reader.position
         } else if let known = position, known > reader.position {
@@ -104,10 +107,12 @@ actor UsageCopy: TopicCopy {
             if isComplete, self.index === index { position = offsets.upperBound }
         }
         self.reader = reader
+        recent = reader.recent
     }
 
     func recover(from error: any Error) throws {
         (reader, isReading) = (nil, error is TopicInterruption)
+        recent = nil
         // A `DecodeError` comes from the file, since the topic's records are skipped.
         if error as? TopicInterruption == .copyLost || error is DecodeError || TableIndex.isDamage(error) {
             try discard()

@@ -56,6 +56,11 @@ public final class UsageFollower: Sendable {
         try await copy.read(try await index(reaching: .zero), body)
     }
 
+    /// Nil while the topic is not being read.
+    package var recentReports: RecentReports? {
+        get async { await copy.recent }
+    }
+
     /// The index, even if the cluster has not answered since the portal started.
     ///
     /// - Returns: Also whether new reports are arriving in it.

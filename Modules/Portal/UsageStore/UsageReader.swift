@@ -16,6 +16,8 @@ package struct UsageReader: Sendable {
     /// The time of the latest record when the index was last pruned.
     private var prunedAt: Timestamp?
 
+    package private(set) var recent: RecentReports
+
     /// The archive's stretches of this topic. The caller sets them if `needsArchive`.
     package var archived: [Stretch] = []
 
@@ -28,6 +30,7 @@ package struct UsageReader: Sendable {
         async throws
     {
         self.index = index
+        recent = RecentReports(startedAt: now)
         (progress, tally) = try await index.begin(with: topicID, holding: offsets)
         let skipped = try await index.read { try $0.offsetsWithoutTransfers() }
         replay = skipped.clamped(to: offsets)
@@ -70,7 +73,9 @@ package struct UsageReader: Sendable {
         progress.position = offset.next
         progress.minutesSince = progress.minutesSince ?? time
         progress.span = min(progress.span?.lowerBound ?? time, time)...max(progress.span?.upperBound ?? time, time)
-        tally.add(try UsageReport(decoding: value), storedAt: time)
+        let report = try UsageReport(decoding: value)
+        tally.add(report, storedAt: time)
+        recent.add(report, storedAt: time)
     }
 
     private mutating func checkForLoss(with value: SharedBytes, at offset: Offset, storedAt time: Timestamp) {

@@ -67,7 +67,7 @@ package struct LineageService: SubjectService {
     let connectors = ConnectorEndsCache()
 
     package static let lineageDepthMax = 10
-    fileprivate static let linkCountMax = 1_000
+    static let linkCountMax = 1_000
 
     /// The owner's members see all of it. A tenant that uses the topic sees where the data comes from, and where its
     /// own applications take it.
@@ -80,9 +80,9 @@ package struct LineageService: SubjectService {
     ) async throws -> TopicLineage {
         let view = try await topicService.entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
-        let tenants = try await store.read { try $0.tenantNames(of: account) }
-        if !view.showsRecords { try await requireUse(of: view.topic, in: environment, byOneOf: tenants) }
-        let showsConsumer: @Sendable (String) -> Bool = { view.role != nil || tenants.contains($0.tenantPrefix) }
+        let viewer = try await store.read { try $0.lineageViewer(account) }
+        if !view.showsRecords { try await requireUse(of: view.topic, in: environment, by: viewer) }
+        let showsConsumer: @Sendable (String) -> Bool = { viewer.seesConsumer($0, ofTopicOwnedBy: view.topic.tenant) }
         let graph = try await self.graph(
             around: name, in: environment, upstream: depth, downstream: depth, showsConsumer: showsConsumer)
         let days = clock.days(last: dayCount)
@@ -127,9 +127,9 @@ package struct LineageService: SubjectService {
             table: try await store.read { try $0.find(LakeTable.self, OwnedTopic.id(environment.name, name)) })
     }
 
-    /// Refuses unless an application of one of the tenants has access to the topic, or was seen using it.
+    /// Refuses unless an application of the viewer's teams has access to the topic, or was seen using it.
     private func requireUse(
-        of topic: OwnedTopic, in environment: ClusterEnvironment, byOneOf tenants: Set<String>
+        of topic: OwnedTopic, in environment: ClusterEnvironment, by viewer: LineageViewer
     ) async throws {
         let granted = try await store.read { try $0.access(to: topic).map(\.application) }
         let freed = try await freedNames()
@@ -137,7 +137,7 @@ package struct LineageService: SubjectService {
         let seen = try await environment.usage.read {
             try $0.contacts(of: .topic(topic.name)).compactMap { $0.since(freed, starts)?.principal }
         }
-        guard (granted + seen).contains(where: { tenants.contains($0.tenantPrefix) }) else {
+        guard (granted + seen).contains(where: viewer.runs) else {
             throw TenancyRefusal.forbidden(needs: "a role in a tenant that owns or uses topic '\(topic.name)'")
         }
     }
@@ -148,16 +148,17 @@ package struct LineageService: SubjectService {
         for account: Account
     ) async throws -> [SeenLink] {
         let ends = try await store.read { rows in
-            try graph.links.map { link in
+            let viewer = try rows.lineageViewer(account)
+            return try graph.links.map { link in
                 let user = try rows.tenures.tenant(prefixing: link.edge.principal)
                 let owner = try rows.tenures.owner(ofTopic: link.edge.topic, in: environment.name)
-                let isOwn = try [user, owner].contains { try rows.role(of: account, in: $0) != nil }
                 let application = ClientApplication.id(environment.name, link.edge.principal)
                 let showsApplication =
-                    try rows.role(of: account, in: user) != nil && rows.find(ClientApplication.self, application) != nil
+                    try viewer.hasRole(in: user) && rows.find(ClientApplication.self, application) != nil
                 return (
-                    link: link, user: user, owner: owner, showsVolume: isOwn || link.edge.topic == topic,
-                    showsApplication: showsApplication, isOwn: isOwn
+                    link: link, user: user, owner: owner, 
+                    showsVolume: viewer.seesVolume(between: user, and: owner, isOfTracedTopic: link.edge.topic == topic),
+                    showsApplication: showsApplication, showsLocation: viewer.seesLocation(between: user, and: owner)
                 )
             }
         }
@@ -171,13 +172,13 @@ package struct LineageService: SubjectService {
             }
         }
         let flowsOfUser = Dictionary(grouping: flows, by: \.principal)
-        return ends.map { link, user, owner, showsVolume, showsApplication, isOwn in
+        return ends.map { link, user, owner, showsVolume, showsApplication, showsLocation in
             let flows = link.distance.isMultiple(of: 2) ? [] : outside.flows(over: link.edge)
             return SeenLink(
                 link: link, userTenant: user, topicTenant: owner,
                 traffic: showsVolume ? link.edge.traffic(in: flowsOfUser[link.edge.principal] ?? []) : nil,
                 showsApplication: showsApplication,
-                systems: flows.map { LineageSystem($0, at: link.edge.topic, showsLocation: isOwn) })
+                systems: flows.map { LineageSystem($0, at: link.edge.topic, showsLocation: showsLocation) })
         }
     }
 
@@ -221,6 +222,22 @@ package struct LineageService: SubjectService {
                 }
             }
         }
+    }
+
+    /// All contacts of an environment, without those of earlier topics and tenants of the same names.
+    func contacts(with topics: [String: CompanyCatalogue.Topic], in environment: ClusterEnvironment) async throws
+        -> [Contact]
+    {
+        let contacts = try await environment.usage.read { try $0.contacts(of: .all) }
+        let freed = try await freedNames()
+        // Finding a topic's start is slow, and only a contact from around its creation or before can precede it.
+        let doubtful = contacts.filter { contact in
+            guard let createdAt = topics[contact.topic]?.createdAt else { return false }
+            let earliest = min(contact.writtenAt ?? Timestamp(.max), contact.readAt ?? Timestamp(.max))
+            return earliest < createdAt.advanced(byMilliseconds: Self.lateReportMilliseconds)
+        }
+        let starts = try await starts(ofTopics: Set(doubtful.map(\.topic)), in: environment)
+        return contacts.compactMap { freed.isEmpty && starts[$0.topic] == nil ? $0 : $0.since(freed, starts) }
     }
 
     /// For each freed name of a tenant, when the last reports of its former bearer have surely arrived.

@@ -18,6 +18,8 @@ struct Surveys: Sendable {
     let use = Survey<[ImportantTopic.Order: [ImportantTopic]]>()
     let drift = Survey<[ApplicationRulesView]>()
     let unused = Survey<[IdleThing]>()
+    let map = Survey<MapRound>()
+    let mapMemory = MapMemory()
 
     func stop() async {
         await findings.stop()
@@ -26,6 +28,7 @@ struct Surveys: Sendable {
         await use.stop()
         await drift.stop()
         await unused.stop()
+        await map.stop()
     }
 }
 
@@ -33,15 +36,18 @@ extension ClusterEnvironment {
     /// Whether looking at all of its topics takes longer than a page may.
     var isLarge: Bool { health.info.topicCount > 1_000 }
 
-    /// - Parameter deadline: How long to wait if there is no recent result. Nil is for a page that fills in by itself.
+    /// - Parameters:
+    ///   - deadline: How long to wait if there is no recent result. Nil is for a page that fills in by itself.
+    ///   - interval: The least time between the starts of two runs.
     /// - Returns: Nil if there is no recent result by then.
     func survey<Value>(
-        _ survey: KeyPath<Surveys, Survey<Value>>, within deadline: Deadline?,
+        _ survey: KeyPath<Surveys, Survey<Value>>, within deadline: Deadline?, every interval: Duration = .zero,
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Surveyed<Value>? {
         let moment = isLarge ? .zero : clock.duration(of: .freshSurvey)
         let patience = isLarge && deadline == nil ? .zero : clock.duration(of: deadline ?? .pagePart)
-        return try await surveys[keyPath: survey].latest(within: moment, orElse: patience, by: clock, work)
+        return try await surveys[keyPath: survey].latest(
+            within: moment, orElse: patience, every: interval, by: clock, work)
     }
 }
 
@@ -61,13 +67,17 @@ package actor Survey<Value: Sendable> {
     /// - Parameters:
     ///   - moment: How long to wait if there is a recent result.
     ///   - patience: How long to wait otherwise.
+    ///   - interval: The least time between the starts of two runs. A result stays recent for that much longer.
     /// - Throws: The error of the last run, if that is recent.
     package func latest(
-        within moment: Duration, orElse patience: Duration, by clock: PortalClock,
+        within moment: Duration, orElse patience: Duration, every interval: Duration = .zero, by clock: PortalClock,
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Surveyed<Value>? {
-        if let at = last?.at, at.advanced(byMilliseconds: Self.recentMilliseconds) <= clock.now { last = nil }
-        if running == nil, last == nil || restsUntil <= clock.uptime { running = Task { await run(work, by: clock) } }
+        let recentMilliseconds = Self.recentMilliseconds + interval.components.seconds * 1_000
+        if let at = last?.at, at.advanced(byMilliseconds: recentMilliseconds) <= clock.now { last = nil }
+        if running == nil, last == nil || restsUntil <= clock.uptime {
+            running = Task { await run(work, every: interval, by: clock) }
+        }
         if let running {
             let wait = if case .success? = last?.value { moment } else { patience }
             try await firstToEnd({ await running.value }, { try await clock.sleep(for: wait) })
@@ -90,13 +100,14 @@ package actor Survey<Value: Sendable> {
         await running?.value
     }
 
-    private func run(_ work: @Sendable () async throws -> Value, by clock: PortalClock) async {
+    private func run(_ work: @Sendable () async throws -> Value, every interval: Duration = .zero, by clock: PortalClock) async {
         let start = clock.uptime
         let result: Result<Value, any Error>
         do { result = .success(try await work()) } catch { result = .failure(error) }
         last = Surveyed(value: result, at: clock.now)
         // Pages that refresh themselves must not keep a large cluster busy.
         restsUntil = clock.uptime + min((clock.uptime - start) * 5, .seconds(20))
+        if case .success = result { restsUntil = max(restsUntil, start + interval) }
         running = nil
     }
 }
