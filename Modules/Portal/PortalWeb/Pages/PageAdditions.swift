@@ -10,9 +10,7 @@ package enum CorePage: Sendable {
     case topic(String, standsAlone: Bool)
     case product(String)
     case pattern(String)
-    /// The top of the home page, for what concerns the whole platform.
-    case homeTop
-    /// The news of the home page, which shows these notices already.
+    /// The recent activity on the home page, which shows these notices already.
     case homeNews([Notice])
     /// A search for this text has found nothing. The page shows the first button.
     case emptySearch(String)
@@ -22,12 +20,16 @@ package enum CorePage: Sendable {
 package struct PageAdditions: Sendable {
     package var buttons: [PageLink] = []
     package var panels: [any PageContent] = []
+    package var activities: [Activity] = []
     /// Whether the feature manages what the page shows, so that the page offers no changes.
     package var isManaged = false
 
-    package init(buttons: [PageLink] = [], panels: [any PageContent] = [], isManaged: Bool = false) {
+    package init(
+        buttons: [PageLink] = [], panels: [any PageContent] = [], activities: [Activity] = [], isManaged: Bool = false
+    ) {
         self.buttons = buttons
         self.panels = panels
+        self.activities = activities
         self.isManaged = isManaged
     }
 }
@@ -40,6 +42,7 @@ extension PageFrame {
             let added = try await subject.pages.init(frame: self).additions(to: page, visit)
             all.buttons += added.buttons
             all.panels += added.panels
+            all.activities += added.activities
             all.isManaged = all.isManaged || added.isManaged
         }
         return all

@@ -18,6 +18,9 @@ package struct PagePath: CustomStringConvertible, Equatable, Sendable {
 
     package init(steps: some Sequence<Substring>) { self.init(steps.joined(separator: "/")) }
 
+    /// An address with its query, as a notice stores it.
+    init(stored address: String) { description = address }
+
     /// The parts between the slashes of an address that has no query.
     package var steps: [Substring] { description.split(separator: "/") }
 

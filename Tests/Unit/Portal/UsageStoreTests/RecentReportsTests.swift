@@ -18,7 +18,8 @@ struct RecentReportsTests {
             var read = ReadFact(partition: PartitionIndex(0), principal: "web.shop")
             read.traffic.recordCount = count
             let facts = TopicFacts(MeteredTopic(name: "pay.orders", generation: 1), reads: [read])
-            let report = UsageReport(broker: NodeID(1), run: run, sequence: sequence, time: time(second), topics: [facts])
+            let report = UsageReport(
+                broker: NodeID(1), run: run, sequence: sequence, time: time(second), topics: [facts])
             recent.add(report, storedAt: time(second))
         }
 

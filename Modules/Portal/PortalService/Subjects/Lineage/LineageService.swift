@@ -156,8 +156,9 @@ package struct LineageService: SubjectService {
                 let showsApplication =
                     try viewer.hasRole(in: user) && rows.find(ClientApplication.self, application) != nil
                 return (
-                    link: link, user: user, owner: owner, 
-                    showsVolume: viewer.seesVolume(between: user, and: owner, isOfTracedTopic: link.edge.topic == topic),
+                    link: link, user: user, owner: owner,
+                    showsVolume: viewer.seesVolume(
+                        between: user, and: owner, isOfTracedTopic: link.edge.topic == topic),
                     showsApplication: showsApplication, showsLocation: viewer.seesLocation(between: user, and: owner)
                 )
             }

@@ -89,7 +89,8 @@ struct CatalogueFollower: Sendable {
             guard let time = isPublished ? product.publishedAt : product.deprecatedAt else { continue }
             catalogue.productEvents.keepIfRecent(
                 CompanyCatalogue.Event(
-                    kind: isPublished ? .productPublished : .productDeprecated, name: product.name, team: product.tenant,
+                    kind: isPublished ? .productPublished : .productDeprecated, name: product.name,
+                    team: product.tenant,
                     time: time))
         }
     }

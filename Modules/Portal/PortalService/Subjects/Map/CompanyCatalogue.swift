@@ -61,7 +61,9 @@ package struct CompanyCatalogue: Sendable {
 extension [CompanyCatalogue.Event] {
     /// Keeps the newest events, the newest first.
     mutating func keepIfRecent(_ event: Element) {
-        if count == CompanyCatalogue.eventCountMax, let last, (event.time, event.name) < (last.time, last.name) { return }
+        if count == CompanyCatalogue.eventCountMax, let last, (event.time, event.name) < (last.time, last.name) {
+            return
+        }
         insert(event, at: firstIndex { ($0.time, $0.name) < (event.time, event.name) } ?? count)
         if count > CompanyCatalogue.eventCountMax { removeLast() }
     }

@@ -145,7 +145,9 @@ package struct CompanyGraph: Sendable {
         vertices[isWrite ? user : topic].outgoing.append(edges.count)
         vertices[isWrite ? topic : user].incoming.append(edges.count)
         edges.append(
-            Edge(topic: topic, user: user, isWrite: isWrite, isPassable: use.edge.isOneApplication && !isImport, use: use))
+            Edge(
+                topic: topic, user: user, isWrite: isWrite, isPassable: use.edge.isOneApplication && !isImport, use: use
+            ))
         tracedTopics[vertices[user].team, default: []].insert(topic)
     }
 
@@ -153,7 +155,9 @@ package struct CompanyGraph: Sendable {
     private mutating func noteTracedTopics(past: [LineageEdge], numbers: [String: Int]) {
         for number in numbers.values { tracedTopics[vertices[number].team, default: []].insert(number) }
         for edge in past {
-            if let number = numbers[edge.topic] { tracedTopics[edge.principal.tenantPrefix, default: []].insert(number) }
+            if let number = numbers[edge.topic] {
+                tracedTopics[edge.principal.tenantPrefix, default: []].insert(number)
+            }
         }
         for (holder, topics) in catalogue.grants {
             tracedTopics[holder, default: []].formUnion(topics.compactMap { numbers[$0] })

@@ -124,7 +124,8 @@ struct GraphFilter {
         let isOwn = viewer.hasRole(in: source.team)
         var node = VisibleGraph.Node(kind: .table, name: name, team: source.team, topic: source.name)
         node.isFailing = isOwn && company.failures.contains(.table(ofTopic: source.name))
-        flows.append(VisibleGraph.Flow(from: topic, to: nodes.count, rate: isOwn && !node.isFailing ? source.rate : nil))
+        flows.append(
+            VisibleGraph.Flow(from: topic, to: nodes.count, rate: isOwn && !node.isFailing ? source.rate : nil))
         nodes.append(node)
     }
 

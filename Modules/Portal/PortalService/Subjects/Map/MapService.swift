@@ -58,7 +58,9 @@ package struct MapService: SubjectService {
         let viewer = try await store.read { try $0.lineageViewer(account) }
         let graph =
             viewer.isPlatformAdmin ? round.whole : VisibleGraph(round.company, seenBy: viewer, party: account.party)
-        return SeenMap(viewer: viewer, graph: graph, events: round.company.catalogue.events(for: viewer), isLive: round.isLive, watchedSince: round.watchedSince)
+        return SeenMap(
+            viewer: viewer, graph: graph, events: round.company.catalogue.events(for: viewer), isLive: round.isLive,
+            watchedSince: round.watchedSince)
     }
 
     private func round(in environment: ClusterEnvironment) async throws -> MapRound {

@@ -100,7 +100,9 @@ package actor Survey<Value: Sendable> {
         await running?.value
     }
 
-    private func run(_ work: @Sendable () async throws -> Value, every interval: Duration = .zero, by clock: PortalClock) async {
+    private func run(
+        _ work: @Sendable () async throws -> Value, every interval: Duration = .zero, by clock: PortalClock
+    ) async {
         let start = clock.uptime
         let result: Result<Value, any Error>
         do { result = .success(try await work()) } catch { result = .failure(error) }

@@ -1,62 +1,126 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Ledger
-internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
-internal import Usage
+internal import UsageStore
 
-// The home page. It opens with what the account's role is there for: the clusters, the costs, or its teams' work.
+// The home page: live figures, the map, what needs attention, and recent activity.
 extension HomePages {
-    private static let noticeCountMax = 5
     private static let topicsLookedAtMax = 5
+    /// How soon the page asks again while the map is being built.
+    private static let buildingSeconds = 2
 
     @Sendable func showHome(_ visit: Visit) async throws -> PageAnswer {
         let account = visit.account
+        let choice = MapChoice(visit.query)
         let overview = try await service.home.overview(for: account)
         let figures = try await service.home.teamFigures(of: account)
-        // The panel of clusters says the same as their notices.
-        let notices = try await service.notices.list(for: account).filter { $0.type != .clusterUnhealthy }
-        let (urgent, news) = (notices.filter(\.wantsAttention), notices.filter { !$0.wantsAttention })
+        let steps = try await firstSteps(of: account, overview, figures)
+        let (map, card) = try await mapAndCard(choice, visit)
+        let notices = try await service.notices.list(for: account)
+        let attention = try await attention(notices, overview, map, choice, visit)
+        var withoutPeriod = choice
+        withoutPeriod.period = nil
+        let periods = PeriodSwitch(
+            HomeFigures.periods(for: account), standard: .hour, at: withoutPeriod.path, visit.query)
 
-        let lately = news.isEmpty ? nil : panel("New for you", news)
-        let moreNews: [(any PageContent)?] =
-            try await frame.additions(to: .homeNews(Array(news.prefix(Self.noticeCountMax))), visit).panels
+        var parts: [(any PageContent)?]
+        if let steps {
+            let hasNodes = map?.graph.nodes.isEmpty == false
+            let news = notices.contains { !$0.wantsAttention }
+            let panels = hasNodes || news || !attention.isEmpty
+            parts = [steps, hasNodes ? card : nil]
+            if panels {
+                parts.append(Stack([attention.panel, try await activity(notices, map, choice, visit)], as: .two))
+            }
+        } else {
+            parts = [
+                try await tiles(figures, map, over: periods.chosen, hasTeam: overview.hasTenant, visit), card,
+                Stack([attention.panel, try await activity(notices, map, choice, visit)], as: .two),
+            ]
+        }
+        let seconds = map == nil ? Self.buildingSeconds : try service.map.refreshSeconds(in: visit.environment)
+        let source = choice.path.with("from", visit.query.filled("from"))
+        let content = Refreshing(id: "home", from: source, everySeconds: seconds, Stack(parts))
+        guard visit.refreshedPart == nil else { return .part(content) }
 
-        var head = PageHead(heading: "Home")
-        var parts: [(any PageContent)?] = []
-        if account.isPlatformAdmin {
-            parts.append(clustersPanel)
-        } else if account.seesAllCosts {
-            parts.append(await platformCostsPanel(for: account))
+        var head = PageHead(heading: "Home", choice: try environments(choice))
+        if steps == nil {
+            if overview.hasTenant || account.isPlatformAdmin { head.controls = periods.html }
+            head.mainAction = mainAction(overview, figures, account)
         }
-        parts += try await frame.additions(to: .homeTop, visit).panels
-        if var steps = try await firstSteps(of: account, overview, figures) {
-            if parts.isEmpty { (head.heading, steps.heading) = (steps.heading ?? head.heading, nil) }
-            parts += [urgent.isEmpty ? nil : panel("Needs you", urgent), steps, askedPanel(overview.asked)]
-            parts += [lately] + moreNews + [spendingPanel(overview.memberships, figures)]
-            return .page(PageView(head, at: .home, parts))
+        return .page(PageView(head, at: .home, [content]))
+    }
+
+    /// Home is there while the usage cannot be read, so that it can tell of the cause.
+    private func mapAndCard(_ choice: MapChoice, _ visit: Visit) async throws -> (SeenMap?, any PageContent) {
+        do {
+            guard let map = try await service.map.map(in: visit.environment, for: visit.account) else {
+                return (nil, MapCard.empty(saying: "The map is being built, and appears in a few seconds."))
+            }
+            let card = MapCard(map.graph, for: map.viewer, choice, isLive: map.isLive)
+            return (map, card.content(from: ListQuery(visit).start))
+        } catch let unavailable as UsageUnavailable {
+            return (nil, MapCard.empty(saying: "The map is not available: \(unavailable.reason)."))
         }
-        if figures.topics.isEmpty, figures.usesOthers {
-            head.mainAction = PageLink("Find data", ProductPath.list)
-        } else if overview.memberships.contains(where: { $0.role >= .developer }) {
-            head.mainAction = PageLink("New topic", TopicPath.new)
+    }
+
+    private func tiles(
+        _ team: TeamFigures, _ map: SeenMap?, over period: ChartPeriod, hasTeam: Bool, _ visit: Visit
+    ) async throws -> Tiles {
+        let figures = HomeFigures(frame: frame)
+        var facts: [Fact] = []
+        if visit.account.isPlatformAdmin {
+            facts = try figures.ofCluster(over: period, visit)
+        } else if hasTeam {
+            facts = try await figures.ofTeams(team, map, over: period, visit)
         }
-        guard overview.hasTenant else {
-            parts += [panel("Needs you", urgent), lately] + moreNews
-            if account.isPlatformAdmin { parts.append(await platformCostsPanel(for: account)) }
-            return .page(PageView(head, at: .home, parts))
+        if visit.account.seesAllCosts {
+            facts.append(await figures.platformCost(for: visit.account))
+        } else if hasTeam {
+            facts.append(figures.cost(of: team.forecasts, in: team.currency))
         }
-        let work = Stack([
-            panel("Needs you", urgent), askedPanel(overview.asked), topicsPanel(figures), sourcesPanel(figures),
-            groupsPanel(figures),
-        ])
-        // For a single team, the tile of the cost says the same.
-        let teams = overview.memberships.count > 1 ? spendingPanel(overview.memberships, figures) : nil
-        let side = Stack([lately] + moreNews + [teams])
-        let columns = side.parts.isEmpty ? work : Stack([work, side], as: .two)
-        return .page(PageView(head, at: .home, parts + [tiles(figures), columns]))
+        return Tiles(facts)
+    }
+
+    private func attention(
+        _ notices: [Notice], _ overview: Overview, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
+    ) async throws -> AttentionPanel {
+        var panel = AttentionPanel(choice)
+        panel.add(notices.filter(\.wantsAttention), features: service.featureRules)
+        if visit.account.isPlatformAdmin {
+            panel.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value ?? [])
+        }
+        if let map { panel.add(map, at: service.clock.now) }
+        panel.add(asked: overview.asked)
+        return panel
+    }
+
+    private func activity(_ notices: [Notice], _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit) async throws
+        -> Panel
+    {
+        let news = Array(notices.filter { !$0.wantsAttention }.prefix(ActivityList.countMax))
+        let deprecated = notices.filter { $0.type == .productDeprecated }.map(\.about)
+        let events = map?.events.filter { $0.kind != .productDeprecated || !deprecated.contains($0.name) } ?? []
+        var activities = news.map { Activity($0, features: service.featureRules) } + events.map { Activity($0, choice) }
+        activities += try await frame.additions(to: .homeNews(news), visit).activities
+        let link = visit.account.isPlatformAdmin ? PageLink("Audit log", PlatformPath.auditLog) : nil
+        return Panel("Recent activity", link: link, [ActivityList(activities, now: service.clock.now)])
+    }
+
+    /// Nil unless the portal has several.
+    private func environments(_ choice: MapChoice) throws -> Switch? {
+        guard service.environments.count > 1 else { return nil }
+        let shown = try service.environment(choice.environment).name
+        let names = service.environments.map(\.name)
+        return Switch("Environment", names.map { PageLink($0, href(.home, in: $0), isCurrent: $0 == shown) })
+    }
+
+    private func mainAction(_ overview: Overview, _ figures: TeamFigures, _ account: Account) -> PageLink? {
+        if figures.topics.isEmpty, figures.usesOthers { return PageLink("Find data", ProductPath.list, icon: .search) }
+        let mayCreate = account.isPlatformAdmin || overview.memberships.contains { $0.role >= .developer }
+        return mayCreate ? PageLink("Create topic", TopicPath.new, icon: .plus) : nil
     }
 
     /// Nil unless the account is a beginner: none of its teams has written a record or has access to others' topics.
@@ -78,51 +142,5 @@ extension HomePages {
         }
         return FirstSteps(
             hasTeam: overview.hasTenant, hasKey: overview.hasApplication, topic: figures.topics.first?.topic.name)
-    }
-
-    private func panel(_ title: String, _ notices: [Notice]) -> Panel {
-        let more = notices.count - Self.noticeCountMax
-        return Panel(
-            title, text: notices.isEmpty ? "Nothing waits for you." : nil,
-            link: PageLink(more > 0 ? "\(more) more" : "All notices", NoticePath.list),
-            [NoticeList(notices.prefix(Self.noticeCountMax), features: service.featureRules)])
-    }
-
-    private func askedPanel(_ requests: [ApprovalRequest]) -> Panel? {
-        let items = requests.prefix(Self.noticeCountMax).map {
-            NoticeList.Item(
-                title: $0.topicName, text: "Waits for \($0.decider.isEmpty ? "the platform" : $0.decider).",
-                tone: Tone.neutral.rawValue, href: RequestPath.page($0.id).description, at: TimeText($0.createdAt))
-        }
-        let link = requests.count > items.count ? PageLink("All requests", RequestPath.list) : nil
-        return items.isEmpty ? nil : Panel("You asked for", link: link, [NoticeList(items: items)])
-    }
-
-    private var clustersPanel: Panel {
-        let rows = service.platform.health.map { health -> (String, TableView.Cell) in
-            let tone: Tone = health.state == .healthy ? .good : health.state == .down ? .bad : .warning
-            let state = health.checkedAt == nil ? Tag("not checked yet") : Tag(health.state.rawValue, tone)
-            let brokers = Words.count(Int64(health.answeringBrokers.count), "broker")
-            let note = health.summary.isEmpty ? nil : health.summary
-            return (health.environment, .init(health.state == .healthy ? brokers : "", note: note, tags: [state]))
-        }
-        return Panel(
-            "Clusters", link: PageLink("Brokers, controllers and findings", PlatformPath.admin), [Properties(rows)])
-    }
-
-    private func platformCostsPanel(for account: Account) async -> Panel {
-        let (title, link) = ("Costs of all teams", PageLink("By team and cost centre", UsagePath.costs))
-        guard let outlook = await unlessSlow({ try await service.ledger.outlook(for: account) }) else {
-            return Panel(title: title, text: "The costs are not known yet.", link: link)
-        }
-        let money = outlook.currency.words
-        let overCount = Int64(outlook.forecasts.count { $0.amount > $0.budget?.amount ?? .max })
-        var panel = Panel(title, chart: Chart(costs: outlook.amounts, on: outlook.days, in: outlook.currency))
-        panel.text =
-            "\(money(outlook.forecasts.clampedSum(\.spent))) so far this month; "
-            + "\(outlook.forecasts.words(money))."
-            + (overCount > 0 ? " That takes \(Words.count(overCount, "team")) over budget." : "")
-        panel.link = link
-        return panel
     }
 }

@@ -4,7 +4,8 @@
 enum HomeSubject {
     static let definition = Subject(
         pages: HomePages.self,
-        contents: [FirstSteps.self])
+        contents: [FirstSteps.self, ActivityList.self],
+        styles: [PackageResources.home_css])
 }
 
 enum HomePath {

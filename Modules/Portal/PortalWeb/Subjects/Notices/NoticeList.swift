@@ -31,13 +31,10 @@ extension NoticeList {
     init?(_ notices: some Collection<Notice>, features: [any FeatureRules]) {
         guard !notices.isEmpty else { return nil }
         items = notices.map { notice in
-            let isHarm = [.budgetExceeded, .groupStalled, .clusterUnhealthy, .jobFailing].contains(notice.type)
-            let tone: Tone = isHarm ? .bad : notice.wantsAttention ? .warning : .neutral
-            // A budget's text keeps the API's word for a team, because webhooks carry it.
-            return Item(
+            Item(
                 title: notice.type.title(about: notice.about, among: features),
-                text: notice.text.replacing("Tenant '", with: "Team '"),
-                tone: tone.rawValue, href: notice.path, at: TimeText(notice.raisedAt))
+                text: notice.pageText,
+                tone: notice.tone.rawValue, href: notice.path, at: TimeText(notice.raisedAt))
         }
     }
 }
@@ -45,6 +42,14 @@ extension NoticeList {
 extension Notice {
     /// A breaking schema is news, since nothing ends it, but its readers have to act.
     var wantsAttention: Bool { isCondition || type == .schemaBreaking }
+
+    var tone: Tone {
+        let isHarm = [.budgetExceeded, .groupStalled, .clusterUnhealthy, .jobFailing].contains(type)
+        return isHarm ? .bad : wantsAttention ? .warning : .neutral
+    }
+
+    /// A budget's text keeps the API's word for a team, because webhooks carry it.
+    var pageText: String { text.replacing("Tenant '", with: "Team '") }
 }
 
 /// Buttons side by side.

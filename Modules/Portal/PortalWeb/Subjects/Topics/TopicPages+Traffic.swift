@@ -34,7 +34,7 @@ extension TopicPages {
     }
 
     /// The mean rate of each minute or hour; nil while the usage cannot be read.
-    private func writeRates(of topics: [OwnedTopic], during period: ChartPeriod) async
+    func writeRates(of topics: [OwnedTopic], during period: ChartPeriod) async
         -> [(start: Timestamp, perSecond: Double?)]?
     {
         guard period.milliseconds > WriteMinute.keptMilliseconds else {

@@ -23,9 +23,9 @@ package struct FlowMap: PageContent {
     let kinds: [(icon: String, label: String)]
     let drawings: [FlowDrawing]
     /// In place of the drawings.
-    let flowTable: TableView?
+    var flowTable: TableView?
     let hasPulses: Bool
-    let isEmpty: Bool
+    var isEmpty: Bool
     /// Says how many flows are not drawn.
     let omittedFlows: String?
     let moreHref: PagePath?

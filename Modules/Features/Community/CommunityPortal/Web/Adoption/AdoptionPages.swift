@@ -22,15 +22,6 @@ struct AdoptionPages: SubjectPages {
             }
         ]
     }
-
-    func additions(to page: CorePage, _ visit: Visit) -> PageAdditions {
-        guard case .homeTop = page, visit.account.seesAllCosts else { return PageAdditions() }
-        let panel = Panel(
-            title: "Is the platform paying off?",
-            text: "How far each team has come, who reuses whose data, and the value beside the cost.",
-            link: PageLink("Adoption and readiness", AdoptionPath.page))
-        return PageAdditions(panels: [panel])
-    }
 }
 
 /// The one page for those who pay for the platform.

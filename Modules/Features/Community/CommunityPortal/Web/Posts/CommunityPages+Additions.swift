@@ -18,9 +18,7 @@ extension CommunityPages {
             let discussion = try await discussion(about: .topic, name, visit)
             return PageAdditions(panels: standsAlone || discussion.posts != nil ? [discussion] : [])
         case .homeNews(let notices):
-            guard let posts = try await latestPosts(beside: notices, for: visit.account) else { return PageAdditions() }
-            let all = PageLink("All posts", CommunityPath.page)
-            return PageAdditions(panels: [Panel("In the community", link: all, [posts])])
+            return PageAdditions(activities: try await latestPosts(beside: notices, for: visit.account))
         case .emptySearch(let text):
             return PageAdditions(buttons: [PageLink("Ask the community", CommunityPath.newPost.with("title", text))])
         default: return PageAdditions()
@@ -41,10 +39,14 @@ extension CommunityPages {
             allHref: page.next == nil ? nil : CommunityPath.page.about(thing))
     }
 
-    /// The latest posts that the notices do not tell of already; nil if there are none.
-    private func latestPosts(beside notices: [Notice], for account: Account) async throws -> PostList? {
+    /// The latest posts that the notices do not tell of already.
+    private func latestPosts(beside notices: [Notice], for account: Account) async throws -> [Activity] {
         let told = notices.compactMap(\.source?.id)
         let page = try await service.community.posts(PostQuery(), atMost: Self.homePostCount + told.count, for: account)
-        return PostList(page.items.filter { !told.contains($0.post.id) }.prefix(Self.homePostCount))
+        return page.items.filter { !told.contains($0.post.id) }.prefix(Self.homePostCount).map { entry in
+            let post = entry.post
+            let lead = "\(entry.author.byline) \(post.type == .question ? "asked" : "posted")"
+            return Activity(.community, lead, post.title, href: CommunityPath.post(post.id), at: post.createdAt)
+        }
     }
 }

@@ -83,7 +83,7 @@ struct Contribution: PageContent {
 }
 
 extension Account? {
-    fileprivate var byline: String { self?.name ?? "A former colleague" }
+    var byline: String { self?.name ?? "A former colleague" }
 }
 
 extension Post {
