@@ -14,6 +14,7 @@ struct Alignment {
     static let clearance = 14.0
     private static let laneGaps = 3.0...16.0
     private static let roundCount = 8
+    private static let stretchMax = 1.4
 
     /// By slot, how far it reaches above and below its height.
     let extents: [(above: Double, below: Double)]
@@ -52,10 +53,15 @@ struct Alignment {
             Self.spread(starts, along: footprint, style: style, into: &startPorts)
             Self.spread(ends, along: footprint, style: style, into: &endPorts)
         }
-        formRows(graph, along: graph.links.filter { outgoing[$0.from].count == 1 && incoming[$0.to].count == 1 })
+        // A source stays free, since a column of sources with labels would space out all rows that begin in it.
+        let unforked = graph.links.filter { outgoing[$0.from].count == 1 && incoming[$0.to].count == 1 }
+        formRows(graph, along: unforked.filter { !incoming[$0.from].isEmpty })
         tieRows(graph, style: style)
         sortRows()
         relax()
+        let breadth = (heights.max() ?? 0) - (heights.min() ?? 0)
+        let stretch = (1...Self.stretchMax).clamping(style.breadth / max(1, breadth))
+        for row in rows { heights[row] *= stretch }
         straighten()
     }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The fourth step of a layout: the place of each layer, taken as a column, and the route of each edge.
+/// The fourth step of a layout: the place of each layer, taken as a column, and the path of each edge.
 ///
 /// Inside a column, an edge stays in the room of its own slot. It bends between the columns, where no node is.
 struct Columns {
@@ -19,11 +19,11 @@ struct Columns {
 
     /// The links that lead from the end of one line of columns to the start of the next.
     private struct Wrap {
-        let right, gutter, linkGap: Double
+        let right, gutter: Double
     }
 
     private static let turnRadius = 22.0
-    private static let wrapBreadthMax = 72.0
+    private static let wrappedLinkCountMax = 3
 
     private let graph: LayeredGraph
     private let alignment: Alignment
@@ -57,30 +57,30 @@ struct Columns {
     }
 
     /// From the edge's node in the earlier layer to the one in the later layer.
-    func route(ofEdge edge: Int) -> EdgePath {
-        let path = graph.paths[edge]
-        let (first, last) = (graph.links[path.lowerBound].from, graph.links[path.upperBound - 1].to)
-        let (startPort, endPort) = (alignment.startPorts[path.lowerBound], alignment.endPorts[path.upperBound - 1])
-        var route = EdgePath(
+    func path(ofEdge edge: Int) -> EdgePath {
+        let links = graph.edgeLinks[edge]
+        let (first, last) = (graph.links[links.lowerBound].from, graph.links[links.upperBound - 1].to)
+        let (startPort, endPort) = (alignment.startPorts[links.lowerBound], alignment.endPorts[links.upperBound - 1])
+        var path = EdgePath(
             from: Point(centre(of: first).x + footprints[first].reach(at: startPort), centre(of: first).y + startPort),
             to: Point(centre(of: last).x - footprints[last].reach(at: endPort), centre(of: last).y + endPort))
-        for index in path {
+        for index in links {
             let link = graph.links[index]
             let layer = graph.layerOf[link.from]
             let start = Point(exits[link.from], startHeight(of: index) + columns[layer].shift)
             let end = Point(entries[link.to], endHeight(of: index) + columns[layer + 1].shift)
             guard let wrap = wraps[layer], let rank = columns[layer].links.firstIndex(of: index) else {
-                route.bend(from: start, to: end)
+                path.bend(from: start, to: end)
                 continue
             }
             // The highest link is the outermost in the turn to the right and the innermost in the turn to the left.
-            let outward = Double(columns[layer].links.count - 1 - rank) * wrap.linkGap
+            let outward = Double(columns[layer].links.count - 1 - rank) * Alignment.clearance
             let (right, gutter) = (wrap.right + outward, wrap.gutter + outward)
-            let left = -2 * Self.turnRadius - Double(rank) * wrap.linkGap
+            let left = -2 * Self.turnRadius - Double(rank) * Alignment.clearance
             let corners = [Point(right, start.y), Point(right, gutter), Point(left, gutter), Point(left, end.y)]
-            route.turn(along: [start] + corners + [end], radius: Self.turnRadius)
+            path.turn(along: [start] + corners + [end], radius: Self.turnRadius)
         }
-        return route
+        return path
     }
 
     /// How far a node's centre is left of its column's axis, so that the shape and the label together are centred.
@@ -104,14 +104,17 @@ struct Columns {
     private func lines(style: LayoutStyle) -> [Range<Int>] {
         let gap = style.layerGaps.lowerBound
         guard width(of: columns.indices, gap: gap) > style.lengthMax else { return [columns.indices] }
-        var lines = [0..<1]
-        for column in columns.indices.dropFirst() {
-            let longer = lines[lines.count - 1].lowerBound..<column + 1
-            if width(of: longer, gap: gap) <= style.length - 4 * Self.turnRadius {
-                lines[lines.count - 1] = longer
-            } else {
-                lines.append(column..<column + 1)
+        var lines: [Range<Int>] = []
+        var start = 0
+        while start < columns.count {
+            let ends = (start + 1...columns.count).filter { columns[$0 - 1].links.count <= Self.wrappedLinkCountMax }
+            let end = ends.last { width(of: start..<$0, gap: gap) <= style.length - 4 * Self.turnRadius }
+            // Without a thin place near the end of every line, the page rather scrolls one long line.
+            guard let end, end == columns.count || width(of: start..<end, gap: gap) > style.length / 2 else {
+                return [columns.indices]
             }
+            lines.append(start..<end)
+            start = end
         }
         return lines
     }
@@ -136,12 +139,9 @@ struct Columns {
                 left = columns[column].right + style.layerGaps.clamping(style.layerGaps.lowerBound + spare * weight)
             }
             let last = columns[line.upperBound - 1]
-            let linkGap = min(Alignment.clearance, Self.wrapBreadthMax / Double(max(1, last.links.count)))
-            let wrap = Wrap(
-                right: last.right + 2 * Self.turnRadius, gutter: top + lowest - highest + Self.turnRadius,
-                linkGap: linkGap)
+            let wrap = Wrap(right: last.right + 2 * Self.turnRadius, gutter: top + lowest - highest + 2 * Self.turnRadius)
             wraps[line.upperBound - 1] = wrap
-            top = wrap.gutter + Double(last.links.count - 1) * linkGap + Self.turnRadius
+            top = wrap.gutter + Double(last.links.count - 1) * Alignment.clearance + 1.5 * Self.turnRadius
         }
     }
 
@@ -181,6 +181,8 @@ struct Columns {
         guard slots.indices.contains(rank) else { return .infinity }
         let other = alignment.extents[slots[rank]]
         let distance = abs(alignment.height(of: slots[rank]) - alignment.height(of: slot))
-        return distance - (isDownward ? other.above : other.below) - Alignment.clearance
+        let free = distance - (isDownward ? other.above : other.below) - Alignment.clearance
+        // The neighbour's own edges bend there too.
+        return free / 2
     }
 }

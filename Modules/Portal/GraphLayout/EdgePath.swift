@@ -20,7 +20,7 @@ package struct EdgePath: Equatable, Sendable {
     package private(set) var curves: [Curve] = []
     package private(set) var start, end: Point
     /// Whether it runs against the direction of the layout, as one edge of each cycle does.
-    package private(set) var isBackward = false
+    package internal(set) var isBackward = false
 
     init(from start: Point, to end: Point) {
         self.start = start
@@ -55,22 +55,22 @@ package struct EdgePath: Equatable, Sendable {
     }
 
     var reversed: EdgePath {
-        var route = EdgePath(from: end, to: start)
-        route.isBackward = !isBackward
-        route.curves = curves.reversed().map {
+        var path = EdgePath(from: end, to: start)
+        path.isBackward = !isBackward
+        path.curves = curves.reversed().map {
             Curve(start: $0.end, startControl: $0.endControl, endControl: $0.startControl, end: $0.start)
         }
-        return route
+        return path
     }
 
     func moved(by move: (Point) -> Point) -> EdgePath {
-        var route = self
-        (route.start, route.end) = (move(start), move(end))
-        route.curves = curves.map {
+        var path = self
+        (path.start, path.end) = (move(start), move(end))
+        path.curves = curves.map {
             Curve(
                 start: move($0.start), startControl: move($0.startControl), endControl: move($0.endControl),
                 end: move($0.end))
         }
-        return route
+        return path
     }
 }

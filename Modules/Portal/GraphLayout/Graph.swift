@@ -17,13 +17,15 @@ package struct Graph: Sendable {
     }
 
     /// Its ends are positions in `nodes`.
-    package struct Edge: Hashable, Sendable {
+    package struct Edge: Hashable, Comparable, Sendable {
         package let from, to: Int
 
         package init(from: Int, to: Int) {
             self.from = from
             self.to = to
         }
+
+        package static func < (one: Edge, other: Edge) -> Bool { (one.from, one.to) < (other.from, other.to) }
     }
 
     /// A set of nodes fits into one machine word.
@@ -37,6 +39,27 @@ package struct Graph: Sendable {
         precondition(nodes.count <= Self.nodeCountMax, "a graph of \(nodes.count) nodes is too large to lay out")
         self.nodes = nodes
         self.edges = edges
+    }
+}
+
+/// A graph whose nodes are numbered in the order of their ids, so that the order of the input decides nothing.
+struct SortedGraph {
+    let nodes: [Graph.Node]
+    /// By position in the input, a node's number.
+    let numbers: [Int]
+    /// In the order of the input.
+    let givenEdges: [Graph.Edge]
+    /// Sorted, and without self-loops.
+    let edges: [Graph.Edge]
+
+    init(_ graph: Graph) {
+        let sorted = graph.nodes.indices.sorted { graph.nodes[$0].id < graph.nodes[$1].id }
+        var numbers = sorted
+        for (number, index) in sorted.enumerated() { numbers[index] = number }
+        self.numbers = numbers
+        nodes = sorted.map { graph.nodes[$0] }
+        givenEdges = graph.edges.map { Graph.Edge(from: numbers[$0.from], to: numbers[$0.to]) }
+        edges = givenEdges.filter { $0.from != $0.to }.sorted()
     }
 }
 
@@ -58,9 +81,10 @@ package struct Footprint: Sendable {
         return other
     }
 
-    /// How far from the shape's centre its outline is, at `offset` above or below the centre.
+    /// How far from the shape's centre an edge ends, at `offset` above or below the centre. In a corner it ends a
+    /// little inside the shape, so that a broad line touches the outline with its whole breadth.
     func reach(at offset: Double) -> Double {
-        let intoCorner = min(cornerRadius, max(0, abs(offset) - (height / 2 - cornerRadius)))
+        let intoCorner = min(cornerRadius, max(0, abs(offset) + 6 - (height / 2 - cornerRadius)))
         return width / 2 - cornerRadius + (cornerRadius * cornerRadius - intoCorner * intoCorner).squareRoot()
     }
 }
@@ -69,12 +93,12 @@ package struct Footprint: Sendable {
 package struct LayoutStyle: Sendable {
     /// From left to right, for a card that is about 1,200 pixels wide.
     package static let across = LayoutStyle(
-        isTopDown: false, layerSizeMax: 12, packedLayerCountMax: 6, layerGaps: 44...170, nodeGap: 14, portGap: 7,
-        lanesBreadthMax: 220, length: 1_150, lengthMax: 1_440)
+        isTopDown: false, layerSizeMax: 12, packedLayerCountMax: 6, layerGaps: 44...170, nodeGap: 12, portGap: 11,
+        lanesBreadthMax: 220, breadth: 300, length: 1_150, lengthMax: 1_440)
     /// From the top down, for a phone.
     package static let down = LayoutStyle(
         isTopDown: true, layerSizeMax: 2, packedLayerCountMax: .max, layerGaps: 44...44, nodeGap: 12, portGap: 20,
-        lanesBreadthMax: 64, length: .infinity, lengthMax: .infinity)
+        lanesBreadthMax: 64, breadth: 0, length: .infinity, lengthMax: .infinity)
 
     let isTopDown: Bool
     /// A layer with more nodes is split.
@@ -87,8 +111,10 @@ package struct LayoutStyle: Sendable {
     let portGap: Double
     /// The lanes of a layer move closer together to stay within this.
     let lanesBreadthMax: Double
+    /// The nodes of a narrower layout move apart.
+    let breadth: Double
     /// The gaps between the layers grow until the layout is this long.
     let length: Double
-    /// A longer layout is wrapped, like a line of text.
+    /// A longer layout is wrapped like a line of text, where few edges lead from one layer to the next.
     let lengthMax: Double
 }

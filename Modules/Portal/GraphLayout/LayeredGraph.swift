@@ -18,7 +18,7 @@ struct LayeredGraph {
     private(set) var layers: [[Int]]
     private(set) var links: [Link] = []
     /// By edge, its links.
-    private(set) var paths: [Range<Int>] = []
+    private(set) var edgeLinks: [Range<Int>] = []
     /// By slot.
     private(set) var layerOf: [Int]
     /// By slot, its position in its layer.
@@ -30,7 +30,7 @@ struct LayeredGraph {
         nodeCount = layering.layers.count
         layerOf = layering.layers
         layers = Array(repeating: [], count: (layerOf.max() ?? -1) + 1)
-        for edge in edges { addPath(of: edge) }
+        for edge in edges { addLinks(of: edge) }
         ranks = Array(repeating: 0, count: layerOf.count)
         predecessors = Array(repeating: [], count: layerOf.count)
         successors = predecessors
@@ -43,7 +43,7 @@ struct LayeredGraph {
 
     func isLane(_ slot: Int) -> Bool { slot >= nodeCount }
 
-    private mutating func addPath(of edge: Graph.Edge) {
+    private mutating func addLinks(of edge: Graph.Edge) {
         let (first, last) = layerOf[edge.from] < layerOf[edge.to] ? (edge.from, edge.to) : (edge.to, edge.from)
         let start = links.count
         var previous = first
@@ -53,7 +53,7 @@ struct LayeredGraph {
             layerOf.append(layer)
         }
         links.append(Link(from: previous, to: last))
-        paths.append(start..<links.count)
+        edgeLinks.append(start..<links.count)
     }
 
     /// Tries two starts: a search along the links untangles any tree that fans out, and one against them any that
@@ -65,7 +65,7 @@ struct LayeredGraph {
             var previousCount = Int.max
             for round in 0...Self.roundCountMax {
                 let count = crossingCount
-                if count < best.crossingCount { best = (layers, ranks, count) }
+                if count <= best.crossingCount { best = (layers, ranks, count) }
                 guard count > 0, count < previousCount, round < Self.roundCountMax else { break }
                 previousCount = count
                 sweep(isForward: !isForward)
@@ -113,10 +113,19 @@ struct LayeredGraph {
             let (upper, lower) = (layers[layer][rank - 1], layers[layer][rank])
             let gain =
                 swapGain(predecessors[upper], predecessors[lower]) + swapGain(successors[upper], successors[lower])
-            guard gain > 0 else { continue }
+            guard gain > 0 || (gain == 0 && pull(on: upper) > pull(on: lower)) else { continue }
             layers[layer].swapAt(rank - 1, rank)
             ranks.swapAt(upper, lower)
         }
+    }
+
+    /// The mean position of a slot's neighbours, from -1 at the top of their layers to 1 at the bottom. Among orders
+    /// with equally many crossings, it prefers the one with fewer detours.
+    private func pull(on slot: Int) -> Double {
+        let neighbours = predecessors[slot] + successors[slot]
+        var sum = 0.0
+        for other in neighbours { sum += Double(2 * ranks[other] + 1) / Double(layers[layerOf[other]].count) - 1 }
+        return sum / Double(max(1, neighbours.count))
     }
 
     /// How many fewer crossings there are if two adjacent slots with these neighbours change places.
@@ -129,7 +138,7 @@ struct LayeredGraph {
     }
 
     /// An insertion sort of the links' ends takes one step for each crossing.
-    var crossingCount: Int {
+    private var crossingCount: Int {
         var count = 0
         for slots in layers {
             var ends: [Int] = []

@@ -7,8 +7,8 @@ struct Layering {
     /// The nodes, with each connected part together and the largest part first.
     private(set) var order: [Int] = []
 
-    /// - Parameter edges: Without self-loops.
-    init(nodes: [Graph.Node], edges: [Graph.Edge], style: LayoutStyle) {
+    init(_ graph: SortedGraph, style: LayoutStyle) {
+        let (nodes, edges) = (graph.nodes, graph.edges)
         layers = Array(repeating: 0, count: nodes.count)
         let forward = Self.withoutCycles(edges, nodeCount: nodes.count)
         var hasMoved = true
@@ -24,6 +24,7 @@ struct Layering {
         if !style.isTopDown {
             let consumers = Set(forward.map(\.to)).subtracting(forward.map(\.from))
             moveLast(order.filter { nodes[$0].isConsumer && consumers.contains($0) }, sizeMax: style.layerSizeMax)
+            gatherWideNodes(nodes, edges: forward)
         }
         pack(parts, style: style)
         split(sizeMax: style.layerSizeMax)
@@ -89,6 +90,21 @@ struct Layering {
         let moving = consumers.filter { layers[$0] < last }
         guard layers.count(where: { $0 == last }) + moving.count <= sizeMax else { return }
         for node in moving { layers[node] = last }
+    }
+
+    /// Moves a wide node from a layer of narrow ones to the wide ones of the next layer, if its edges allow that.
+    /// A derived topic then lines up with the topics, and does not widen a column of applications.
+    private mutating func gatherWideNodes(_ nodes: [Graph.Node], edges: [Graph.Edge]) {
+        let isWide = nodes.map { $0.footprint.width > 2 * $0.footprint.height }
+        var members = [[Int]](repeating: [], count: (layers.max() ?? 0) + 1)
+        for node in order { members[layers[node]].append(node) }
+        for layer in members.indices.dropFirst().dropLast().reversed() {
+            let wide = members[layer].filter { isWide[$0] }
+            guard wide.count < members[layer].count, members[layer + 1].contains(where: { isWide[$0] }),
+                !edges.contains(where: { wide.contains($0.from) && layers[$0.to] == layer + 1 })
+            else { continue }
+            for node in wide { layers[node] += 1 }
+        }
     }
 
     /// Deals many short parts out to several ranges of layers, so that they do not make one narrow tower.

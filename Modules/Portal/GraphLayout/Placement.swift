@@ -14,46 +14,49 @@ package struct Placement: Equatable, Sendable {
     /// The centre of each node's shape, in the order of the graph's nodes.
     package private(set) var centres: [Point] = []
     /// In the order of the graph's edges.
-    package private(set) var routes: [EdgePath] = []
-    /// How often two edges cross.
-    package private(set) var crossingCount = 0
-
+    package private(set) var paths: [EdgePath] = []
+    
     package init(of graph: Graph, style: LayoutStyle) {
         guard !graph.nodes.isEmpty else { return }
-        // The steps see the nodes in the order of their ids, and always lay out from left to right.
-        let sorted = graph.nodes.indices.sorted { graph.nodes[$0].id < graph.nodes[$1].id }
-        var numbers = sorted
-        for (number, index) in sorted.enumerated() { numbers[index] = number }
-        let nodes = sorted.map { graph.nodes[$0] }
-        let allEdges = graph.edges.map { Graph.Edge(from: numbers[$0.from], to: numbers[$0.to]) }
-        let edges = allEdges.filter { $0.from != $0.to }.sorted { ($0.from, $0.to) < ($1.from, $1.to) }
-        var footprints = nodes.map { style.isTopDown ? $0.footprint.transposed : $0.footprint }
-        for loop in allEdges where loop.from == loop.to { footprints[loop.from].top += Self.loopHeight }
+        let graph = SortedGraph(graph)
+        // The steps always lay out from left to right.
+        var footprints = graph.nodes.map { style.isTopDown ? $0.footprint.transposed : $0.footprint }
+        for loop in graph.givenEdges where loop.from == loop.to { footprints[loop.from].top += Self.loopHeight }
 
-        let layered = LayeredGraph(Layering(nodes: nodes, edges: edges, style: style), edges: edges)
+        let layered = LayeredGraph(Layering(graph, style: style), edges: graph.edges)
         let alignment = Alignment(layered, footprints: footprints, style: style)
         let columns = Columns(layered, alignment, footprints: footprints, style: style)
 
-        let positions = Dictionary(uniqueKeysWithValues: zip(edges, edges.indices))
-        crossingCount = layered.crossingCount
-        centres = numbers.map(columns.centre)
-        routes = allEdges.map { edge in
+        let positions = Dictionary(uniqueKeysWithValues: zip(graph.edges, graph.edges.indices))
+        centres = graph.numbers.map(columns.centre)
+        paths = graph.givenEdges.map { edge in
             guard let position = positions[edge] else {
                 return Self.loop(on: footprints[edge.from], at: columns.centre(of: edge.from))
             }
-            let route = columns.route(ofEdge: position)
-            return layered.layerOf[edge.from] < layered.layerOf[edge.to] ? route : route.reversed
+            let path = columns.path(ofEdge: position)
+            return layered.layerOf[edge.from] < layered.layerOf[edge.to] ? path : path.reversed
         }
-        frame(numbers.map { footprints[$0] }, isTopDown: style.isTopDown)
+        frame(graph.numbers.map { footprints[$0] }, isTopDown: style.isTopDown)
+    }
+
+    /// One node below the other, for a graph whose layers are too broad for a phone. The footprints have no margins.
+    package init(inOneColumn graph: Graph) {
+        guard !graph.nodes.isEmpty else { return }
+        let sorted = SortedGraph(graph)
+        let rail = Rail(
+            Layering(sorted, style: .down), edges: sorted.givenEdges.sorted(), footprints: sorted.nodes.map(\.footprint))
+        centres = sorted.numbers.map(rail.centre)
+        paths = sorted.givenEdges.map(rail.path)
+        frame(graph.nodes.map(\.footprint), isTopDown: false)
     }
 
     private static func loop(on footprint: Footprint, at centre: Point) -> EdgePath {
         let (left, right) = (centre.x - loopHeight / 2, centre.x + loopHeight / 2)
         let foot = centre.y - footprint.transposed.reach(at: loopHeight / 2)
         let top = centre.y - footprint.height / 2 - loopHeight + 2
-        var route = EdgePath(from: Point(left, foot), to: Point(right, foot))
-        route.turn(along: [route.start, Point(left, top), Point(right, top), route.end], radius: loopHeight / 2)
-        return route.reversed
+        var path = EdgePath(from: Point(left, foot), to: Point(right, foot))
+        path.turn(along: [path.start, Point(left, top), Point(right, top), path.end], radius: loopHeight / 2)
+        return path.reversed
     }
 
     /// Moves the drawing to the origin, and turns it if it runs from the top down.
@@ -67,7 +70,7 @@ package struct Placement: Equatable, Sendable {
             include(Point(centre.x - shape.width / 2 - shape.left, centre.y - shape.height / 2 - shape.top))
             include(Point(centre.x + shape.width / 2 + shape.right, centre.y + shape.height / 2 + shape.bottom))
         }
-        for curve in routes.flatMap(\.curves) {
+        for curve in paths.flatMap(\.curves) {
             include(curve.start)
             include(curve.end)
         }
@@ -76,7 +79,7 @@ package struct Placement: Equatable, Sendable {
             return isTopDown ? Point(y, x) : Point(x, y)
         }
         centres = centres.map(move)
-        routes = routes.map { $0.moved(by: move) }
+        paths = paths.map { $0.moved(by: move) }
         (width, height) = (move(most).x + Self.padding, move(most).y + Self.padding)
     }
 }

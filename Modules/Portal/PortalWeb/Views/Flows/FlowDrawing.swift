@@ -24,13 +24,18 @@ struct FlowDrawing: Sendable {
 
     /// From the middle of one fibre to the next, in pixels.
     private static let fibreGap = 2.6
-    /// The style sheet lets a wider drawing shrink only to this width, and then scrolls it.
-    private static let shrunkWidthMin = (across: 960.0, down: 320.0)
+    /// A large drawing shrinks with its card, down to this scale. After that the card scrolls.
+    private static let scaleMin = 0.75
+    private static let largeWidthMin = (across: 960.0, down: 330.0)
+    /// On a phone, a wider or larger graph has its nodes in one column.
+    private static let phoneWidthMax = 420.0, topDownNodeCountMax = 12
 
     /// The style sheet shows the drawing whose direction suits the window.
     let direction: String
     let isLarge: Bool
-    let width, height: Int
+    /// The least width, if the drawing is large.
+    let width: Int
+    let viewBox: String
     let lines: [Line]
     let nodes: [Node]
 
@@ -41,13 +46,10 @@ struct FlowDrawing: Sendable {
     init(_ graph: FlowGraph, id: String, hues: [String: String], isTopDown: Bool) {
         let positions = Dictionary(uniqueKeysWithValues: zip(graph.nodes.map(\.id), graph.nodes.indices))
         let edges = graph.flows.map { Graph.Edge(from: positions[$0.from] ?? 0, to: positions[$0.to] ?? 0) }
-        let sizes = NodeFigure.Sizes(for: graph.nodes, isTopDown: isTopDown)
-        let senders = Set(edges.map(\.from))
-        let figures = graph.nodes.enumerated().map { NodeFigure($1, isEnd: !senders.contains($0), sizes: sizes) }
-        let shapes = zip(graph.nodes, figures).map {
-            Graph.Node(id: $0.id, footprint: $1.footprint, isConsumer: $0.kind.isCompact)
+        var (figures, placement) = Self.place(graph, edges: edges, as: isTopDown ? .down : .across)
+        if isTopDown, placement.width > Self.phoneWidthMax {
+            (figures, placement) = Self.place(graph, edges: edges, as: .column)
         }
-        let placement = Placement(of: Graph(nodes: shapes, edges: edges), style: isTopDown ? .down : .across)
 
         let nodeHues = graph.nodes.map { $0.team.flatMap { hues[$0] } ?? "grey" }
         let largest = graph.flows.compactMap(\.volume).max() ?? 0
@@ -55,7 +57,7 @@ struct FlowDrawing: Sendable {
         var targets = graph.nodes.map { _ in [String]() }
         var lines: [Line] = []
         for (index, flow) in graph.flows.enumerated() {
-            let (edge, route, lineID) = (edges[index], placement.routes[index], "\(id)-\(index)")
+            let (edge, path, lineID) = (edges[index], placement.paths[index], "\(id)-\(index)")
             let (from, to) = (graph.nodes[edge.from].name, graph.nodes[edge.to].name)
             let fibres = Self.fibres(
                 Self.fibreCount(of: flow.volume, largest: largest), along: lineID,
@@ -63,8 +65,8 @@ struct FlowDrawing: Sendable {
             lines.append(
                 Line(
                     lineID: lineID, classes: nodeHues[edge.from] + (graph.nodes[edge.to].isInferred ? " inferred" : ""),
-                    tip: "\(from) to \(to)" + (flow.caption.map { ": \($0)" } ?? ""), path: route.pathData,
-                    isWarning: flow.isWarning, fibres: fibres + (route.isBackward ? route.arrowhead : "")))
+                    tip: "\(from) to \(to)" + (flow.caption.map { ": \($0)" } ?? ""), path: path.pathData,
+                    isWarning: flow.isWarning, fibres: fibres + (path.isBackward ? path.arrowhead : "")))
             let highlight = "<use href=\"#\(lineID)\" class=\"\(nodeHues[edge.from])\"/>"
             highlights[edge.from] += highlight
             highlights[edge.to] += highlight
@@ -79,8 +81,27 @@ struct FlowDrawing: Sendable {
                 highlights: highlights[$0])
         }
         direction = isTopDown ? "down" : "across"
-        isLarge = placement.width > (isTopDown ? Self.shrunkWidthMin.down : Self.shrunkWidthMin.across)
-        (width, height) = (placement.width.pixels, placement.height.pixels)
+        viewBox = "0 0 \(placement.width.pixels) \(placement.height.pixels)"
+        isLarge = placement.width > (isTopDown ? Self.largeWidthMin.down : Self.largeWidthMin.across)
+        width = (placement.width * (isLarge ? Self.scaleMin : 1)).pixels
+    }
+
+    private static func place(
+        _ graph: FlowGraph, edges: [Graph.Edge], as form: NodeFigure.Form
+    ) -> ([NodeFigure], Placement) {
+        let form = form == .down && graph.nodes.count > topDownNodeCountMax ? .column : form
+        let sizes = NodeFigure.Sizes(for: graph.nodes, in: form)
+        let senders = Set(edges.map(\.from))
+        let figures = graph.nodes.enumerated().map { NodeFigure($1, isEnd: !senders.contains($0), sizes: sizes) }
+        let nodes = zip(graph.nodes, figures).map {
+            Graph.Node(id: $0.id, footprint: $1.footprint, isConsumer: $0.kind.isCompact)
+        }
+        let shapes = Graph(nodes: nodes, edges: edges)
+        return switch form {
+        case .across: (figures, Placement(of: shapes, style: .across))
+        case .down: (figures, Placement(of: shapes, style: .down))
+        case .column: (figures, Placement(inOneColumn: shapes))
+        }
     }
 
     private static func fibreCount(of volume: Double?, largest: Double) -> Int {
@@ -132,7 +153,7 @@ extension FlowDrawing.Node {
             node.details, node.kind == .team ? nil : node.team.map { "Team \($0)" }, targets.isEmpty ? nil : feeds,
         ]
         let caption = node.warning ?? node.caption ?? ""
-        let baseline = figure.isTextBelow ? height.pixels / 2 + 16 : caption.isEmpty ? 4 : -2
+        let baseline = figure.isTextBelow ? height.pixels / 2 + 15 : caption.isEmpty ? 4 : -2
         let text = figure.isTextBelow ? "text-anchor=\"middle\"" : "x=\"\(figure.textX.pixels)\""
         self.init(
             name: Lettering.name.shortened(node.name, to: figure.textWidth),
@@ -159,7 +180,7 @@ extension EdgePath {
         return last == end ? data : data + "L\(end.pathData)"
     }
 
-    /// A route always ends level or upright.
+    /// A path always ends level or upright.
     fileprivate var arrowhead: String {
         let before = curves.last.map { $0.end == end ? $0.endControl : $0.end } ?? start
         let (right, down) = (end.x - before.x, end.y - before.y)

@@ -6,21 +6,34 @@ internal import GraphLayout
 ///
 /// The room depends on names and not on captions, which change with the traffic.
 struct NodeFigure {
+    enum Form {
+        case across
+        /// For phones. Every node has its words inside.
+        case down, column
+    }
+
     /// The measures that all figures of a drawing share.
     struct Sizes {
-        let isTopDown: Bool
+        let isForPhone: Bool
         /// The least room for a caption below a shape, and beside one.
         let captionBelow, captionBeside: Double
         /// The width of every shape that has its words inside.
         let boxWidth: Double
 
-        init(for nodes: [FlowGraph.Node], isTopDown: Bool) {
-            self.isTopDown = isTopDown
+        init(for nodes: [FlowGraph.Node], in form: Form) {
+            isForPhone = form != .across
             let isSmall = nodes.count <= 8
-            (captionBelow, captionBeside) = isSmall ? (170, 190) : (108, 140)
-            let boxed = nodes.filter { isTopDown || !$0.kind.isCompact }
+            (captionBelow, captionBeside) = isSmall ? (170, 190) : (100, 136)
+            let boxed = nodes.filter { form != .across || !$0.kind.isCompact }
             let name = boxed.map { Lettering.name.width(of: $0.name) }.max() ?? 0
-            boxWidth = isTopDown ? 160 : min(250, max(isSmall ? 210 : 168, name + 54)).rounded()
+            let least = boxed.contains(where: \.kind.isTopic) ? 168.0 : 136
+            let width =
+                switch form {
+                case .across: min(250, max(least + (isSmall ? 40 : 0), name + 54))
+                case .down: min(168, max(least, name + 40))
+                case .column: 250.0
+                }
+            boxWidth = (width / 2).rounded(.up) * 2
         }
     }
 
@@ -37,9 +50,9 @@ struct NodeFigure {
 
     /// - Parameter isEnd: Whether no flow passes the node's right side, so that its words can be there.
     init(_ node: FlowGraph.Node, isEnd: Bool, sizes: Sizes) {
-        guard node.kind.isCompact, !sizes.isTopDown else {
+        guard node.kind.isCompact, !sizes.isForPhone else {
             let isRound = node.kind.isTopic || node.kind == .more
-            let (lead, trail) = sizes.isTopDown ? (32.0, 6.0) : (40.0, 12.0)
+            let (lead, trail) = sizes.isForPhone ? (32.0, 6.0) : (40.0, 12.0)
             footprint = Footprint(width: sizes.boxWidth, height: 40, cornerRadius: isRound ? 20 : 10)
             iconX = lead / 2 + 2 - sizes.boxWidth / 2
             textX = lead - sizes.boxWidth / 2
@@ -57,7 +70,7 @@ struct NodeFigure {
             isTextBelow = true
             footprint.left = (textWidth - size) / 2
             footprint.right = footprint.left
-            footprint.bottom = 32
+            footprint.bottom = 30
         }
     }
 }
