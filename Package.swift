@@ -468,6 +468,7 @@ let portal: [Target] = [
         ]),
 
     tests("Markdown", ["Markdown"]),
+    tests("GraphLayout", ["Primitives", "GraphLayout"]),
     tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "RecordSearch"]),
     tests(
         "Portal",

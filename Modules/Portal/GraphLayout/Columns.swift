@@ -139,7 +139,8 @@ struct Columns {
                 left = columns[column].right + style.layerGaps.clamping(style.layerGaps.lowerBound + spare * weight)
             }
             let last = columns[line.upperBound - 1]
-            let wrap = Wrap(right: last.right + 2 * Self.turnRadius, gutter: top + lowest - highest + 2 * Self.turnRadius)
+            let wrap = Wrap(
+                right: last.right + 2 * Self.turnRadius, gutter: top + lowest - highest + 2 * Self.turnRadius)
             wraps[line.upperBound - 1] = wrap
             top = wrap.gutter + Double(last.links.count - 1) * Alignment.clearance + 1.5 * Self.turnRadius
         }

@@ -15,7 +15,7 @@ package struct Placement: Equatable, Sendable {
     package private(set) var centres: [Point] = []
     /// In the order of the graph's edges.
     package private(set) var paths: [EdgePath] = []
-    
+
     package init(of graph: Graph, style: LayoutStyle) {
         guard !graph.nodes.isEmpty else { return }
         let graph = SortedGraph(graph)
@@ -44,7 +44,8 @@ package struct Placement: Equatable, Sendable {
         guard !graph.nodes.isEmpty else { return }
         let sorted = SortedGraph(graph)
         let rail = Rail(
-            Layering(sorted, style: .down), edges: sorted.givenEdges.sorted(), footprints: sorted.nodes.map(\.footprint))
+            Layering(sorted, style: .down), edges: sorted.givenEdges.sorted(), footprints: sorted.nodes.map(\.footprint)
+        )
         centres = sorted.numbers.map(rail.centre)
         paths = sorted.givenEdges.map(rail.path)
         frame(graph.nodes.map(\.footprint), isTopDown: false)

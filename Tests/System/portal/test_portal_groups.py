@@ -260,9 +260,9 @@ def test_follow_a_pipeline(portal, browser):
     for text in (invoices, "3 hours behind, stopped"):
         browser.reload_until(f"topics/{carts}/lineage", text)
     browser.examine("lineage")
-    browser.click(f".lineage.across a[href='/topics/{orders}/lineage']")
+    browser.click(f"#lineage .across a[href='/topics/{orders}/lineage']")
     assert browser.text("h1") == orders
-    browser.click(f".lineage.across a[href='/groups/{quote(billing.name)}']")
+    browser.click(f"#lineage .across a[href='/groups/{quote(billing.name)}']")
     assert "It has stopped" in browser.text()
     browser.visit(f"completeness?topics={carts},{orders},{invoices}")
     assert "The first hop that differs" in browser.text() and billing.name in browser.text()

@@ -151,11 +151,12 @@ def test_an_empty_page_teaches(portal, browser):
 @pytest.mark.long
 def test_a_topic_shows_who_uses_it_and_who_would_break(company, browser):
     browser.sign_in(company.shop.account)
-    for text in ("every record is stored", f"{company.reports.name} pays", "200 records in 30 days"):
+    for text in ("every record is stored", f"{company.reports.name} pays"):
         browser.reload_until(f"topics/{company.topic}", text)
-    assert browser.run("document.querySelector('.lineage').ariaLabel") == (
+    browser.reload_until(f"topics/{company.topic}/lineage", "200 records")
+    assert browser.run("document.querySelector('#lineage .across svg').ariaLabel") == (
         f"{company.topic} is written by {company.writer.name}, and read by {company.reader.name}.")
-    assert MARKUP in browser.run("document.querySelector('.lineage').textContent")
+    assert MARKUP in browser.run("document.querySelector('#lineage .across svg').textContent")
     browser.reload_until(f"topics/{company.topic}/edit", "These would break")
     browser.click("=Delete the topic", loads=False)
     assert f"{company.reader.name}, which read it" in browser.text(".reasons")

@@ -13,7 +13,7 @@ package protocol SubjectPages: Sendable {
 }
 
 extension SubjectPages {
-    /// For a page that shows a part of another subject: `LineagePages(self).lineagePanel(…)`.
+    /// For a page that shows a part of another subject: `LineagePages(self).placesPanel(…)`.
     package init(_ other: some SubjectPages) { self.init(frame: other.frame) }
 
     package var service: SelfService { frame.service }

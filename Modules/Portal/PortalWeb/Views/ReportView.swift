@@ -78,15 +78,16 @@ package struct Panel: PageContent {
     package static let template = Template("panel", PackageResources.panel_mustache)
 
     package var title: String
+    /// For a link to this section.
+    package var sectionID: String?
     package var tags: [Tag] = []
     /// A few quiet words after the title.
     package var note: String?
     package var text: String?
     package var chart: Chart?
     package var periods: PeriodSwitch?
-    package var picture: LineagePicture?
     package var table: TableView?
-    /// Whether the table only repeats the chart or the picture, and so is shown on request.
+    /// Whether the table only repeats the chart, and so is shown on request.
     package var isFolded = false
     package var link: PageLink?
     /// The HTML of further parts.
@@ -94,13 +95,12 @@ package struct Panel: PageContent {
 
     package init(
         title: String, text: String? = nil, chart: Chart? = nil,
-        picture: LineagePicture? = nil, table: TableView? = nil, isFolded: Bool = false, link: PageLink? = nil,
+        table: TableView? = nil, isFolded: Bool = false, link: PageLink? = nil,
         inside: [String] = []
     ) {
         self.title = title
         self.text = text
         self.chart = chart
-        self.picture = picture
         self.table = table
         self.isFolded = isFolded
         self.link = link

@@ -64,11 +64,6 @@ extension ReportView {
             facts: [Fact(fact: "Budget", figure: "5.00 USD", meaning: "exceeded by 1.00 USD", isWarning: true)],
             panels: [
                 Panel("Traffic by day", chart: .example),
-                Panel(
-                    title: "Who writes, who reads",
-                    picture: LineagePicture(
-                        producers: [.init("payments.billing", ["40 B"])], topic: .init("payments.orders"),
-                        consumers: [.example])),
                 .example,
             ], hasColumns: true),
         ReportView(heading: "Costs", intro: "You are in no team yet."),
@@ -152,10 +147,11 @@ extension ListView {
 // Parts that the examples of several pages share.
 
 extension Panel {
-    package static let examples = [
-        example, Panel("Command", [CodeBlock("myelin topic list")]),
-        Panel("Lag", chart: .example, periods: PeriodSwitch.examples[0]),
-    ]
+    package static var examples: [Panel] {
+        var command = Panel("Command", [CodeBlock("myelin topic list")])
+        command.sectionID = "command"
+        return [example, command, Panel("Lag", chart: .example, periods: PeriodSwitch.examples[0])]
+    }
 
     static let example = Panel(
         title: "What changed most", text: "The cost of topics.",

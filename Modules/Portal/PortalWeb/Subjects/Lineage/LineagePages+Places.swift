@@ -8,11 +8,9 @@ extension LineagePages {
     private static let placesTitle = "Where its data is"
     /// The most topics that a sentence names.
     private static let nameCountMax = 5
-    /// The most characters of `cluster ID` in a box.
-    private static let clusterCountMax = 14
 
     /// The places that have a topic's records, for its overview.
-    func placesPanel(of view: TopicView, for account: Account) async -> Panel {
+    func placesPanel(of view: TopicView, for account: Account) async -> any PageContent {
         guard let found = await unlessSlow({ try await service.lineage.places(of: view, for: account) }) else {
             return Panel(title: Self.placesTitle, text: "This information is currently unavailable.")
         }
@@ -25,25 +23,29 @@ extension LineagePages {
             found.gaps
             + (inferred.isEmpty
                 ? []
-                : ["A dashed box is inferred: an application was seen reading the one topic and writing the other."])
-        let alternative =
-            "The records of \(view.topic.name) are in: \(Self.names(places.map { "\($0.topic) (\($0.role))" }))."
-        var panel = Panel(
-            title: Self.placesTitle, text: notes.isEmpty ? nil : notes.joined(separator: " "),
-            picture: LineagePicture(tree: places.map { (node($0), $0.parent) }, alternative: alternative),
-            table: table(of: places), isFolded: true)
+                : ["A dashed topic is inferred: an application reads the one topic and writes the other."])
         // These sentences are too long for the table, whose other columns they would squeeze.
         let troubles = places.filter { $0.application == nil }.flatMap(\.warnings).prefix(Self.nameCountMax)
-        panel.inside = ((weak.isEmpty ? [] : [warning]) + troubles).map { Callout($0, .warning).html }
-        return panel
+        let callouts = ((weak.isEmpty ? [] : [warning]) + troubles).map { Callout($0, .warning) }
+        let note = notes.isEmpty ? nil : notes.joined(separator: " ")
+        guard places.count > 1 else { return Panel(Self.placesTitle, text: note, callouts + [table(of: places)]) }
+
+        let overview = href(TopicPath.page(view.topic.name), in: view.topic.environment)
+        var map = FlowMap(
+            graph(of: places), id: "places", title: Self.placesTitle, moreHref: overview.at("places-table"))
+        map.alternative =
+            "The records of \(view.topic.name) are in: \(Self.names(places.map { "\($0.topic) (\($0.role))" }))."
+        map.note = note
+        map.listing = table(of: places)
+        return Stack(callouts + [map])
     }
 
-    private static func names(_ all: [String]) -> String {
+    static func names(_ all: [String]) -> String {
         all.prefix(nameCountMax).joined(separator: ", ")
             + (all.count > nameCountMax ? " and \(all.count - nameCountMax) more" : "")
     }
 
-    /// The name in a box. That of an Iceberg table ends in a hyphen and a UUID, which only the list of places shows.
+    /// The name in the drawing. That of an Iceberg table ends in a hyphen and a UUID, which only the list of places shows.
     private static func name(of place: PlaceItem) -> String {
         let name = place.topic.dropLast(37)
         return place.kind == "table" && !name.isEmpty ? String(name) : place.topic
@@ -56,19 +58,33 @@ extension LineagePages {
         return place.warnings.isEmpty ? nil : place.application == nil ? stop : "less protected"
     }
 
-    private func node(_ place: PlaceItem) -> LineagePicture.Node {
-        let trouble = Self.trouble(of: place)
-        let protection = [place.protection?.words, trouble].compactMap(\.self)
-        // A cluster's id is wider than other text of its length. The table has all of it.
-        let isCluster =
-            place.environment == nil && place.cluster?.isEmpty == false && place.location.count > Self.clusterCountMax
-        let location = isCluster ? "\(place.location.prefix(Self.clusterCountMax))…" : place.location
-        var node = LineagePicture.Node(
-            Self.name(of: place),
-            ["\(place.role), \(place.region ?? location)"]
-                + (protection.isEmpty ? [] : [protection.joined(separator: ": ")]))
-        node.kind = place.parent == nil ? .subject : place.isUncertain ? .guess : place.isTopic ? .topic : .application
-        (node.href, node.isLate, node.isUpstream) = (page(of: place), trouble != nil, place.isOrigin)
+    private func graph(of places: [PlaceItem]) -> FlowGraph {
+        // The list has each place after its parent, in an order that does not change.
+        let nodes = places.enumerated().map { node($1, id: String(1_000_000 + $0)) }
+        let flows = zip(places, nodes).compactMap { place, node -> FlowGraph.Flow? in
+            guard let parent = place.parent.map({ nodes[$0].id }) else { return nil }
+            let (from, to) = place.isOrigin ? (node.id, parent) : (parent, node.id)
+            return FlowGraph.Flow(from: from, to: to, volume: nil, isWarning: node.warning != nil)
+        }
+        return FlowGraph(nodes: nodes, flows: flows)
+    }
+
+    private func node(_ place: PlaceItem, id: String) -> FlowGraph.Node {
+        let kind: FlowGraph.Kind =
+            switch place.kind {
+            case "derived": .derived
+            case "dead-letters": .deadLetters
+            case "table": .table
+            case "sink": .sink
+            default: .topic
+            }
+        var node = FlowGraph.Node(
+            id: id, kind: kind, name: Self.name(of: place),
+            caption: Words.capitalized("\(place.role) · \(place.region ?? place.location)"),
+            warning: Self.trouble(of: place).map(Words.capitalized), href: page(of: place))
+        node.details = place.protection.map { Words.capitalized($0.words) }
+        node.isFocus = place.parent == nil
+        node.isInferred = place.isUncertain
         return node
     }
 

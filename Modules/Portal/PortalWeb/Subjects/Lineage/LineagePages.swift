@@ -10,32 +10,20 @@ struct LineagePages: SubjectPages {
 
     var routes: [PageRoute] { [.get(LineagePath.page(of: ":topic"), showLineage)] }
 
-    /// Where a topic's records come from and where they go. Each box leads on: a topic to its own lineage, and an
-    /// application to its consumer group.
-    private static let title = "Who writes, who reads"
-    private static let nobody = "Nobody yet. An application appears here within a minute or two of its first record."
+    private static let title = "Lineage"
+    private static let nobody =
+        "No producers or consumers yet. An application appears here within a minute or two of its first record."
     /// The most topics whose consumer groups a page looks up.
     private static let topicCountMax = 30
-
-    /// The applications that write and read a topic, for its overview; nil if the account may not see them.
-    func lineagePanel(of view: TopicView, for account: Account) async -> Panel? {
-        let topic = view.topic
-        guard let walk = await unlessSlow({ try await self.walk(from: topic, depth: 1, for: account) }) else {
-            return view.showsRecords
-                ? Panel(title: Self.title, text: "This information is currently unavailable.") : nil
-        }
-        guard !walk.isEmpty else { return Panel(title: Self.title, text: Self.nobody + Self.scope(of: view)) }
-        return Panel(
-            title: Self.title, text: view.role == nil ? "As the brokers have seen it." + Self.scope(of: view) : nil,
-            picture: walk.neighbours,
-            link: PageLink("Follow the pipeline", href(LineagePath.page(of: topic.name), in: topic.environment)))
-    }
+    private static let standardDepth: Int64 = 3
+    private static let tableID = "connections"
 
     @Sendable private func showLineage(_ visit: Visit) async throws -> PageAnswer {
         let view = try await topicView(visit)
         let (topic, depthMax) = (view.topic, Int64(LineageService.lineageDepthMax))
         let depth =
-            try visit.values.number("depth", unit: "", in: 1...depthMax, else: "has to be from 1 to \(depthMax)") ?? 3
+            try visit.values.number("depth", unit: "", in: 1...depthMax, else: "has to be from 1 to \(depthMax)")
+            ?? Self.standardDepth
         let walk: LineageWalk
         do {
             walk = try await self.walk(from: topic, depth: Int(depth), for: visit.account)
@@ -47,22 +35,27 @@ struct LineagePages: SubjectPages {
             return TopicPages(self).topicPage(
                 .lineage, of: view, visit, Panel(title: Self.title, text: Self.nobody + Self.scope(of: view)))
         }
-        var picture = Panel(
-            title: Self.title,
-            text: "As the brokers have seen it, up to \(Words.count(depth, "application")) away from this topic."
-                + Self.scope(of: view)
-                + (walk.lineage.isTruncated ? " There is more than can be listed." : ""), picture: walk.picture)
+        let here = href(LineagePath.page(of: topic.name), in: topic.environment)
+        let flows = LineageFlows(walk, kinds: try await service.lineage.kinds(in: walk.lineage, for: visit.account))
+        var map = FlowMap(
+            flows.graph, id: "lineage", title: Self.title,
+            moreHref: here.with("depth", depth == Self.standardDepth ? nil : depth).at(Self.tableID))
+        map.alternative = walk.alternative
+        map.summary =
+            "Up to \(Words.count(depth, "application")) away from this topic." + Self.scope(of: view)
+            + (walk.lineage.isTruncated ? " There is more than can be listed." : "")
+        map.note = "Figures and line widths show the records of \(walk.lineage.days.count) days"
         if depth < depthMax, walk.lineage.links.contains(where: { abs($0.link.distance) == 2 * depth }) {
-            let path = href(LineagePath.page(of: topic.name), in: topic.environment)
-            picture.link = PageLink("Follow it further", path.with("depth", depthMax))
+            map.link = PageLink("Follow it further", here.with("depth", depthMax))
         }
-        var steps = Panel(title: "Step by step", table: walk.table)
+        var steps = Panel(title: "Producers and consumers", table: walk.table)
+        steps.sectionID = Self.tableID
         if view.showsRecords, walk.pipeline.count > 1 {
             let path = href(CompletenessPath.pipeline, in: topic.environment).with(
                 "topics", walk.pipeline.joined(separator: ","))
             steps.link = PageLink("Check completeness up to \(walk.pipeline[walk.pipeline.count - 1])", path)
         }
-        return TopicPages(self).topicPage(.lineage, of: view, visit, Stack([picture, steps]))
+        return TopicPages(self).topicPage(.lineage, of: view, visit, Stack([map, steps]))
     }
 
     /// Explains the readers that an account outside the owning team does not see.

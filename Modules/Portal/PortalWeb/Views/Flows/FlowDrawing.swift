@@ -7,7 +7,8 @@ struct FlowDrawing: Sendable {
     struct Node: Sendable {
         let name, caption, tip: String
         let nodeHref: PagePath?
-        let classes, icon: String
+        let classes: String
+        let icon: Icon
         let isWarning, hasHalo: Bool
         /// The attributes that place the node and its parts.
         let place, shape, halo, iconPlace, badgePlace, namePlace, captionPlace: String
@@ -51,7 +52,7 @@ struct FlowDrawing: Sendable {
             (figures, placement) = Self.place(graph, edges: edges, as: .column)
         }
 
-        let nodeHues = graph.nodes.map { $0.team.flatMap { hues[$0] } ?? "grey" }
+        let nodeHues = graph.nodes.map { $0.team.flatMap { hues[$0] } ?? (hues.isEmpty ? "c1" : "grey") }
         let largest = graph.flows.compactMap(\.volume).max() ?? 0
         var highlights = graph.nodes.map { _ in "" }
         var targets = graph.nodes.map { _ in [String]() }

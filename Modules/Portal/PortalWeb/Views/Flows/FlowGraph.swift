@@ -145,20 +145,19 @@ extension FlowGraph.Kind {
         }
     }
 
-    /// The name of its symbol in the layout's sprite.
-    var icon: String {
+    var icon: Icon {
         switch self {
-        case .application: "app"
-        case .source: "source"
-        case .topic: "topic"
-        case .product: "product"
-        case .derived: "derived"
-        case .deadLetters: "dead"
-        case .table: "table"
-        case .sink: "sink"
-        case .team: "team"
-        case .domain: "domain"
-        case .more: "plus"
+        case .application: .app
+        case .source: .source
+        case .topic: .topic
+        case .product: .product
+        case .derived: .derived
+        case .deadLetters: .dead
+        case .table: .table
+        case .sink: .sink
+        case .team: .team
+        case .domain: .domain
+        case .more: .plus
         }
     }
 }

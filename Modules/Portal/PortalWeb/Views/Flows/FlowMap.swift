@@ -20,7 +20,7 @@ package struct FlowMap: PageContent {
 
     let id, title: String
     let teams: [Team]
-    let kinds: [(icon: String, label: String)]
+    let kinds: [(icon: Icon, label: String)]
     let drawings: [FlowDrawing]
     /// In place of the drawings.
     var flowTable: TableView?
@@ -37,6 +37,8 @@ package struct FlowMap: PageContent {
     package var summary: String?
     /// The choices of a switch in the header.
     package var views: [PageLink] = []
+    /// A table below the drawing, which the viewer can unfold. Its id is that of the map, followed by `-table`.
+    package var listing: TableView?
     /// In the footer.
     package var note: String?
     package var link: PageLink?
@@ -102,6 +104,7 @@ extension FlowMap {
             nodes: [topic, reader], flows: [.init(from: "t", to: "u", volume: 40, caption: "40/s", isWarning: true)])
         var map = FlowMap(graph, id: "map", title: "Data flows", teams: [Team("payments", href: .home), Team("hr")])
         map.isLive = true
+        map.listing = graph.table
         map.summary = "40 records/s"
         map.views = [PageLink("Resources", .home, isCurrent: true)]
         map.note = "Line width shows records/s"
