@@ -7,10 +7,12 @@ Its teams, topics, applications, grants, schemas and consumer groups come throug
 import argparse
 import json
 import random
+import subprocess
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from confluent_kafka import ConsumerGroupTopicPartitions, Producer, TopicPartition
@@ -154,6 +156,15 @@ def meter_tables(node: Any, topics: Sequence[str]) -> None:
         producer.produce("_portal", json.dumps(use | {"topic": topic}), f"lake-use/{topic}/production/", partition=0)
         producer.poll(0)
     assert producer.flush(60) == 0
+
+
+def stop_and_write_usage(node: Any, executables: Path, **options: int) -> None:
+    """Appends made-up reports of traffic to `__usage`. The options are those of `usage-history`."""
+    described = json.loads(node.myelin("topic", "describe", "__usage", "--output", "json").stdout)
+    node.stop()
+    subprocess.run(
+        [executables / "usage-history", "--data", node.data, "--topic-id=" + described["topics"][0]["topicId"],
+         *(f"--{name}={value}" for name, value in options.items())], check=True)
 
 
 def await_quiet(node: Any) -> float:

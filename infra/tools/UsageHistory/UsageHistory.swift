@@ -6,7 +6,7 @@ import Primitives
 import RecordBatch
 import StorageEngine
 
-/// Gives `Benchmarks/usage` a past. Clients cannot write to `__usage`, and a broker would take a month to write one.
+/// Gives the benchmarks a past. Clients cannot write to `__usage`, and a broker would take a month to write one.
 @main
 struct UsageHistory: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -20,6 +20,7 @@ struct UsageHistory: ParsableCommand {
     @Option(help: "The id of __usage.") var topicID: String
     @Option var tenants: Int
     @Option var topics: Int
+    @Option(help: "Of each tenant. They take turns with its topics.") var applications = 1
     @Option(help: "The time of the first report, in milliseconds since 1970.") var start: Int64
     @Option(help: "How many intervals.") var count: Int64
     @Option(help: "The length of an interval.") var minutes: Int64
@@ -45,7 +46,7 @@ struct UsageHistory: ParsableCommand {
                     for topic in part { advance(&partitions[broker][topic], using: &entropy) }
                     sequence += 1
                     let report = UsageReport(
-                        broker: NodeID(Int32(broker + 1)), run: UInt64(broker), sequence: sequence, time: time,
+                        broker: NodeID(Int32(broker + 1)), run: UInt64(start) + UInt64(broker), sequence: sequence, time: time,
                         topics: Array(partitions[broker][part]))
                     var builder = BatchBuilder(codec: .zstd)
                     builder.append(timestamp: time, key: SharedBytes("\(report.broker)"), value: report.encoded())
@@ -59,17 +60,20 @@ struct UsageHistory: ParsableCommand {
 
     private func firstFacts(of topic: Int, on broker: Int) -> TopicFacts {
         func tenant(_ number: Int) -> String { "team-" + String("\(10_000 + number % tenants)".dropFirst()) }
-        let (partition, reader) = (PartitionIndex(Int32(broker)), "\(tenant(topic / (topics / tenants) + 1)).reports")
+        let partition = PartitionIndex(Int32(broker))
+        let application = "service-\(topic % (topics / tenants) % applications)"
+        let reader = "\(tenant(topic / (topics / tenants) + 1)).\(application)"
         let owner = tenant(topic / (topics / tenants))
         var write = WriteFact(
             .counted, partition: partition, leaderEpoch: .zero, offsets: .zero ..< .zero,
-            shares: [WriteFact.Share("\(owner).service", Traffic())])
+            shares: [WriteFact.Share("\(owner).\(application)", Traffic())])
         (write.followers, write.partitionSeconds) = (Followers(count: 2, crossRackCount: 2), minutes * 60)
-        let generation = UInt32(truncatingIfNeeded: topic &* 2_654_435_761)
+        // Offsets count once, so a second history in the same folder needs other generations.
+        let generation = UInt32(truncatingIfNeeded: topic &* 2_654_435_761 &+ Int(start))
         return TopicFacts(
             MeteredTopic(name: "\(owner).events-\(topic)", generation: generation), writes: [write],
             reads: [ReadFact(partition: partition, principal: reader)],
-            commits: broker == 0 ? [CommitFact(group: "\(reader)-daily", principal: reader)] : [])
+            commits: broker == 0 ? [CommitFact(group: reader, principal: reader)] : [])
     }
 
     private func advance(_ facts: inout TopicFacts, using entropy: inout Entropy) {

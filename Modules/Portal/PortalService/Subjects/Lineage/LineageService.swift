@@ -80,7 +80,7 @@ package struct LineageService: SubjectService {
     ) async throws -> TopicLineage {
         let view = try await topicService.entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
-        let viewer = try await store.read { try $0.lineageViewer(account) }
+        let viewer = try await store.read { try LineageViewer(account, in: $0) }
         if !view.showsRecords { try await requireUse(of: view.topic, in: environment, by: viewer) }
         let showsConsumer: @Sendable (String) -> Bool = { viewer.seesConsumer($0, ofTopicOwnedBy: view.topic.tenant) }
         let graph = try await self.graph(
@@ -148,7 +148,7 @@ package struct LineageService: SubjectService {
         for account: Account
     ) async throws -> [SeenLink] {
         let ends = try await store.read { rows in
-            let viewer = try rows.lineageViewer(account)
+            let viewer = try LineageViewer(account, in: rows)
             return try graph.links.map { link in
                 let user = try rows.tenures.tenant(prefixing: link.edge.principal)
                 let owner = try rows.tenures.owner(ofTopic: link.edge.topic, in: environment.name)

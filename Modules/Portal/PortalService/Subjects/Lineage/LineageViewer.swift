@@ -15,6 +15,10 @@ package struct LineageViewer: Sendable {
         self.isPlatformAdmin = isPlatformAdmin
     }
 
+    init(_ account: Account, in rows: StoredRows) throws {
+        self.init(teams: try rows.tenantNames(of: account), isPlatformAdmin: account.isPlatformAdmin)
+    }
+
     /// Whether the account has a role in the team. A platform administrator has one in every team.
     package func hasRole(in team: String) -> Bool { isPlatformAdmin || teams.contains(team) }
 
@@ -35,11 +39,5 @@ package struct LineageViewer: Sendable {
     /// Whether the account sees the host of a connector between a user's team and a topic's team.
     package func seesLocation(between user: String, and owner: String) -> Bool {
         hasRole(in: user) || hasRole(in: owner)
-    }
-}
-
-extension StoredRows {
-    func lineageViewer(_ account: Account) throws -> LineageViewer {
-        LineageViewer(teams: try tenantNames(of: account), isPlatformAdmin: account.isPlatformAdmin)
     }
 }

@@ -3,7 +3,7 @@
 internal import Primitives
 internal import Tenancy
 
-/// Keeps the `CompanyCatalogue` of one environment. After its first reading, it decodes only the rows that have changed.
+/// Keeps the `CompanyCatalogue` of one environment. After its first reading, it decodes only the changed rows.
 struct CatalogueFollower: Sendable {
     private struct TopicNotes {
         var name: String

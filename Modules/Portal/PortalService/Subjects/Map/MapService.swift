@@ -55,7 +55,7 @@ package struct MapService: SubjectService {
             try await round(in: environment)
         }
         guard let round = surveyed?.value else { return nil }
-        let viewer = try await store.read { try $0.lineageViewer(account) }
+        let viewer = try await store.read { try LineageViewer(account, in: $0) }
         let graph =
             viewer.isPlatformAdmin ? round.whole : VisibleGraph(round.company, seenBy: viewer, party: account.party)
         return SeenMap(
@@ -68,7 +68,7 @@ package struct MapService: SubjectService {
         let (follower, connectors, failures) = try await store.read { rows in
             var follower = memory.follower.withLock { $0 } ?? CatalogueFollower(environment: name)
             try follower.follow(rows)
-            return (follower, try lineageService.connectors.ends(in: name, of: rows), try rows.failures(in: name))
+            return (follower, try lineageService.connectors.ends(in: name, of: rows), try failures(in: name, of: rows))
         }
         memory.follower.withLock { $0 = follower }
         let contacts = try await lineageService.contacts(with: follower.catalogue.topics, in: environment)
@@ -108,14 +108,12 @@ package struct MapService: SubjectService {
         }
         return lags
     }
-}
 
-extension StoredRows {
     /// The tables, derived topics and connectors whose teams have been told that they fail.
-    fileprivate func failures(in environment: String) throws -> Set<CompanyGraph.Failure> {
+    private func failures(in environment: String, of rows: StoredRows) throws -> Set<CompanyGraph.Failure> {
         var failures: Set<CompanyGraph.Failure> = []
-        let types = try notices.failingFlowCounts(at: now).filter { $0.value > 0 }.keys
-        for notice in try types.flatMap({ try all(Notice.self, where: "type", is: $0) }) where notice.isCondition {
+        let types = try rows.notices.failingFlowCounts(at: rows.now).filter { $0.value > 0 }.keys
+        for notice in try types.flatMap({ try rows.all(Notice.self, where: "type", is: $0) }) where notice.isCondition {
             // The key of such a notice is its kind and the id of a row, which begins with the environment.
             guard notice.key.drop(while: { $0 != "/" }).hasPrefix("/\(environment)/") else { continue }
             if let topic = notice.topic, [.tableFailing, .tableTroubled].contains(notice.type) {

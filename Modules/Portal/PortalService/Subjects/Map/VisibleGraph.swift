@@ -47,8 +47,8 @@ package struct VisibleGraph: Hashable, Sendable {
         package var nodeCount = 0
         /// The nodes that need attention.
         package var warningCount = 0
-        /// The records per second that are written to its topics, and that its applications read. Each adds up the rates
-        /// that the viewer sees, and is nil if there is none.
+        /// The records per second that are written to its topics, and that its applications read. Each adds up the
+        /// rates that the viewer sees, and is nil if there is none.
         package var writeRate, readRate: Double?
 
         fileprivate mutating func add(_ other: Sum) {
