@@ -192,12 +192,12 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
 
         enter("ann")
         shows("1-home", "Request to decide")
-        browser.click("=Request to decide")
+        browser.click("=Review request")
         shows("1-request", "marketing.offers", "Masked")
         browser.click("=Approve")
 
         enter("sara")
-        shows("2-home", "Product deprecated: tills.receipts", "What you read.*tills.receipts Deprecated.*tills.sales")
+        shows("2-home", "Product deprecated: tills.receipts", "Data flows.*tills.receipts.*deprecated")
         assert "Create topic" not in browser.text() and "0 topics" not in browser.text()
 
         browser.click("=Products")

@@ -285,8 +285,8 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
     ask(application, reader.topic("forecasts"))
     until(lambda: team.get(f"tenants/{team.name}/budget")["spent"] > 50)
     answered(team.account.call("PUT", f"tenants/{team.name}/budget", {"amount": 50}))
-    text = home_with(browser, portal, "Lag\n1,234", f"{team.name}.invoices")
-    for part in ("Budget exceeded", "Request to decide", "You asked for", "was approved", f"{orders}\t", "Cost this month"):
+    text = home_with(browser, portal, "Lag\n1,234", f"{team.name}.invoices is behind on {orders}")
+    for part in ("Budget exceeded", "Request to decide", "You asked for", "was approved", "Written to your topics", "Cost this month"):
         assert part in text
     browser.check()
     browser.screenshots("home")
@@ -297,13 +297,13 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
     assert not notices(team, "budget.exceeded")
 
     sign_in(browser, portal, portal.administrator)
-    assert browser.text("main h2") == "Clusters" and "healthy" in browser.text() and "three steps" not in browser.text()
+    assert "Partitions in sync" in browser.text(".facts") and "three steps" not in browser.text()
     browser.check()
     browser.screenshots("home-administrator")
     finance = portal.account()
     answered(portal.administrator.call("PATCH", f"accounts/{finance.email}", {"isCostViewer": True}))
     sign_in(browser, portal, finance)
-    assert browser.text("main h2") == "Costs of all teams" and "so far this month" in browser.text()
+    assert re.search(r"Cost this month\s+\d", browser.text(".facts")) and "Bytes in" not in browser.text()
     browser.check()
     browser.screenshots("home-costs")
 

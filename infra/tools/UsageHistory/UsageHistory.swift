@@ -46,7 +46,8 @@ struct UsageHistory: ParsableCommand {
                     for topic in part { advance(&partitions[broker][topic], using: &entropy) }
                     sequence += 1
                     let report = UsageReport(
-                        broker: NodeID(Int32(broker + 1)), run: UInt64(start) + UInt64(broker), sequence: sequence, time: time,
+                        broker: NodeID(Int32(broker + 1)), run: UInt64(start) + UInt64(broker), sequence: sequence,
+                        time: time,
                         topics: Array(partitions[broker][part]))
                     var builder = BatchBuilder(codec: .zstd)
                     builder.append(timestamp: time, key: SharedBytes("\(report.broker)"), value: report.encoded())

@@ -65,7 +65,7 @@ package struct MapService: SubjectService {
 
     private func round(in environment: ClusterEnvironment) async throws -> MapRound {
         let (name, now, memory) = (environment.name, clock.now, environment.surveys.mapMemory)
-        let (follower, connectors, failures) = try await store.read { rows in
+        let (follower, connectors, failing) = try await store.read { rows in
             var follower = memory.follower.withLock { $0 } ?? CatalogueFollower(environment: name)
             try follower.follow(rows)
             return (follower, try lineageService.connectors.ends(in: name, of: rows), try failures(in: name, of: rows))
@@ -86,7 +86,7 @@ package struct MapService: SubjectService {
         }
         let company = CompanyGraph(
             follower.catalogue, uses: uses, since: now.advanced(byMilliseconds: -Self.flowMilliseconds),
-            failures: failures)
+            failures: failing)
         return MapRound(
             company: company, whole: VisibleGraph(company, seenBy: LineageViewer(teams: [], isPlatformAdmin: true)),
             isLive: rates != nil, watchedSince: try await environment.usage.read { try $0.watchedTime(at: now)?.start })
