@@ -122,7 +122,7 @@ def read_as_another_team(ben: Person, ann: Person, portal: Portal) -> None:
     ben.click("form.sheet button")
 
     ann.click("=Home")
-    ann.click("=Request to decide")
+    ann.click("=Review request")
     ann.click("=Approve")
 
     ben.visit("products/shop.orders")
