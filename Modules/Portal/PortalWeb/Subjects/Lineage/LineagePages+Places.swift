@@ -45,7 +45,7 @@ extension LineagePages {
             + (all.count > nameCountMax ? " and \(all.count - nameCountMax) more" : "")
     }
 
-    /// The name in the drawing. That of an Iceberg table ends in a hyphen and a UUID, which only the list of places shows.
+    /// The name in the drawing. That of an Iceberg table ends in a hyphen and a UUID, which only the table shows.
     private static func name(of place: PlaceItem) -> String {
         let name = place.topic.dropLast(37)
         return place.kind == "table" && !name.isEmpty ? String(name) : place.topic
