@@ -289,9 +289,9 @@ def test_the_page_opens_its_facts_takes_a_goal_and_prints(company, browser):
     browser.visit("adoption")
     assert browser.text(".stages h2") == "Too early to name a stage"
     assert "Shared topics are validated" not in browser.text(".readiness") and "%" not in browser.text(".readiness")
-    widths = browser.run("[...document.querySelectorAll('.arrow [stroke-width]')].map(one => +one.getAttribute('stroke-width'))")
-    assert [round((width / widths[0]) ** 2, 1) for width in widths] == [1, 1, 0.5]
-    assert browser.run("document.querySelectorAll('.network circle').length") == 4
+    widths = browser.run("[...document.querySelectorAll('#network .across .flow > defs + use')].map(one => +one.getAttribute('stroke-width'))")
+    assert sorted(widths) == [11, 16, 16]  # three fibres for half of the largest volume, and five for all of it
+    assert browser.run("document.querySelectorAll('#network .across .node').length") == 4
     statuses = browser.run("""Promise.all([...new Set([...document.querySelectorAll('main a')].map(one => one.getAttribute('href')))]
         .map(address => fetch(address).then(answer => answer.status)))""")
     assert len(statuses) > 40 and set(statuses) == {200}

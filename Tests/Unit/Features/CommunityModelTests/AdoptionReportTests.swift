@@ -123,7 +123,7 @@ struct AdoptionReportTests {
         var retailer = try Retailer()
         retailer.flows = []
         let report = try retailer.report()
-        #expect(report.stage == .notStarted && report.network.ring.isEmpty && report[.productReads].value == nil)
+        #expect(report.stage == .notStarted && report.network.teams.isEmpty && report[.productReads].value == nil)
     }
 
     @Test("only the teams at its two ends learn who reads a topic")
@@ -160,15 +160,5 @@ struct AdoptionReportTests {
             "check posting-teams": "0 of 4", "check quick-decisions": "1 of 3",
         ]
         #expect(changed == expected)
-    }
-
-    @Test("the ring keeps a team beside its partners, and has room for 200")
-    func ring() {
-        let links: [TeamNetwork.Link] = [
-            .init(from: "a", to: "d", byteCount: 9), .init(from: "b", to: "e", byteCount: 5),
-        ]
-        #expect(TeamNetwork(links, teams: ["a", "b", "c", "d", "e"]).ring == ["d", "a", "e", "b", "c"])
-        let star = (1...300).map { TeamNetwork.Link(from: "hub", to: "team\($0)", byteCount: Int64($0)) }
-        #expect(Set(TeamNetwork(star, teams: []).ring) == Set(["hub"] + (102...300).map { "team\($0)" }))
     }
 }

@@ -116,8 +116,9 @@ struct PlacementTests {
                 let piece = Box(
                     left: min(from.x, to.x), top: min(from.y, to.y), right: max(from.x, to.x), bottom: max(from.y, to.y)
                 )
-                for (node, box) in obstacles.enumerated() where  box.overlaps(piece) {
-                    let steps = stride(from: 0, through: 1, by: 1 / (1 + piece.right - piece.left + piece.bottom - piece.top))
+                for (node, box) in obstacles.enumerated() where box.overlaps(piece) {
+                    let steps = stride(
+                        from: 0, through: 1, by: 1 / (1 + piece.right - piece.left + piece.bottom - piece.top))
                     let pixels = steps.map { Point(from.x + $0 * (to.x - from.x), from.y + $0 * (to.y - from.y)) }
                     if pixels.contains(where: box.contains) { faults.append("\(edge) runs through node \(node)") }
                 }

@@ -111,9 +111,9 @@ private struct AdoptionPage {
             [table, goals.isEmpty ? Links(unbound) : nil])
     }
 
-    private var network: Panel {
+    private var network: any PageContent {
         let links = report.network.links
-        guard !report.network.ring.isEmpty else {
+        guard !report.network.teams.isEmpty else {
             return Panel(
                 title: "Network of teams",
                 text: "Teams appear here with their first record, and are linked when one reads from another.")
@@ -124,12 +124,15 @@ private struct AdoptionPage {
                 .init(Words.size(link.byteCount)),
             ]
         }
-        let table = TableView(columns: [.text("From"), .text("Read by"), .figure("Volume")], rows: rows)
-        return Panel(
-            "Network of teams",
-            link: links.count > rows.count
-                ? PageLink("All \(Words.count(Int64(links.count), "link"))", AdoptionPath.figure(.links)) : nil,
-            [NetworkPicture(report, own: onlooker.tenants, table: table)])
+        var map = FlowMap(
+            FlowGraph(networkOf: report, own: onlooker.tenants), id: "network", title: "Network of teams",
+            moreHref: AdoptionPath.figure(.links))
+        map.note = "A line leads from a team to one that reads its topics, and its width shows the bytes"
+        map.listing = TableView(columns: [.text("From"), .text("Read by"), .figure("Volume")], rows: rows)
+        if links.count > rows.count {
+            map.link = PageLink("All \(Words.count(Int64(links.count), "link"))", AdoptionPath.figure(.links))
+        }
+        return map
     }
 
     /// The onlooker's own teams, and then those that have come furthest.

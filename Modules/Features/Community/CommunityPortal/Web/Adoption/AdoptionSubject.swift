@@ -8,9 +8,8 @@ internal import PortalWeb
 enum AdoptionSubject {
     static let definition = Subject(
         api: AdoptionAPI.self, pages: AdoptionPages.self,
-        contents: [StageLadder.self, NetworkPicture.self, ReadinessGrid.self, MonthCharts.self],
+        contents: [StageLadder.self, ReadinessGrid.self, MonthCharts.self],
         styles: [PackageResources.adoption_css],
-        scripts: [PackageResources.network_js],
         jobs: [.adoption, .adoptionSettings],
         indexedMembers: ["account", "createdAt", "endedAt", "pattern", "state"],
         after: SearchSubject.definition, menu: [MenuEntry(.adoption, after: .costs)])
