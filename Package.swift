@@ -455,7 +455,7 @@ let portal: [Target] = [
             "Subjects/Home/Templates",
             "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
             "Subjects/Patterns/Templates", "Subjects/Platform/Templates", "Subjects/Products/Templates",
-            "Subjects/Records/Templates", "Subjects/Requests/Templates", "Subjects/Retirement/Templates",
+            "Subjects/Records/Templates", "Subjects/Requests/Templates",
             "Subjects/SQL/Templates", "Subjects/Search/Templates",
             "Subjects/Schemas/Templates", "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
         ]),

@@ -16,14 +16,14 @@ extension PortalPages {
         .open(.get, .help) { request, context in
             let session = try await frame.identity.signedIn(request)
             let page = PageView(
-                PageHead(heading: "Help", intro: "Where to do what, and what the portal’s words mean."), at: .help,
+                PageHead(heading: "Help"), at: .help,
                 [
                     Stack([errands, Self.terms], as: .columns),
                     Panel(
-                        "Without the pages",
+                        "CLI and API",
                         text:
                             "The myelin tool and the API offer the same operations. Create a token in your account.",
-                        link: PageLink("The API description (OpenAPI)", .apiDescription),
+                        link: PageLink("OpenAPI description", .apiDescription),
                         [
                             Callout("AI agents connect to \(context.origin)/mcp, with the same tokens."),
                             CodeBlock("curl -H \"Authorization: Bearer $TOKEN\" \(context.origin)/api/v1/topics"),
@@ -50,7 +50,7 @@ extension PortalPages {
             ("Learn more", "Search the manual for guides, examples and the reference.", .manual),
         ]
         let rows = (first + frame.subjects.flatMap(\.errands) + later).map { [TableView.Cell($0, note: $1, href: $2)] }
-        return Panel(title: "Where to do what", table: TableView(["Task"], rows: rows))
+        return Panel(title: "Common tasks", table: TableView(["Task"], rows: rows))
     }
 
     private static var terms: Panel {
@@ -65,8 +65,8 @@ extension PortalPages {
             ("Lag", "How many records a consumer group has yet to read."),
             ("Retention", "How long a topic keeps its records."),
             ("Replicas", "How many brokers store each record."),
-            ("Webhook", "An address to which the portal posts a team’s notices."),
+            ("Webhook", "An address to which the portal posts a team’s notifications."),
         ]
-        return Panel("Words", [Properties(terms.map { ($0, TableView.Cell($1)) })])
+        return Panel("Glossary", [Properties(terms.map { ($0, TableView.Cell($1)) })])
     }
 }

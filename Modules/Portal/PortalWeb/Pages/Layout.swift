@@ -37,6 +37,8 @@ struct Layout: Sendable {
     /// The user's name; nil before sign-in.
     var person: String?
     var initials = ""
+    /// The HTML of the demo's `PersonChoice`.
+    var people: String?
     var isAccount = false
     var search = ""
     var menu: [Group] = []

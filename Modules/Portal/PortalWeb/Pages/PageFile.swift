@@ -13,7 +13,7 @@ struct PageFile: Sendable {
     static func all(of subjects: [Subject]) -> [PageFile] {
         let shared = [
             PackageResources.tokens_css, PackageResources.portal_css, PackageResources.forms_css,
-            PackageResources.parts_css, PackageResources.shell_css, PackageResources.subjects_css,
+            PackageResources.parts_css, PackageResources.shell_css,
             PackageResources.chart_css,
         ]
         let styles = Array((shared + subjects.flatMap(\.styles)).joined())

@@ -55,6 +55,9 @@ package final class PageFrame: Sendable {
             let waiting = try await service.home.overview(for: session.account).toDecide.count
             layout.person = session.account.name
             layout.initials = String(session.account.name.split(separator: " ").prefix(2).compactMap(\.first))
+            layout.people = session.demoPeople.map {
+                PersonChoice($0, csrf: session.csrfToken, current: session.account.email).html
+            }
             layout.isAccount = page.place == .account
             layout.clustersHref = session.account.isPlatformAdmin ? Place.cluster.link?.href : nil
             layout.search = page.search

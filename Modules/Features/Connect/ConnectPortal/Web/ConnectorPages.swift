@@ -87,11 +87,15 @@ struct ConnectorPages: SubjectPages {
                 .init("\(team.entries.count)"), .init("\(troubled)", isWarning: troubled > 0),
             ]
         }
-        let list = ListView(
+        var list = ListView(
             query, columns: [.text("Team"), .text("Worker"), .figure("Connectors"), .figure("Failing")], rows: rows,
             hasMore: page.next != nil, filters: [.text("search", "Team", visit.values)],
-            empty: word.isEmpty
-                ? "Connectors belong to a team. Join or create one under Teams." : "No team matches.")
+            empty: "No team matches.")
+        if word.isEmpty {
+            list.emptyState = EmptyState(
+                .connector, "Connectors belong to a team", text: Self.intro,
+                action: PageLink("Join or create a team", TenantPath.list))
+        }
         return .page(PageView(head("Connectors", visit), at: .connectors, [list]))
     }
 
@@ -102,7 +106,7 @@ struct ConnectorPages: SubjectPages {
         }
         return PageHead(
             heading: heading, buttons: [PageLink("Sinks and erasures", href(SinkPath.list, in: current))],
-            intro: Self.intro, tabs: tabs.count > 1 ? tabs : [])
+            tabs: tabs.count > 1 ? tabs : [])
     }
 
     private func list(of team: TeamConnectors, _ visit: Visit) -> PageAnswer {
@@ -116,10 +120,9 @@ struct ConnectorPages: SubjectPages {
             head.buttons.append(link("From MySQL") { ConnectorPath.capture(from: .mysql, in: $0) })
             head.mainAction = link("From PostgreSQL") { ConnectorPath.capture(from: .postgresql, in: $0) }
         }
-        let empty = team.entries.isEmpty ? "The team has no connector yet." : nil
-        let parts = Stack([
-            obstacle(of: team, visit), Panel(title: "Sources and sinks", text: empty, table: table(of: team.entries)),
-        ])
+        let invitation = EmptyState(.connector, "No connectors yet", text: Self.intro, action: head.mainAction)
+        let panel = table(of: team.entries).map { Panel(title: "Sources and sinks", table: $0) }
+        let parts = Stack([obstacle(of: team, visit), panel ?? invitation])
         return .page(PageView(head, at: .connectors, [Refreshing(id: "connectors", from: href(of: team), parts)]))
     }
 

@@ -56,15 +56,15 @@ extension AccountPages {
                 holdings.tokensTable(csrf: csrf, revokingAt: AccountPath.revokeToken), newTokenForm(csrf: csrf),
             ])
         let session = Panel(
-            "Sign-in and security",
+            "Security",
             [
-                PostButton(csrf: csrf, label: "Sign out", href: AccountPath.signOut),
                 account.passwordHash == nil ? nil : passwordAction(visit.session),
                 holdings.deletion(csrf: csrf, href: AccountPath.deleteOwnAccount),
             ])
         let head = PageHead(
-            heading: account.name, tags: account.tags, buttons: [PageLink("Notifications", NoticePath.list)],
-            intro: account.email)
+            heading: account.name, tags: account.tags, note: account.email,
+            controls: PostButton(csrf: csrf, label: "Sign out", href: AccountPath.signOut).html,
+            buttons: [PageLink("Notifications", NoticePath.list, icon: .bell)])
         let standing = Stack([teams, session], as: .columns)
         // A new token has to be in sight.
         let parts: [any PageContent] = freshToken == nil ? [standing, tokens] : [tokens, standing]

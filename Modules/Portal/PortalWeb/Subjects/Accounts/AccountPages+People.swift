@@ -51,12 +51,13 @@ extension AccountPages {
             matching: visit.values.filled("search"), from: query.start, atMost: query.count, for: visit.account)
         let rows: [[TableView.Cell]] = page.items.map {
             [
-                .init($0.name, note: $0.email, href: AccountPath.person($0.email.formEncoded), tags: $0.tags),
+                .init($0.name, href: AccountPath.person($0.email.formEncoded)), .init($0.email),
+                .init("", tags: $0.tags),
                 .init(Words.date($0.createdAt)),
             ]
         }
         let list = ListView(
-            query, columns: [.text("Person"), .figure("Since")], rows: rows,
+            query, columns: [.text("Name"), .text("Email"), .text("Roles and state"), .figure("Created")], rows: rows,
             hasMore: page.next != nil, filters: [.text("search", "Name or email", visit.values)],
             empty: "No account matches.")
         let fields = [
@@ -64,7 +65,7 @@ extension AccountPages {
         ]
         let addition = Panel(
             "Create account", text: "You get a link with which the person sets a password.",
-            [LineForm(csrf: visit.session.csrfToken, href: AccountPath.list, fields: fields, button: "Add")])
+            [LineForm(csrf: visit.session.csrfToken, href: AccountPath.list, fields: fields, button: "Create account")])
         return .page(Place.accounts.page([list, addition]))
     }
 
@@ -74,7 +75,7 @@ extension AccountPages {
         let (account, csrf) = (holdings.account, visit.session.csrfToken)
         let step = account.email.formEncoded
         let head = PageHead(
-            heading: account.name, tags: account.tags, intro: "\(account.email), since \(Words.date(account.createdAt))"
+            heading: account.name, tags: account.tags, note: "\(account.email), since \(Words.date(account.createdAt))"
         )
         let orphans = holdings.orphanedTenants
         let warning = Callout(

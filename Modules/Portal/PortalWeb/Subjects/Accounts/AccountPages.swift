@@ -61,6 +61,7 @@ struct AccountPages: SubjectPages {
         }
         var page = PageView(door.form.heading, at: .none, door)
         page.head = nil
+        page.isEdgeToEdge = true
         var response = try await frame.response(page, for: nil, status: status)
         if let cookie = visitor.cookie { response.setCookie(cookie) }
         return response

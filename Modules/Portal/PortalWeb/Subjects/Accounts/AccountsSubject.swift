@@ -8,6 +8,7 @@ enum AccountsSubject {
     static let definition = Subject(
         api: AccountAPI.self, pages: AccountPages.self,
         contents: [Door.self, PersonChoice.self, LineForm.self, SecretView.self],
+        styles: [PackageResources.accounts_css],
         jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupExpiry],
         indexedMembers: ["account", "createdAt", "expiresAt", "group", "groupsUntil", "identity"],
         searchedMembers: [Account.kind: ["name", "email"]])

@@ -48,12 +48,14 @@ struct PersonChoice: PageContent {
     let csrf: String
     /// The page to open after the sign-in.
     let next: String?
+    /// The address of the person who is signed in.
+    let current: String?
     let options: [Option]
 
-    /// - Parameter current: The address of the person who is signed in.
     init(_ people: [DemoPeople.Person], csrf: String, next: String? = nil, current: String? = nil) {
         self.csrf = csrf
         self.next = next
+        self.current = current
         options = people.map { person in
             Option(
                 email: person.email, firstName: person.firstName,

@@ -6,6 +6,10 @@ internal import Tenancy
 
 /// The tab Erasure, the list of all orders, and the page of one.
 struct ErasurePages: SubjectPages {
+    private static let columns: [TableView.Column] = [
+        .text("Order"), .text("Topic"), .text("Ordered"), .text("State"), .figure("People"),
+    ]
+
     let frame: PageFrame
 
     var routes: [PageRoute] {
@@ -23,7 +27,7 @@ struct ErasurePages: SubjectPages {
         let topic = view.topic
         guard view.role != nil else { throw TenancyRefusal.forbidden(needs: "a role in tenant '\(topic.tenant)'") }
         let orders = try await service.erasure.list(ofTopic: topic.name, in: topic.environment, for: visit.account)
-        let list = table(of: orders.items).map {
+        let list = TableView(columns: Self.columns, rows: orders.items.map(row)).map {
             Panel(title: "Orders", table: $0, link: PageLink("All erasures of your teams", ErasurePath.list))
         }
         return TopicPages(self).topicPage(.erasure, of: view, visit, Stack([list, ordering(view, visit)]))
@@ -112,14 +116,14 @@ struct ErasurePages: SubjectPages {
     @Sendable private func showErasures(_ visit: Visit) async throws -> PageAnswer {
         let list = ListQuery(visit)
         let page = try await service.erasure.list(from: list.start, atMost: list.count, for: visit.account)
-        let panel = Panel(
-            title: "Orders", text: page.items.isEmpty ? "None yet. A topic’s tab Erasure has the form." : nil,
-            table: table(of: page.items),
-            link: page.next.map { PageLink("Older", ErasurePath.list.with("from", $0)) })
-        if visit.account.handlesPrivacy { return .page(PrivacyTab.erasures.page([panel])) }
-        let head = PageHead(
-            heading: "Erasures", intro: "Your teams’ GDPR erasure orders, including those of deleted topics.")
-        return .page(PageView(head, at: .topics, [panel]))
+        var orders = ListView(
+            list, columns: Self.columns, rows: page.items.map(row), hasMore: page.next != nil, empty: "")
+        orders.emptyState = EmptyState(
+            .trash, "No erasures yet", text: "To erase a person’s records from one topic, open its Erasure page.",
+            action: PageLink("Find a topic", TopicPath.list))
+        if visit.account.handlesPrivacy { return .page(PrivacyTab.erasures.page([orders])) }
+        let head = PageHead(heading: "Erasures", note: "Of your teams’ topics, including deleted ones")
+        return .page(PageView(head, at: .topics, [orders]))
     }
 
     @Sendable private func showErasure(_ visit: Visit) async throws -> PageAnswer {
@@ -162,20 +166,16 @@ struct ErasurePages: SubjectPages {
             PageView(head, at: .topics, [Refreshing(id: "erasure", from: source, everySeconds: 2, Stack(parts))]))
     }
 
-    private func table(of orders: [ErasureItem]) -> TableView? {
-        let rows = orders.map { item -> [TableView.Cell] in
-            [
-                .init(
-                    item.id, note: item.reference.isEmpty ? nil : item.reference,
-                    href: href(ErasurePath.page(item.id), in: item.environment)),
-                .init(item.topic, tags: environmentTags(item.environment)),
-                .init(TimeText(item.orderedAt.timestamp).ago, note: "by \(item.orderedBy)"),
-                .init(item.standing, note: item.awaited.first, isWarning: item.needsAttention),
-                .init(Words.grouped(Int64(item.subjectCount))),
-            ]
-        }
-        return TableView(
-            columns: ["Order", "Topic", "Ordered", "State"].map { .text($0) } + [.figure("People")], rows: rows)
+    private func row(of item: ErasureItem) -> [TableView.Cell] {
+        [
+            .init(
+                item.id, note: item.reference.isEmpty ? nil : item.reference,
+                href: href(ErasurePath.page(item.id), in: item.environment)),
+            .init(item.topic, tags: environmentTags(item.environment)),
+            .init(TimeText(item.orderedAt.timestamp).ago, note: "by \(item.orderedBy)"),
+            .init(item.standing, note: item.awaited.first, isWarning: item.needsAttention),
+            .init(Words.grouped(Int64(item.subjectCount))),
+        ]
     }
 }
 

@@ -26,7 +26,7 @@ struct AttentionPanel {
         let shown = tones.flatMap { tone in rows.filter { $0.tone == tone } }.prefix(Self.rowCountMax)
         let calm = Attention(.check, .good, "Nothing waits for you.")
         var panel = Panel(
-            "Needs attention", link: PageLink("All notices", NoticePath.list),
+            "Needs attention", link: PageLink("All notifications", NoticePath.list),
             [AttentionList(isEmpty ? [calm] : Array(shown))])
         panel.tags = isEmpty ? [] : [Tag("\(rows.count)")]
         return panel

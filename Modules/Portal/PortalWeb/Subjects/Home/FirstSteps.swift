@@ -5,6 +5,7 @@ struct FirstSteps: PageContent {
     static let template = Template("first-steps", PackageResources.first_steps_mustache)
 
     struct Step: Sendable {
+        let icon: Icon
         let step, meaning: String
         var isDone = false
         var isNext = false
@@ -13,8 +14,7 @@ struct FirstSteps: PageContent {
         var href: PagePath
     }
 
-    /// Nil where the page's heading says it.
-    var heading: String?
+    let heading: String
     private(set) var all: [Step]
     let topicsHref = TopicPath.list
 
@@ -23,15 +23,18 @@ struct FirstSteps: PageContent {
         heading = hasTeam ? "On the way to your first record" : "Your first record, in three steps"
         all = [
             Step(
-                step: "Name your team", meaning: "Topics and applications belong to a team, not to a person.",
+                icon: .team, step: "Create a team",
+                meaning: "Topics and applications belong to a team, not to a person.",
                 isDone: hasTeam, action: "Begin", href: HomePath.start),
             Step(
-                step: "Get a topic, and a key for your application",
-                meaning: "A topic is where records of one kind go, such as orders.", isDone: hasKey && topic != nil,
+                icon: .topic, step: "Create a topic and an application",
+                meaning: "A topic holds records of one kind, such as orders. The application gets a key to write them.",
+                isDone: hasKey && topic != nil,
                 action: "Continue", href: HomePath.start),
             Step(
-                step: "Send the first record", meaning: "Paste a few lines in the language you like.",
-                action: "Show me how", href: topic.map { TopicPath.connect(to: $0) } ?? HomePath.start),
+                icon: .play, step: "Send the first record",
+                meaning: "Copy a sample for curl, Python, Java, Go or another client.",
+                action: "Show the sample", href: topic.map { TopicPath.connect(to: $0) } ?? HomePath.start),
         ]
         let next = all.firstIndex { !$0.isDone } ?? 0
         for index in all.indices {

@@ -25,18 +25,19 @@ struct HomePages: SubjectPages {
 
     private func startForm(_ visit: Visit) async throws -> FormView {
         let teams = try await service.tenants.list(of: visit.account).map(\.name)
-        var team = FormField.name("team", "Name of your team", visit.values, help: "For example payments.")
+        var team = FormField.name("team", "Team name", visit.values, help: "For example payments.")
         var costCentre = try await TenantPages(self).costCentreField(visit.values["costCentre"])
         if let first = teams.first {
             if team.value.isEmpty { team.value = first }
             team.help = "A new name, or one of yours: \(teams.prefix(5).joined(separator: ", "))."
             costCentre.help = "For a new team."
         }
-        let topic = FormField.name("topic", "Name of the topic", visit.values, help: "For example orders.")
+        let topic = FormField.name("topic", "Topic name", visit.values, help: "For example orders.")
         let application = FormField.name(
-            "application", "Name of the application", visit.values, help: "For example billing.")
+            "application", "Application name", visit.values, help: "For example billing.")
         return FormView(
-            heading: "To your first record", intro: "Three names are all it takes.", action: HomePath.start,
+            heading: "Get started", intro: "Name a team, a topic and an application. You then get a sample to run.",
+            action: HomePath.start,
             csrf: visit.session.csrfToken,
             groups: [
                 .init(
@@ -44,14 +45,14 @@ struct HomePages: SubjectPages {
                     explanation: "Topics and applications belong to it. Their names begin with its name.",
                     fields: [team, costCentre]),
                 .init(
-                    title: "What you tell others", number: 2,
+                    title: "Your topic", number: 2,
                     explanation: "A topic holds records of one kind, such as every paid order.",
                     fields: [
                         topic,
-                        .text("description", "What is in it?", visit.values, help: "Others find the topic by this."),
+                        .text("description", "Description", visit.values, help: "Others find the topic by this."),
                     ]),
                 .init(
-                    title: "The application that writes", number: 3,
+                    title: "Your application", number: 3,
                     explanation: "It gets a key of its own, and logs in with that.", fields: [application]),
             ], isLive: true, submit: "Create all three")
     }

@@ -5,7 +5,7 @@ enum HomeSubject {
     static let definition = Subject(
         pages: HomePages.self,
         contents: [FirstSteps.self, ActivityList.self],
-        styles: [PackageResources.home_css])
+        styles: [PackageResources.home_css, PackageResources.first_steps_css])
 }
 
 enum HomePath {

@@ -27,7 +27,7 @@ struct AllCosts {
 
     var tiles: Tiles {
         var facts = [
-            Fact(fact: outlook == nil ? "Sum" : "This month so far", figure: money(sum), meaning: tariff.mode.meaning)
+            Fact(fact: outlook == nil ? "Total" : "This month so far", figure: money(sum), meaning: tariff.mode.meaning)
         ]
         if let outlook {
             let budgets = outlook.forecasts.filter { $0.budget != nil }
@@ -60,12 +60,14 @@ struct AllCosts {
             let teams = UsagePath.costs.with("month", tariff.month).with("search", name(ofCentre: share.name))
             return [
                 .init(name(ofCentre: share.name), href: teams), .init(money(share.amount)),
-                .init(Words.share(share.amount, of: sum)),
+                .init(
+                    Words.share(share.amount, of: sum),
+                    drawing: MeterBar(Double(share.amount) / Double(max(1, sum))).html),
             ]
         }
         return Panel(
             title: "By cost centre",
-            table: TableView(["Cost centre", "Amount", "Share"], rows: rows, sum: ["Sum", money(sum), ""]))
+            table: TableView(["Cost centre", "Amount", "Share"], rows: rows, sum: ["Total", money(sum), ""]))
     }
 
     func teams(_ visit: Visit) -> Panel {
@@ -90,7 +92,7 @@ struct AllCosts {
         let list = ListView(
             query, columns: columns, rows: query.page(of: query.isDescending ? found.reversed() : found).map(row),
             total: found.count, filters: [.text("search", "Team or cost centre", visit.values)],
-            empty: "No team has such a name or cost centre.")
+            empty: "No team matches.")
         return Panel("By team", [list])
     }
 

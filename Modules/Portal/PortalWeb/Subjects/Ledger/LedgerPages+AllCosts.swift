@@ -14,14 +14,17 @@ extension LedgerPages {
         var outlook = month == .current ? try await service.ledger.outlook(for: visit.account) : nil
         outlook?.catchUp(with: monthly.value)
         let costs = AllCosts(monthly, outlook, try await service.tenants.costCentres())
-        var head = try await head(of: UsagePath.costs, in: month, monthly.explanation, visit)
-        head.buttons = Self.downloads("statements/\(month)")
+        var head = try await head(of: UsagePath.costs, in: month)
+        let related =
+            visit.account.isPlatformAdmin
+            ? PageLink("Idle resources", RetirementPath.idle) : PageLink("Prices", LedgerPath.prices)
+        head.buttons = [related] + Self.downloads("statements/\(month)")
         let details: [(any PageContent)?] =
             monthly.value.isEmpty
-            ? [Panel(title: "No team has used anything in this month", text: UsagePages.whoPays)]
-            : [Stack([costs.centres, costs.chart], as: outlook == nil ? .stack : .columns), costs.teams(visit)]
+            ? [EmptyState(.insights, "No team has used anything in this month", text: UsagePages.whoPays)]
+            : [Stack([costs.chart, costs.centres], as: outlook == nil ? .stack : .columns), costs.teams(visit)]
         let warnings = monthly.warnings.map { Callout($0, .warning) }
-        return .page(PageView(head, at: .costs, warnings + [costs.tiles] + details))
+        return .page(PageView(head, at: .costs, warnings + [costs.tiles] + details + [Callout(monthly.explanation)]))
     }
 
     @Sendable func showTrialBalance(_ visit: Visit) async throws -> PageAnswer {
@@ -34,19 +37,16 @@ extension LedgerPages {
             text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",
             table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Total"] + sums.map(money)))
         let warnings = monthly.warnings.map { Callout($0, .warning) }
-        let head = try await head(of: LedgerPath.trialBalance, in: monthly.tariff.month, monthly.explanation, visit)
-        return .page(PageView(head, at: .costs, warnings + [panel]))
+        let head = try await head(of: LedgerPath.trialBalance, in: monthly.tariff.month)
+        return .page(PageView(head, at: .costs, warnings + [panel, Callout(monthly.explanation)]))
     }
 
-    private func head(of tab: PagePath, in month: Month, _ intro: String, _ visit: Visit) async throws -> PageHead {
+    private func head(of tab: PagePath, in month: Month) async throws -> PageHead {
         let first = try await service.ledger.priceBook().books.firstMonth
-        var links = [month.advanced(by: -1), month.advanced(by: 1)]
-            .filter { first <= $0 && $0 <= .current }
-            .map { PageLink(Words.month($0), tab.with("month", $0)) }
-        if visit.account.isPlatformAdmin { links.append(PageLink("Idle resources", RetirementPath.idle)) }
-        return PageHead(
-            heading: "Costs of all teams, \(Words.month(month))", intro: intro,
-            below: Links(links + [PageLink("Prices", LedgerPath.prices)]).html, tabs: Self.tabs(at: tab, in: month))
+        let months = (-1...1).map { month.advanced(by: $0) }
+            .filter { $0 == month || first <= $0 && $0 <= .current }
+            .map { PageLink(Words.month($0), tab.with("month", $0), isCurrent: $0 == month) }
+        return PageHead(heading: "Costs", choice: Switch("Month", months), tabs: Self.tabs(at: tab, in: month))
     }
 
     private static func tabs(at current: PagePath, in month: Month) -> [PageLink] {

@@ -36,8 +36,8 @@ extension LedgerPages {
         let month = max(version.month, version.month == book.current.month ? .current : books.firstOpenMonth)
         let plans = version.plans.map { plan in
             var panel = plan.panel(in: books.currency)
-            let edit = PageLink("Edit plan \(plan.name)", LedgerPath.plan.with("plan", plan.name).with("month", month))
-            panel.inside = [Links([edit]).html]
+            panel.link = PageLink(
+                "Edit plan \(plan.name)", LedgerPath.plan.with("plan", plan.name).with("month", month))
             if version.plans.count > 1 {
                 let removal = ActionView(
                     csrf: csrf, does: "Delete plan \(plan.name)",
@@ -62,14 +62,15 @@ extension LedgerPages {
                 fact: "First open month", figure: Words.month(books.firstOpenMonth),
                 meaning: "earlier ones never change"),
         ])
-        let links =
-            book.links(to: LedgerPath.priceBook, at: version) + [PageLink("Currency and chargeback", LedgerPath.books)]
+        let head = PageHead(
+            heading: "Prices", buttons: [PageLink("Currency and chargeback", LedgerPath.books)],
+            mainAction: PageLink("Create plan", LedgerPath.plan.with("month", month), icon: .plus))
         let parts: [(any PageContent)?] = [
-            tiles, Links(links), Callout(book.explanation(of: version)),
-            Stack(plans, as: plans.count > 1 ? .columns : .stack),
+            tiles, Links(book.links(to: LedgerPath.priceBook, at: version)),
+            Stack(plans, as: plans.count > 1 ? .columns : .stack), Callout(book.explanation(of: version)),
             version.month >= books.firstOpenMonth ? removal : nil,
         ]
-        return .page(Place.prices.page(action: PageLink("Create plan", LedgerPath.plan.with("month", month)), parts))
+        return .page(PageView(head, at: .prices, parts))
     }
 
     private func editableBook(_ visit: Visit) async throws -> PriceBook {

@@ -64,7 +64,7 @@ struct LedgerPages: SubjectPages {
     /// The API serves the files, and accepts the browser's session.
     static func downloads(_ path: String) -> [PageLink] {
         [("Download CSV", "csv"), ("Download FOCUS", "focus")].map {
-            PageLink($0, PagePath(APIServer.root, path).with("format", $1))
+            PageLink($0, PagePath(APIServer.root, path).with("format", $1), icon: .download)
         }
     }
 }

@@ -28,12 +28,11 @@ struct NoticePages: SubjectPages {
         let urgent = NoticeList(notices.filter(\.wantsAttention), features: service.featureRules)
         let news = NoticeList(notices.filter { !$0.wantsAttention }, features: service.featureRules)
         let lists = Stack([
-            Panel("Needs you", text: urgent == nil ? "Nothing waits for you." : nil, [urgent]),
-            Panel("Lately", text: news == nil ? "There is no news of the last two weeks." : nil, [news]),
+            Panel("Needs attention", text: urgent == nil ? "Nothing needs your attention." : nil, [urgent]),
+            Panel("Recent activity", text: news == nil ? "Nothing has happened in the last two weeks." : nil, [news]),
         ])
         let ways = Stack([try await mailPanel(visit), try await webhookLinks(visit)])
-        let head = PageHead(
-            heading: "Notices", intro: "What you and your teams should know. A notice goes when its cause has ended.")
+        let head = PageHead(heading: "Notifications", note: "Each disappears when its cause has ended")
         return .page(PageView(head, at: .home, [Stack([lists, ways], as: .two)]))
     }
 
@@ -43,11 +42,11 @@ struct NoticePages: SubjectPages {
         guard status.hasServer else {
             return Panel(
                 title: "Email",
-                text: "This portal sends no mail. A platform administrator can set myelin.portal.mail.server.")
+                text: "This portal sends no email. A platform administrator can set myelin.portal.mail.server.")
         }
         guard status.isProved else {
             return Panel(
-                "Email", text: "Notices are mailed to \(mailbox.id) once you have confirmed the address.",
+                "Email", text: "Notifications go to \(mailbox.id) once you have verified the address.",
                 [PostButton(csrf: csrf, label: "Verify email address", href: AccountPath.proofMail)])
         }
         let facts = Properties([

@@ -7,7 +7,6 @@ enum NoticesSubject {
     static let definition = Subject(
         api: NoticeAPI.self, pages: NoticePages.self,
         contents: [NoticeList.self, ButtonRow.self],
-        styles: [PackageResources.notices_css],
         jobs: [.noticeDistribution, .noticeExpiry, .requestNotices, .mail],
         indexedMembers: ["account", "audience", "expiresAt", "key", "nextAttemptAt", "state", "type"])
 }

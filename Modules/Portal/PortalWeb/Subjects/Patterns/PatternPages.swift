@@ -47,9 +47,8 @@ struct PatternPages: SubjectPages {
     @Sendable private func showPatterns(_ visit: Visit) async throws -> PageAnswer {
         let head = PageHead(
             heading: "Patterns",
-            buttons: visit.account.isPlatformAdmin ? [PageLink("Create pattern", PatternPath.new)] : [],
-            intro: "Project templates. Each creates topics, schemas and a key for your team, and gives you a small "
-                + "project that runs as it is: on an existing topic or product, or on made-up records.")
+            note: "Templates that create topics, schemas, a key and a project that is ready to run",
+            mainAction: visit.account.isPlatformAdmin ? PageLink("Create pattern", PatternPath.new, icon: .plus) : nil)
         let cards = PatternCards(cards: try await service.patterns.list().map(PatternCards.Card.init))
         return .page(PageView(head, at: .patterns, [cards]))
     }

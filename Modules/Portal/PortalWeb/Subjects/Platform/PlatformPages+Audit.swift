@@ -20,8 +20,10 @@ extension PlatformPages {
             }
         }
         guard let page else {
-            let advice = Callout(
-                "This cluster keeps no audit log. Start its brokers with myelin.audit.enable=true.", .warning)
+            let advice = EmptyState(
+                .governance, "This cluster keeps no audit log",
+                text: "Start its brokers with myelin.audit.enable=true.",
+                action: PagePath.manual(mentionedIn: "docs/guides/audit.md").map { PageLink("Open the guide", $0) })
             return .page(try auditPage(visit, [advice]))
         }
         // A new search begins with the newest record.

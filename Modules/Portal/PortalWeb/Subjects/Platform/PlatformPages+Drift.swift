@@ -15,15 +15,18 @@ extension PlatformPages {
                 return nil
             }
             let (query, rows) = (ListQuery(visit), drift.value.flatMap { $0.rows(visit) })
-            return ListView(
+            var list = ListView(
                 query, columns: [.text("Application"), .text("Difference"), .text("Rule")], rows: query.page(of: rows),
-                total: rows.count, empty: "Every application has exactly the ACLs that it should have.")
+                total: rows.count, empty: "")
+            list.emptyState = EmptyState(
+                .check, "No drift", text: "Every application has exactly the ACLs that it should have.")
+            return list
         }
-        let intro = Callout(
+        let remark = Callout(
             "The portal derives each application’s ACLs from its team and its grants, and repairs drift within "
                 + "seconds. ACLs that operators have added stay."
         )
-        return .page(Place.accessRules.page([try environmentChoice(visit), intro, list]))
+        return .page(Place.accessRules.page([try environmentChoice(visit), list, remark]))
     }
 
     @Sendable private func repairRules(_ visit: Visit) async throws -> PageAnswer {

@@ -26,18 +26,22 @@ extension PlatformPages {
                 .init(policy.lines.joined(separator: ", "), isCode: true),
             ]
         }
-        let list = ListView(
+        let creation = PageLink("Create policy", PlatformPath.newPolicy.inEnvironment(of: visit), icon: .plus)
+        var list = ListView(
             query, columns: [.text("Policy"), .text("Topics"), .text("Rules")], rows: rows, total: policies.count,
-            empty: "There is no policy yet, so a topic may have any name and settings.")
-        let intro = Callout(
-            "The controllers check policies whenever a topic is made or changed, also by a client.",
-            link: PageLink(
-                "Show violations", PlatformPath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")))
-        let personal = Callout(
-            "The portal can also demand a residency of the topics that are classified as personal data.",
-            link: PageLink("Residency of personal data", ResidencyPath.personalData))
-        let action = PageLink("Create policy", PlatformPath.newPolicy.inEnvironment(of: visit))
-        return .page(Place.policies.page(action: action, [try environmentChoice(visit), intro, list, personal]))
+            empty: "")
+        list.emptyState = EmptyState(
+            .governance, "No policies yet", text: "Without a policy, a topic may have any name and settings.",
+            action: creation)
+        let violations = PlatformPath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")
+        let head = PageHead(
+            heading: "Policies",
+            buttons: [
+                PageLink("Show violations", violations),
+                PageLink("Residency of personal data", ResidencyPath.personalData),
+            ], mainAction: creation)
+        let remark = Callout("The controllers check policies whenever a topic is created or changed, also by a client.")
+        return .page(PageView(head, at: .policies, [try environmentChoice(visit), list, remark]))
     }
 
     /// - Parameter name: nil for a new policy.

@@ -19,7 +19,7 @@ extension PlatformPages {
         let (teams, total) = try await service.platform.allTenants(
             containing: visit.values["team"], from: query.start, atMost: query.count, for: visit.account)
         let rows = teams.map { team, admins -> [Cell] in
-            let slowed = team.slowedTo.map { "slowed to \(Words.size($0))/s by its budget" }
+            let slowed = team.slowedTo.map { "throttled to \(Words.size($0))/s by its budget" }
             return [
                 Cell(
                     team.name, note: team.costCentre.isEmpty ? nil : team.costCentre, href: TenantPath.page(team.name)),
@@ -31,10 +31,10 @@ extension PlatformPages {
         let list = ListView(
             query, columns: [.text("Team"), .text("Administrators"), .text("Quota"), .figure("Action")], rows: rows,
             total: total, filters: [.text("team", "Name", visit.values)], empty: "No team matches.")
+        let head = PageHead(heading: "Quotas", buttons: [PageLink("Edit default quota", PlatformPath.defaultQuota)])
         let standard = Callout(
-            "New teams begin with this quota: \(QuotaLimit.words(try await service.tenants.defaultQuota())).",
-            link: PageLink("Edit default quota", PlatformPath.defaultQuota))
-        return .page(Place.quotas.page([standard, list]))
+            "New teams begin with this quota: \(QuotaLimit.words(try await service.tenants.defaultQuota())).")
+        return .page(PageView(head, at: .quotas, [list, standard]))
     }
 
     @Sendable private func showQuota(_ visit: Visit) async throws -> PageAnswer {

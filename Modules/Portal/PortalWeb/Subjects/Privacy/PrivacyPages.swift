@@ -36,15 +36,15 @@ struct PrivacyPages: SubjectPages {
                 .init(item.foundCount.map { "\($0) of \(item.subjectCount)" } ?? "– of \(item.subjectCount)"),
             ]
         }
-        let panel = Panel(
-            title: "Privacy requests",
-            text: rows.isEmpty
-                ? "None yet. A request finds, exports or erases people in all topics at once (GDPR)." : nil,
-            table: TableView(
-                columns: ["Request", "Created", "Due", "State"].map { .text($0) } + [.figure("People found")],
-                rows: rows))
-        let pager = Pager(PrivacyPath.list, start: list.start, count: list.count, hasMore: page.next != nil)
-        return .page(PrivacyTab.requests.page(action: PageLink("Create request", PrivacyPath.new), [panel, pager]))
+        let creation = PageLink("Create request", PrivacyPath.new, icon: .plus)
+        var requests = ListView(
+            list, columns: ["Request", "Created", "Due", "State"].map { .text($0) } + [.figure("People found")],
+            rows: rows, hasMore: page.next != nil, empty: "")
+        requests.emptyState = EmptyState(
+            .lock, "No privacy requests yet",
+            text: "A request finds, exports or erases a person’s records in all topics at once (GDPR).",
+            action: creation)
+        return .page(PrivacyTab.requests.page(action: creation, [requests]))
     }
 
     private func form(_ visit: Visit) throws -> FormView {

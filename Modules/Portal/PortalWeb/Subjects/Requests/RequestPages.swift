@@ -4,24 +4,6 @@ internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
-/// A request in a list.
-struct RequestRow: Sendable {
-    let href: PagePath
-    let sentence, who: String
-    let at: TimeText
-    let state: String
-    /// The colour of the state.
-    let tone: String
-}
-
-extension RequestRow {
-    init(_ request: ApprovalRequest) {
-        (href, sentence, who) = (RequestPath.page(request.id), request.sentence, request.author)
-        at = TimeText(request.createdAt)
-        (state, tone) = (request.state.word, request.state.tone)
-    }
-}
-
 extension ApprovalRequest {
     var sentence: String {
         switch subject {
@@ -36,17 +18,9 @@ extension ApprovalRequest {
 }
 
 extension ApprovalRequest.State {
-    fileprivate var word: String { self == .open ? "waits" : self == .revoked ? "ended" : rawValue }
-    fileprivate var tone: String { self == .open ? "warn" : self == .approved ? "" : "off" }
-}
-
-struct RequestsView: PageContent {
-    static let template = Template("requests", PackageResources.requests_mustache)
-
-    var toDecide: [RequestRow] = []
-    var others: [RequestRow] = []
-    var newerHref, olderHref: PagePath?
-    let topicsHref = TopicPath.list
+    fileprivate var tag: Tag {
+        self == .open ? Tag("pending", .warning) : Tag(rawValue, self == .approved ? .good : .neutral)
+    }
 }
 
 struct RequestPage: PageContent {
@@ -63,7 +37,7 @@ struct RequestPage: PageContent {
         let fields: [FormField]
     }
 
-    let csrf, sentence, who, state, tone: String
+    let csrf, who: String
     let at: TimeText
     var lines: [Line]
     /// What the decider should know about the topic.
@@ -118,21 +92,36 @@ struct RequestPages: SubjectPages {
     }
 
     @Sendable private func showRequests(_ visit: Visit) async throws -> PageAnswer {
-        let list = ListQuery(visit)
-        let page = try await service.requests.requestsToShow(from: list.start, atMost: list.count, for: visit.account)
-        let view = RequestsView(
-            toDecide: try await service.home.overview(for: visit.account).toDecide.map { RequestRow($0) },
-            others: page.items.filter { !$0.isMine }.map { RequestRow($0.request) },
-            newerHref: list.start == 0 ? nil : RequestPath.list.with("from", max(0, list.start - list.count)),
-            olderHref: page.next.map { RequestPath.list.with("from", $0) })
-        return .page(PageView("Requests", at: .requests, view))
+        let query = ListQuery(visit)
+        let page = try await service.requests.requestsToShow(from: query.start, atMost: query.count, for: visit.account)
+        let toDecide = try await service.home.overview(for: visit.account).toDecide.map { request in
+            Attention(
+                .key, .warning, request.sentence,
+                cause: "\(request.author), \(TimeText(request.createdAt).ago): “\(request.purpose.prefix(200))”",
+                action: PageLink("Review request", RequestPath.page(request.id)))
+        }
+        var waiting = Panel("Waiting for your decision", [AttentionList(toDecide)])
+        waiting.tags = [Tag("\(toDecide.count)")]
+        let rows = page.items.map(\.request).map { request -> [TableView.Cell] in
+            [
+                .init(request.sentence, href: RequestPath.page(request.id)), .init("", tags: [request.state.tag]),
+                .init(request.author), .init(TimeText(request.createdAt).ago),
+            ]
+        }
+        var list = ListView(
+            query, columns: [.text("Request"), .text("State"), .text("Requested by"), .figure("Created")], rows: rows,
+            hasMore: page.next != nil, empty: "")
+        list.emptyState = EmptyState(
+            .key, "No requests yet",
+            text: "To read a topic of another team, request access on its page. Its owner decides here.",
+            action: PageLink("Find a topic", TopicPath.list))
+        return .page(Place.requests.page([toDecide.isEmpty ? nil : waiting, list]))
     }
 
     @Sendable private func showRequest(_ visit: Visit) async throws -> PageAnswer {
         let (request, isMine) = try await service.requests.request(try visit.part("request"), for: visit.account)
         var view = RequestPage(
-            csrf: visit.session.csrfToken, sentence: request.sentence, who: request.author,
-            state: request.state.word, tone: request.state.tone, at: TimeText(request.createdAt),
+            csrf: visit.session.csrfToken, who: request.author, at: TimeText(request.createdAt),
             lines: lines(of: request))
         let review = try await service.grants.review(of: request, for: visit.account)
         if let line = request.access.flatMap({ review?.line(for: $0) }) { view.lines.insert(line, at: 1) }
@@ -208,8 +197,7 @@ struct RequestPages: SubjectPages {
                 view.actions[index].fields.append(wait)
             }
         }
-        let state = Tag(request.state.word, request.state == .open ? .warning : .neutral)
-        return .page(PageView(PageHead(heading: request.sentence, tags: [state]), at: .requests, [view]))
+        return .page(PageView(PageHead(heading: request.sentence, tags: [request.state.tag]), at: .requests, [view]))
     }
 
     private func lines(of request: ApprovalRequest) -> [RequestPage.Line] {

@@ -7,8 +7,7 @@ internal import Tenancy
 enum RequestsSubject {
     static let definition = Subject(
         api: RequestAPI.self, pages: RequestPages.self,
-        contents: [RequestsView.self, RequestPage.self],
-        templates: [Template("request-row", PackageResources.request_row_mustache)],
+        contents: [RequestPage.self],
         jobs: [.accessExpiry, .requestMigration],
         provisionedRows: [TopicAccess.self],
         indexedMembers: [

@@ -11,25 +11,6 @@ struct RetirementBanner: Sendable {
     var choices: [PostButton] = []
 }
 
-struct IdleView: PageContent {
-    static let template = Template("idle", PackageResources.idle_mustache)
-
-    struct Item: Sendable {
-        let name, about: String
-        var itemHref: PagePath?
-        var command: String?
-        var choice: PostButton?
-        var purge: ActionView?
-    }
-
-    let heading, period, steps: String
-    let links: [PageLink]
-    let idle: [Item]
-    let omittedCount: Int?
-    let retirements: [Item]
-    var warnings: [String] = []
-}
-
 /// Things that no client uses, and the retirement of topics.
 struct RetirementPages: SubjectPages {
     let frame: PageFrame
@@ -102,62 +83,80 @@ struct RetirementPages: SubjectPages {
                 subject: topic)
         }
 
-        var idle: [IdleView.Item] = []
-        var warnings: [String] = []
+        var idle: [[TableView.Cell]] = []
+        var warnings: [Callout] = []
         for environment in service.environments {
             let place = environment.name
             guard environment.health.answers else {
-                warnings.append("The cluster \(place) does not answer, so its idle resources are missing.")
+                warnings.append(
+                    Callout("The cluster \(place) does not answer, so its idle resources are missing.", .warning))
                 continue
             }
             let things = try await service.retirement.idleThings(
                 of: team, in: place, forSeconds: dayCount * 86_400, for: account)
-            for thing in things where thing.step == nil {
-                var item = IdleView.Item(
-                    name: thing.name, about: thing.about(in: tags(in: place)), command: thing.command)
-                switch thing.kind {
-                case .topic:
-                    item.itemHref = href(TopicPath.page(thing.name), in: place)
-                    item.choice = button("Retire", RetirementPath.retire, thing.name, of: thing.tenant, in: place)
-                case .application:
-                    (item.itemHref, item.command) = (href(ApplicationPath.page(thing.name), in: place), nil)
-                case .group: item.itemHref = href(GroupPath.page(thing.name), in: place)
-                case .subject: break
-                }
-                idle.append(item)
+            idle += things.filter { $0.step == nil }.map { thing in
+                let retire = button("Retire", RetirementPath.retire, thing.name, of: thing.tenant, in: place)
+                return row(of: thing, in: place, retire: retire)
             }
         }
-        let retirements = try await service.retirement.list(of: team, for: account).prefix(TableView.rowCountMax).map {
-            var item = IdleView.Item(name: $0.topic, about: $0.summary)
-            if $0.step == .deleted {
-                item.choice = button("Restore", RetirementPath.restore, $0.topic, of: $0.tenant, in: $0.environment)
-            } else {
-                item.itemHref = href(TopicPath.page($0.topic), in: $0.environment)
-            }
-            if [.deleted, .restored].contains($0.step), account.isPlatformAdmin || administered.contains($0.tenant) {
-                item.purge = purge(of: $0, visit)
-            }
-            return item
+        let retirements = try await service.retirement.list(of: team, for: account).prefix(TableView.rowCountMax)
+        let steps = retirements.map { retirement -> [TableView.Cell] in
+            let (topic, place) = (retirement.topic, retirement.environment)
+            let isDeleted = retirement.step == .deleted
+            let restore = button("Restore", RetirementPath.restore, topic, of: retirement.tenant, in: place)
+            return [
+                .init(topic, href: isDeleted ? nil : href(TopicPath.page(topic), in: place)), .init(retirement.summary),
+                .init("", button: isDeleted ? restore : nil),
+            ]
         }
-        let path = team.map(RetirementPath.idle(of:)) ?? RetirementPath.idle
-        let view = IdleView(
+        let purges = retirements.filter {
+            [.deleted, .restored].contains($0.step) && (account.isPlatformAdmin || administered.contains($0.tenant))
+        }
+        let retiring = Panel(
+            title: "Retirements", text: Self.retirementSteps,
+            table: TableView(columns: [.text("Topic"), .text("State"), .figure("Action")], rows: steps),
+            inside: purges.map { purge(of: $0, visit).html })
+
+        let query = ListQuery(visit)
+        var list = ListView(
+            query, columns: [.text("Resource"), .text("Kind"), .text("Team"), .figure("Idle for"), .figure("Action")],
+            rows: query.page(of: idle), total: idle.count, empty: "")
+        list.emptyState = EmptyState(
+            .clock, "Nothing has been idle for \(Words.count(dayCount, "day"))",
+            text: "An unused topic still costs money, and an unused key can still be stolen. Both appear here.")
+        let periods = [1, 7, 30, 90].map {
+            PageLink(Words.count($0, "day"), visit.path.with("days", $0), isCurrent: $0 == dayCount)
+        }
+        let head = PageHead(
             heading: "Idle resources of \(team ?? (account.isPlatformAdmin ? "all teams" : "your teams"))",
-            period: Words.count(dayCount, "day"), steps: Self.retirementSteps,
-            links: [1, 7, 30, 90].map {
-                PageLink(Words.count($0, "day"), path.with("days", $0), isCurrent: $0 == dayCount)
-            },
-            idle: Array(idle.prefix(TableView.rowCountMax)),
-            omittedCount: idle.count > TableView.rowCountMax ? idle.count - TableView.rowCountMax : nil,
-            retirements: retirements, warnings: warnings)
-        return .page(PageView(view.heading, at: .topics, view))
+            choice: Switch("Idle for at least", periods))
+        return .page(PageView(head, at: .topics, warnings + [list, retiring]))
+    }
+
+    private func row(of thing: IdleThing, in environment: String, retire: PostButton?) -> [TableView.Cell] {
+        let command = TableView.Cell(thing.command ?? "", isCode: true)
+        let (kind, page, action): (String, PagePath?, TableView.Cell) =
+            switch thing.kind {
+            case .topic: ("Topic", TopicPath.page(thing.name), retire.map { .init("", button: $0) } ?? command)
+            case .group: ("Consumer group", GroupPath.page(thing.name), command)
+            case .application: ("Application", ApplicationPath.page(thing.name), .init(""))
+            case .subject: ("Schema subject", nil, command)
+            }
+        return [
+            .init(
+                thing.name, note: thing.evidence, href: page.map { href($0, in: environment) },
+                tags: environmentTags(environment)),
+            .init(kind), .init(thing.tenant.isEmpty ? "no owner" : thing.tenant),
+            .init(Words.duration(milliseconds: thing.idleSeconds * 1_000)), action,
+        ]
     }
 
     private func purge(of retirement: Retirement, _ visit: Visit) -> ActionView {
         var confirmation = FormField.confirmation(of: retirement.topic)
         confirmation.idPrefix = "archive-\(retirement.id)-"
         return ActionView(
-            csrf: visit.session.csrfToken, does: "Delete the archive now",
-            consequence: "The topic’s latest archive is deleted permanently.", button: "Delete the archive",
+            csrf: visit.session.csrfToken, does: "Delete the archive of \(retirement.topic)",
+            consequence: "The topic’s latest archive is deleted permanently.", button: "Delete archive",
             href: href(RetirementPath.purge(retirement.topic), in: retirement.environment), isDanger: true,
             fields: [confirmation])
     }
@@ -212,20 +211,5 @@ struct RetirementPages: SubjectPages {
                 button(next, RetirementPath.advance, style: retirement.step == .hidden ? "danger" : "plain"))
         }
         return banner
-    }
-}
-
-extension IdleThing {
-    fileprivate func about(in environment: [String]) -> String {
-        let noun =
-            switch kind {
-            case .topic: "Topic"
-            case .group: "Consumer group"
-            case .application: "Application"
-            case .subject: "Schema subject"
-            }
-        let owner = tenant.isEmpty ? "without an owner" : "of \(tenant)"
-        return "\(noun) \(owner)\(environment.map { " in \($0)" }.joined()), "
-            + "unused for \(Words.duration(milliseconds: idleSeconds * 1_000)). \(evidence)"
     }
 }

@@ -6,8 +6,6 @@ internal import PortalService
 enum RetirementSubject {
     static let definition = Subject(
         api: RetirementAPI.self, pages: RetirementPages.self,
-        contents: [IdleView.self],
-        templates: [Template("idle-item", PackageResources.idle_item_mustache)],
         jobs: [.retirementWatch, .retirementSteps, .archiving],
         indexedMembers: ["state", "tenant", "topic"])
 }

@@ -7,6 +7,7 @@ package struct PostList: PageContent {
     package static let template = Template("post-list", PackageResources.post_list_mustache)
 
     package struct Item: Sendable {
+        let icon: Icon
         let title: String
         let href: PagePath
         let tags: [Tag]
@@ -15,7 +16,10 @@ package struct PostList: PageContent {
         let details: [String]
         let at: TimeText?
 
-        package init(title: String, href: PagePath, tags: [Tag], excerpt: String?, details: [String], at: TimeText?) {
+        package init(
+            _ icon: Icon, title: String, href: PagePath, tags: [Tag], excerpt: String?, details: [String], at: TimeText?
+        ) {
+            self.icon = icon
             self.title = title
             self.href = href
             self.tags = tags
@@ -38,7 +42,7 @@ package struct PostList: PageContent {
         PostList(
             items: [
                 Item(
-                    title: "Which currency are the amounts in?", href: PagePath("posts", "fJ2bx7KqWe"),
+                    .community, title: "Which currency are the amounts in?", href: PagePath("posts", "fJ2bx7KqWe"),
                     tags: [Tag("answered", .good)],
                     excerpt: "The schema does not say.", details: ["Ann Lee", "2 replies"],
                     at: TimeText(Timestamp(0), now: Timestamp(600_000)))

@@ -35,21 +35,34 @@ struct SearchPages: SubjectPages {
     private func item(_ hit: SearchHit) -> PostList.Item {
         let details = [Words.capitalized(hit.kind.noun), hit.label].compactMap(\.self)
         return PostList.Item(
-            title: hit.title, href: PagePath(of: hit, defaultEnvironment: service.environments[0].name), tags: [],
+            hit.kind.icon, title: hit.title, href: PagePath(of: hit, defaultEnvironment: service.environments[0].name),
+            tags: [],
             excerpt: hit.text.isEmpty ? nil : hit.excerpt, details: details + (hit.environment.map(tags(in:)) ?? []),
             at: nil)
     }
 
-    private func advice(after text: String, _ visit: Visit) async throws -> Panel {
+    private func advice(after text: String, _ visit: Visit) async throws -> EmptyState {
         let scope = "The search finds products, topics, their fields, use cases, your applications, patterns and posts."
-        guard !text.isEmpty else { return Panel(title: "Type a few words into the field above", text: scope) }
-        return Panel(
-            title: "Nothing was found",
-            text: "\(scope) A hit has to have every word, so try fewer, or only their beginnings.",
-            link: try await frame.additions(to: .emptySearch(text), visit).buttons.first)
+        guard !text.isEmpty else { return EmptyState(.search, "Type a few words into the search field", text: scope) }
+        return EmptyState(
+            .search, "No results",
+            text: "\(scope) A result must contain every word, so try fewer words.",
+            action: try await frame.additions(to: .emptySearch(text), visit).buttons.first)
     }
 }
 
 extension SearchHit.Kind {
     fileprivate var noun: String { self == .useCase ? "use case" : rawValue }
+
+    fileprivate var icon: Icon {
+        switch self {
+        case .product: .product
+        case .topic: .topic
+        case .field: .schema
+        case .application: .app
+        case .useCase: .insights
+        case .post: .community
+        case .pattern, .page: .docs
+        }
+    }
 }

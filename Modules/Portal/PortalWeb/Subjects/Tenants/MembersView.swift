@@ -14,7 +14,7 @@ struct MembersView: PageContent {
         /// Empty if the account may not change the role.
         var roles: [FormField.Option] = []
         /// The label of the button beside `roles`.
-        var change = "Change"
+        var change = "Save"
         var buttons: [PostButton] = []
     }
 

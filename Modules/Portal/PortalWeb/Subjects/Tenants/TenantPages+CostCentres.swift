@@ -54,7 +54,7 @@ extension TenantPages {
             "Create or rename a cost centre",
             text: "Once the list has an open cost centre, teams choose from it. They keep what they have named before.",
             [LineForm(csrf: csrf, href: TenantPath.costCentres, fields: fields, button: "Save")])
-        return .page(Place.costCentres.page([addition, list]))
+        return .page(Place.costCentres.page([list, addition]))
     }
 }
 

@@ -42,10 +42,8 @@ struct TenantPages: SubjectPages {
         let mine = Panel(
             "Your teams", TableView(columns: [.text("Team"), .text("Your role")], rows: own),
             empty: "You are in no team yet. Create one, or open your colleagues’ team below and ask to join it.")
-        let head = PageHead(
-            heading: "Teams", mainAction: PageLink("Create team", TenantPath.new),
-            intro: "A team owns topics and applications, whose names begin with its own.")
-        let all = Panel("All teams", [try await teamList(visit)])
+        let head = PageHead(heading: "Teams", mainAction: PageLink("Create team", TenantPath.new, icon: .plus))
+        let all = try await teamList(visit)
         let showsMine = !own.isEmpty || !visit.account.isPlatformAdmin
         return .page(PageView(head, at: .teams, [showsMine ? mine : nil, all, try await deletedTeams(visit)]))
     }
@@ -56,14 +54,21 @@ struct TenantPages: SubjectPages {
             matching: visit.values.filled("search"), from: query.start, atMost: query.count, for: visit.account)
         let rows: [[TableView.Cell]] = page.items.map { team in
             [
-                .init(team.name, note: team.contact.isEmpty ? nil : team.contact, href: TenantPath.page(team.name)),
+                .init(team.name, href: TenantPath.page(team.name)), .init(team.contact),
                 team.administratorsCell, .init(team.costCentre ?? ""),
             ]
         }
         let costs: [TableView.Column] = visit.account.seesAllCosts ? [.text("Cost centre")] : []
-        return ListView(
-            query, columns: [.text("Team"), .text("Administrators")] + costs, rows: rows, hasMore: page.next != nil,
+        var list = ListView(
+            query, columns: [.text("Team"), .text("Contact"), .text("Administrators")] + costs, rows: rows,
+            hasMore: page.next != nil,
             filters: [.text("search", "Name or contact", visit.values)], empty: "No team matches.")
+        if visit.values.filled("search") == nil {
+            list.emptyState = EmptyState(
+                .team, "No teams yet", text: "A team owns topics and applications, whose names begin with its own.",
+                action: PageLink("Create team", TenantPath.new, icon: .plus))
+        }
+        return list
     }
 
     private func deletedTeams(_ visit: Visit) async throws -> Panel? {

@@ -17,7 +17,7 @@ struct UsagePages: SubjectPages {
             .get(UsagePath.costs) {
                 try await $0.account.seesAllCosts ? LedgerPages(self).showAllCosts($0) : showOwnTeams($0)
             },
-            .get(UsagePath.costs(of: ":team"), showCosts),
+            .get(UsagePath.costs(of: ":team")) { try await showCosts(of: $0.part("team"), $0) },
             .get(UsagePath.budget(of: ":team"), showBudgetForm),
             .post(UsagePath.budget(of: ":team"), setBudget),
         ]
@@ -25,7 +25,7 @@ struct UsagePages: SubjectPages {
 
     private func showOwnTeams(_ visit: Visit) async throws -> PageAnswer {
         let teams = try await service.home.overview(for: visit.account).memberships.map(\.tenant)
-        if teams.count == 1 { return .seeOther(UsagePath.costs(of: teams[0])) }
+        if teams.count == 1 { return try await showCosts(of: teams[0], visit) }
         var rows: [[TableView.Cell]] = []
         for team in teams {
             let status = try await service.ledger.budget(of: team, for: visit.account)
@@ -37,21 +37,19 @@ struct UsagePages: SubjectPages {
                 status.forecast.cell(in: currency),
             ])
         }
-        var panel = Panel(title: "Your teams", table: TableView(["Team", "This month", "Forecast"], rows: rows))
-        if teams.isEmpty {
-            panel.text = "You are in no team yet. Once you are, you find here what it uses and what that costs."
-            panel.link = PageLink("Create team", TenantPath.new)
-        }
-        let report = ReportView(
-            heading: "Costs", intro: Self.whoPays, links: [PageLink("Prices", LedgerPath.prices)], panels: [panel])
-        return .page(PageView(report, at: .costs))
+        let table = TableView(["Team", "This month", "Forecast"], rows: rows)
+        let invitation = EmptyState(
+            .insights, "You are in no team yet", text: Self.whoPays,
+            action: PageLink("Create team", TenantPath.new, icon: .plus))
+        let head = PageHead(heading: "Costs", buttons: [PageLink("Prices", LedgerPath.prices)])
+        return .page(PageView(head, at: .costs, [table == nil ? invitation : Panel(title: "Your teams", table: table)]))
     }
 
     static let whoPays = "A team pays for what its applications write and read, and for what its topics keep."
 
-    @Sendable private func showCosts(_ visit: Visit) async throws -> PageAnswer {
+    private func showCosts(of name: String, _ visit: Visit) async throws -> PageAnswer {
         let account = visit.account
-        let team = try await service.ledger.tenant(try visit.part("team"), showingCostsTo: account)
+        let team = try await service.ledger.tenant(name, showingCostsTo: account)
         let role = try await service.tenants.role(of: account, in: team.name)
         let periods = PeriodSwitch([.week, .month, .quarter], standard: .month, at: visit.path, visit.query)
         let days = periods.chosen.days(until: .now)
@@ -61,38 +59,35 @@ struct UsagePages: SubjectPages {
         let (trend, currency) = try await service.ledger.costs(of: team.name, in: days, for: account)
         let bills = try await service.ledger.bills(of: team.name, for: account)
 
-        var report = ReportView(
-            heading: "Costs of \(team.name)", intro: Self.whoPays,
-            links: [PageLink("Statement", status.bill.href), PageLink("Prices", LedgerPath.prices)],
-            warnings: team.warnings + usage.warnings, facts: status.facts, hasColumns: true)
-        if role != nil {
-            report.links += [
-                PageLink("Idle resources", RetirementPath.idle(of: team.name)),
-                PageLink("The team", TenantPath.page(team.name)),
-            ]
-        }
+        var head = PageHead(
+            heading: "Costs of \(team.name)", controls: periods.html,
+            buttons: [PageLink("Statement", status.bill.href), PageLink("Prices", LedgerPath.prices)])
+        if role != nil { head.buttons.append(PageLink("Idle resources", RetirementPath.idle(of: team.name))) }
         if role == .admin {
-            let label = status.terms == nil ? "Set budget" : "Edit budget"
-            report.buttons = [PageLink(label, UsagePath.budget(of: team.name))]
+            head.mainAction = PageLink(
+                status.terms == nil ? "Set budget" : "Edit budget", UsagePath.budget(of: team.name))
         }
+        var panels: [(any PageContent)?] = []
+        var invitation: EmptyState?
         if usage.items.isEmpty, trend.movers.isEmpty {
-            report.panels = [
-                Panel(
-                    title: "Nothing was used in the last \(days.count) days",
-                    text: "Create a topic and send a record. Within a minute or two, this page shows cost and traffic "
-                        + "by day, and which topics cause them.",
-                    link: PageLink("Send the first record", HomePath.start))
-            ]
+            invitation = EmptyState(
+                .insights, "Nothing was used in the last \(days.count) days",
+                text: "Create a topic and send a record. Within a minute or two, this page shows cost and traffic "
+                    + "by day, and which topics cause them.",
+                action: PageLink("Send the first record", HomePath.start))
         } else {
-            report.panels = [
+            panels = [
                 Panel("Cost by day", chart: Chart(costs: trend.amounts, on: days, in: currency)),
                 Panel("Traffic by day", chart: Chart(.stackedBars, over: .days(days), usage.series, unit: .bytes)),
                 moversPanel(trend, in: currency),
             ]
         }
-        report.panels[0].periods = periods
-        report.panels += [await quota, Self.monthsPanel(bills)]
-        let page = PageView(report, at: .costs)
+        panels += [await quota, Self.monthsPanel(bills)]
+        let warnings = (team.warnings + usage.warnings).map { Callout($0, .warning) }
+        let parts: [(any PageContent)?] = [
+            Tiles(status.facts), invitation, Stack(panels, as: .columns), Callout(Self.whoPays),
+        ]
+        let page = PageView(head, at: .costs, warnings + parts)
         return .page(role == nil ? page.belowCosts : page)
     }
 
@@ -143,16 +138,18 @@ struct UsagePages: SubjectPages {
             for (name, key, limit, words) in limits {
                 guard let limit else { continue }
                 let used = known?[key]
+                let isNear = used ?? 0 >= limit - limit / 10
+                let meter = used.map { MeterBar(Double($0) / Double(max(1, limit)), tone: isNear ? .warning : .good) }
                 rows.append([
                     .init(name, note: tags(in: environment.name).first),
-                    .init(used.map(words) ?? "not known", isWarning: used ?? 0 >= limit - limit / 10),
+                    .init(used.map(words) ?? "unknown", isWarning: isNear, drawing: meter?.html),
                     .init(words(limit)),
                 ])
             }
         }
         return Panel(
-            title: "Quota", text: "What the team may use on all brokers together. A use of 90 % or more is marked.",
-            table: TableView(["Limit", "Used now", "Allowed"], rows: rows))
+            title: "Quota",
+            table: TableView(["On all brokers together", "Used", "Limit"], rows: rows))
     }
 }
 
@@ -167,6 +164,8 @@ extension BudgetStatus {
                 meaning: rest < 0
                     ? "exceeded by \(money(-rest))" : "\(money(rest)) are left; warns at \(terms.warningPercent) %",
                 isWarning: level != .within)
+            let share = Double(bill.sum) / Double(max(1, terms.amount))
+            budget.drawing = MeterBar(share, tone: level == .within ? .good : .warning, isWide: true).html
         }
         return [
             Fact(fact: "This month so far", figure: money(bill.sum), meaning: bill.mode.meaning),

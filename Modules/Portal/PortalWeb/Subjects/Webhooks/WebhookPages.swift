@@ -52,7 +52,7 @@ struct WebhookPages: SubjectPages {
         parts.append(
             FormView(
                 heading: "Create webhook",
-                intro: "It gets each of the team’s notices: requests, budget, SLOs, stalled consumer groups, "
+                intro: "It gets each of the team’s notifications: requests, budget, SLOs, stalled consumer groups, "
                     + "breaking schemas and retirements.", action: WebhookPath.list(of: name), csrf: csrf,
                 groups: [FormView.Group(fields: fields)], submit: "Create webhook", isPart: true))
         return .page(PageView(try await TenantPages(self).teamHead(name, visit), at: .teams, parts))

@@ -38,11 +38,12 @@ private struct AdoptionPage {
     func view(warnings: [String], _ visit: Visit) -> PageView {
         let head = PageHead(
             heading: "Adoption",
-            intro: "What the teams did in \(report.period.length), up to "
-                + "\(TimeText(report.period.end ?? report.computedAt).exact). Every figure opens the facts behind it.")
+            note: "What the teams did in \(report.period.length), up to "
+                + TimeText(report.period.end ?? report.computedAt).exact)
         let parts: [(any PageContent)?] = [
-            StageLadder(report), tiles(.activeTeams, .links, .products, .useCases), value, goalPanel, network, teams,
-            leadTimes, Panel(byMonth: Self.chartedFigures, of: report, visit),
+            tiles(.activeTeams, .links, .products, .useCases, .firstRecord, .firstRead), StageLadder(report),
+            Stack([network, teams], as: .columns), value, goalPanel,
+            Panel(byMonth: Self.chartedFigures, of: report, visit),
             ReadinessGrid(report.readiness, during: report.period),
         ]
         return PageView(head, at: .adoption, warnings.map { Callout($0, .warning) } + parts)
@@ -79,7 +80,7 @@ private struct AdoptionPage {
             return Panel(
                 title: "Value and cost",
                 text: "No use case is running. A use case says what applications are for, and what they should earn.",
-                link: PageLink("Describe a use case", UseCasePath.list))
+                link: PageLink("Create use case", UseCasePath.list))
         }
         let facts = ValueFacts(portfolio: report.portfolio, onlooker: onlooker)
         let usage = Fact(
@@ -159,6 +160,4 @@ private struct AdoptionPage {
         let all = PageLink("All \(Words.count(Int64(report.standings.count), "team"))", AdoptionPath.figure(.stage))
         return Panel("Teams", link: report.standings.count > rows.count ? all : nil, [table])
     }
-
-    private var leadTimes: Panel { Panel("Lead times", [tiles(.firstRecord, .firstRead)]) }
 }

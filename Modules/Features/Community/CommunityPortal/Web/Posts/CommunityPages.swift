@@ -59,8 +59,8 @@ struct CommunityPages: SubjectPages {
                     ?? PageLink("Following", CommunityPath.following)
             ],
             mainAction: PageLink(
-                "Create post", CommunityPath.newPost.about(query.about).with("kind", query.kind?.rawValue)),
-            intro: query.about == nil ? "Ask the teams behind the data, and read how others have solved it." : "")
+                "Create post", CommunityPath.newPost.about(query.about).with("kind", query.kind?.rawValue),
+                icon: .plus))
         head.tabs = [PageLink("Latest", here, isCurrent: query.kind == nil && selection == .latest)]
         head.tabs += Post.Kind.allCases.map {
             PageLink($0.plural, here.with("kind", $0.rawValue), isCurrent: $0 == query.kind)
@@ -87,13 +87,13 @@ struct CommunityPages: SubjectPages {
         return .page(PageView(head, at: .community, [Stack([Stack([list, pager]), side], as: .two)]))
     }
 
-    private func invitation(_ query: PostQuery) -> Panel {
-        let kinds = query.kind.map { [$0] } ?? Post.Kind.allCases
-        let offers = kinds.map { kind -> (String, TableView.Cell) in
-            let href = CommunityPath.newPost.about(query.about).with("kind", kind.rawValue)
-            return (Words.capitalized(kind.rawValue), .init(Words.capitalized(kind.purpose), href: href))
-        }
-        return Panel("No posts here yet", text: "Write the first one:", [Properties(offers)])
+    private func invitation(_ query: PostQuery) -> EmptyState {
+        EmptyState(
+            .community, "No posts here yet",
+            text: "Ask the teams behind the data, and read how others have solved it.",
+            action: PageLink(
+                "Create post", CommunityPath.newPost.about(query.about).with("kind", query.kind?.rawValue), icon: .plus)
+        )
     }
 
     /// Nil if the query finds no post.
@@ -114,14 +114,12 @@ struct CommunityPages: SubjectPages {
                 subject: referent.title, style: "link", step: "off")
             return [.init(referent.title, href: href(thing), tags: [Tag(thing.kind.noun)]), .init("", button: button)]
         }
-        let head = PageHead(
-            heading: "Following",
-            intro: "You get a notice of each post about a thing, and of each reply to a post.")
-        let list = ListView(
-            ListQuery(visit), columns: [.text("Name"), .figure("Notices")], rows: rows,
-            empty:
-                "You follow nothing yet. The page of each product, topic, pattern, use case and post has a button for it."
-        )
+        let head = PageHead(heading: "Following", note: "You are notified of each post about these")
+        var list = ListView(ListQuery(visit), columns: [.text("Name"), .figure("Action")], rows: rows, empty: "")
+        list.emptyState = EmptyState(
+            .bell, "You follow nothing yet",
+            text: "Each product, topic, pattern, use case and post has a Follow button.",
+            action: PageLink("Browse products", ProductPath.list))
         return .page(PageView(head, at: .community, [list]))
     }
 

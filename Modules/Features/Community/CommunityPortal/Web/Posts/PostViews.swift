@@ -19,7 +19,8 @@ extension PostList {
             let replies = post.replyCount == 0 ? nil : post.replyCountText
             let details = [post.appointment ?? entry.author.byline, namesThings ? post.about?.name : nil, replies]
             return Item(
-                title: post.title, href: CommunityPath.post(post.id), tags: post.tags,
+                post.appointment == nil ? .community : .clock, title: post.title, href: CommunityPath.post(post.id),
+                tags: post.tags,
                 excerpt: isFull ? MarkdownDocument.excerpt(of: post.body) : nil, details: details.compactMap(\.self),
                 at: post.appointment == nil ? TimeText(post.activeAt) : nil)
         }

@@ -33,9 +33,8 @@ private struct PortfolioPage {
 
     var view: PageView {
         var head = PageHead(
-            heading: "Use cases", mainAction: PageLink("Create use case", UseCasePath.new),
-            intro: "Why teams stream: the value that each expects, beside what it actually reads and costs."
-                + (onlooker.seesAllCosts ? "" : " You see only the costs of your own teams."))
+            heading: "Use cases", note: onlooker.seesAllCosts ? "" : "You see only the costs of your own teams",
+            mainAction: PageLink("Create use case", UseCasePath.new, icon: .plus))
         let team = visit.values.filled("team")
         guard !portfolio.all.isEmpty || team != nil else { return PageView(head, at: .useCases, [Self.introduction]) }
         let current = Tab(rawValue: visit.values["show"]) ?? Tab.allCases.first { !useCases($0).isEmpty } ?? .running
@@ -48,13 +47,13 @@ private struct PortfolioPage {
         return PageView(head, at: .useCases, [list(current)])
     }
 
-    private static var introduction: Panel {
-        Panel(
-            title: "No use case yet",
+    private static var introduction: EmptyState {
+        EmptyState(
+            .insights, "No use cases yet",
             text: "A use case is a business reason, such as stopping stolen cards. Say what it should make, save or "
                 + "protect in a year, and name its applications. The portal then shows which products it reads and "
                 + "what it costs, and ranks the ideas by value and effort.",
-            link: PageLink("Describe the first one", UseCasePath.new))
+            action: PageLink("Create use case", UseCasePath.new, icon: .plus))
     }
 
     private func useCases(_ tab: Tab) -> [ObservedUseCase] {
