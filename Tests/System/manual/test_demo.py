@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from contextlib import closing
 from datetime import date, timedelta
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
 
@@ -21,6 +20,7 @@ from harness.extremes import EXTREME_TEXTS
 from harness.node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
 from harness.portal.api import PASSWORD, Account
 from harness.portal.api_world import new_registration
+from harness.portal.browser import LOOKS
 from harness.portal.fake_connect import SOURCE, sink
 from harness.portal.tenant_clients import answered
 from harness.portal.visitor import Visitor
@@ -172,10 +172,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
     tour = (ROOT / "docs/start/tour.md").read_text()
     assert re.findall(r"^(\d+)\. ", tour, re.MULTILINE) == [str(step) for step in range(1, 13)]
     too_early: set[str] = set()
-    with closing(Visitor()) as browser:
-        def enter(name: str) -> None:
-            browser.sign_in(SimpleNamespace(address=demo.administrator.address, email=f"{name}@fernhill.example"), demo.password)
-
+    with closing(Visitor(demo.administrator.address)) as browser:
         def shows(step: str, *patterns: str, reloading: bool = True) -> None:
             """Jobs compute many of the figures, so a page may have to be loaded again."""
             def missing() -> list[str]:
@@ -190,13 +187,14 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
                 too_early.add(step)
             browser.screenshots(f"tour-{step}")
 
-        enter("ann")
+        browser.visit("")
+        browser.continue_as("ann")
         shows("1-home", "Request to decide")
         browser.click("=Review request")
         shows("1-request", "marketing.offers", "Masked")
         browser.click("=Approve")
 
-        enter("sara")
+        browser.continue_as("sara")
         shows("2-home", "Product deprecated: tills.receipts", "Data flows.*tills.receipts.*deprecated")
         assert "Create topic" not in browser.text() and "0 topics" not in browser.text()
 
@@ -235,16 +233,18 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Create it and show the key")
         shows("7-pattern", "The key of marketing.coupons", "Download", reloading=False)
 
-        enter("priya")
+        browser.continue_as("priya")
+        shows("8-home", "Data flows", "tills.checkout", "fulfilment.picker")
+        browser.click("=Cluster")
+        shows("8-cluster", "Throughput", "Brokers")
         browser.open_tab("Insights", "Use cases")
         shows("8-use-cases", "inventory.full-shelves .* 900,000 USD to make [0-9,]+ USD .* tills.sales")
         browser.click("=Adoption")
         shows("8-adoption", "Links between teams 6", "Stage 4 of 5", "By month", "Network of teams", "next step inventory 5 · nervous system")
         browser.click("=Costs")
         shows("8-costs", "Forecast", "Supply chain")
-        browser.click("=Topics")
-        browser.click("=Idle and retired")
-        shows("8-idle", "inventory.nightly-file Topic of inventory, unused for 3[56] days")
+        browser.click("=Idle resources")
+        shows("8-idle", "inventory.nightly-file .*Topic inventory 3[56] days")
 
         until(lambda: answered(demo.administrator.get("topics/tills.sales-rejected/records"))["items"], "the old till has sent a dead letter")
         browser.open_tab("Governance", "Privacy")
@@ -258,7 +258,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         (query, customers, large_orders), sara = re.findall(r"```sql\n(.*?) *```", tour, re.DOTALL), demo.person("sara")
         until(lambda: len(sara.post("sql", {"query": query}).json().get("rows", [])) == 6, "the table has yesterday's sales")
         assert "card-" not in str(answered(sara.post("sql", {"query": "FROM tills.sales"}))["rows"])
-        enter("sara")
+        browser.continue_as("sara")
         browser.click("=SQL")
         browser.fill("#query", textwrap.dedent(query).strip())
         browser.click("=Run")
@@ -274,7 +274,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         until(lambda: len(sara.post("sql", {"query": customers}).json().get("rows", [])) == 30, "the current state has each customer")
         assert answered(sara.post("sql", {"query": customers}))["columns"] == ["id", "store", "orders"]
 
-        enter("mei")
+        browser.continue_as("mei")
         browser.click("=SQL")
         browser.fill("#query", textwrap.dedent(large_orders).strip())
         browser.click("=Create derived topic")
@@ -286,7 +286,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Records")
         shows("12-records", "homeStore", "Ashford|Bexley|Carlow|Dunmore|Elgin|Frome")
     # No month has a forecast on its first day.
-    assert too_early <= ({"1-home", "2-home", "8-costs"} if demo.first_day.day == 1 else set())
+    assert too_early <= ({"1-home", "2-home", "8-home", "8-costs"} if demo.first_day.day == 1 else set())
 
 
 def add_usage(demo: Demo, millisecond: int, reading: int) -> None:
@@ -373,6 +373,28 @@ def test_every_page_and_route_opens_in_every_role(addresses: dict[str, str], gue
     assert not {pattern: found for pattern, found in statuses.items() if max(found.values()) >= 500}
     unreached = {pattern: set(found.values()) for pattern, found in statuses.items() if 200 not in found.values()}
     assert unreached.keys() == CLOSED.keys(), str(unreached)
+
+
+@pytest.mark.long
+def test_axe_finds_nothing_on_any_page(demo: Demo, addresses: dict[str, str], guests: dict[str, Guest]) -> None:
+    """`portal/test_portal_frame.py` examines the pages that links lead to, in a smaller company. These are all pages."""
+    def is_whole_page(address: str, role: str) -> bool:
+        answer = guests[role].open(address)
+        return answer.status_code == 200 and answer.text.startswith("<!doctype html>")
+
+    waiting, examined, found = [address for address in addresses.values() if not address.startswith(API)], [], []
+    with closing(Visitor(demo.administrator.address)) as browser:
+        browser.visit("")
+        for person, role in (("ann", "team administrator"), ("priya", "platform administrator")):
+            browser.continue_as(person)
+            for address in [address for address in waiting if address not in examined and is_whole_page(address, role)]:
+                examined.append(address)
+                browser.visit(address[1:])
+                for width, dark, options in LOOKS:
+                    browser.show(width, dark)
+                    found += [f"{address}, {width} px wide: {finding}" for finding in browser.findings(options)]
+            browser.visit("")
+    assert len(examined) > 120 and not found, "\n".join(found)
 
 
 @pytest.mark.long

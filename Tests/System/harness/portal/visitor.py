@@ -23,6 +23,10 @@ class Visitor(Browser):
         self.fill("#password", password)
         self.press("Enter", loads=True)
 
+    def continue_as(self, name: str) -> None:
+        """Clicks on a person of the demo, on the sign-in page or in the menu."""
+        self.click(f"[name=person][value='{name}@fernhill.example']")
+
     def visit(self, path):
         self.open(f"{self.address}/{path}")
 
