@@ -100,5 +100,5 @@ def test_the_generated_form_shows_all_errors_and_no_secret(forms: Forms) -> None
     assert "kafka_offset=120" in forms.read("connectors/out/offsets")
     forms.send("connectors/out/reset", {"confirm": "out"})
     assert not running.offsets
-    assert "no connector yet" in forms.send("connectors/out/delete", {"confirm": "out"})
+    assert "No connectors yet" in forms.send("connectors/out/delete", {"confirm": "out"})
     assert all("Kafka Connect: CDC" in forms.text(f"/search?q={word}") for word in ("connector", "cdc", "sink"))

@@ -70,7 +70,7 @@ def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_brows
     ben.click("=Ask for access")
     ben.fill("#purpose", "Parcels leave as soon as an order is paid.")
     ben.click("=Ask for access")
-    assert "waits" in ben.text()
+    assert "pending" in ben.text()
 
     # Its owner decides.
     ann.open(portal.address)

@@ -71,7 +71,7 @@ def test_a_team_sees_its_costs_and_sets_a_budget(company, browser):
     assert f": {company.sum(shop)} in all" in browser.run("document.querySelector('.plot .drawn').ariaLabel")
     assert company.topic in browser.text() and "Partitions\t1\t40" in browser.text()
     browser.click("=As a table", loads=False)
-    assert f"Sum\t{company.sum(shop)}" in browser.text()
+    assert f"Total\t{company.sum(shop)}" in browser.text()
 
     browser.click("=Set budget")
     browser.fill("#amount", "a lot")
