@@ -94,7 +94,7 @@ package struct LayoutStyle: Sendable {
     /// From left to right, for a card that is about 1,200 pixels wide.
     package static let across = LayoutStyle(
         isTopDown: false, layerSizeMax: 12, packedLayerCountMax: 6, layerGaps: 44...170, nodeGap: 12, portGap: 11,
-        lanesBreadthMax: 220, breadth: 300, length: 1_150, lengthMax: 1_440)
+        lanesBreadthMax: 220, breadth: 240, length: 1_150, lengthMax: 1_440)
     /// From the top down, for a phone.
     package static let down = LayoutStyle(
         isTopDown: true, layerSizeMax: 2, packedLayerCountMax: .max, layerGaps: 44...44, nodeGap: 12, portGap: 20,

@@ -89,8 +89,12 @@ struct LineageFlows {
         var flow = FlowGraph.Flow(
             from: from, to: to, volume: seen.traffic.map { Double($0.recordCount) },
             caption: seen.traffic.map { "\(Words.count($0.recordCount, "record")), \(Words.size($0.byteCount))" })
-        flow.isCurrent = now.rawValue.clampedMinus(seen.edge.lastSeen.rawValue) < Self.currentMilliseconds
+        flow.isCurrent = isCurrent(seen)
         return flow
+    }
+
+    private func isCurrent(_ seen: SeenLink) -> Bool {
+        now.rawValue.clampedMinus(seen.edge.lastSeen.rawValue) < Self.currentMilliseconds
     }
 
     private func topicNode(_ name: String, of team: String) -> FlowGraph.Node {
@@ -102,7 +106,8 @@ struct LineageFlows {
             case nil: .topic
             }
         return FlowGraph.Node(
-            id: "topic:\(name)", kind: kind, name: name, caption: kind.label, team: team.isEmpty ? nil : team,
+            id: "topic:\(name)", kind: kind, name: name, caption: team.isEmpty ? "No owner" : "Owned by \(team)",
+            team: team.isEmpty ? nil : team,
             href: walk.href(LineagePath.page(of: name)))
     }
 
@@ -118,7 +123,7 @@ struct LineageFlows {
         // What a source connector or an unknown client writes does not come from what the same user reads.
         let isImport = isWrite && (!seen.systems.isEmpty || !edge.isOneApplication)
         let systems = seen.systems.map(\.name).joined(separator: ", ")
-        let lastSeen = "Last seen \(TimeText(edge.lastSeen, now: now).ago)"
+        let lastSeen = isCurrent(seen) ? "Active" : "Seen \(TimeText(edge.lastSeen, now: now).ago)"
         var node = FlowGraph.Node(
             id: "\(isImport ? "source" : "user"):\(edge.principal)",
             kind: systems.isEmpty ? .application : isWrite ? .source : .sink, name: seen.userName,

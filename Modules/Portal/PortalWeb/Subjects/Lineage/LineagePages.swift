@@ -44,7 +44,8 @@ struct LineagePages: SubjectPages {
         map.summary =
             "Up to \(Words.count(depth, "application")) away from this topic." + Self.scope(of: view)
             + (walk.lineage.isTruncated ? " There is more than can be listed." : "")
-        map.note = "Figures and line widths show the records of \(walk.lineage.days.count) days"
+        map.note =
+            "Figures and line widths cover \(walk.lineage.days.count) days · A still line is idle, or has no visible volume"
         if depth < depthMax, walk.lineage.links.contains(where: { abs($0.link.distance) == 2 * depth }) {
             map.link = PageLink("Follow it further", here.with("depth", depthMax))
         }

@@ -27,13 +27,13 @@ struct FlowDrawing: Sendable {
     private static let fibreGap = 2.6
     /// A large drawing shrinks with its card, down to this scale. After that the card scrolls.
     private static let scaleMin = 0.75
-    private static let largeWidthMin = (across: 960.0, down: 330.0)
     /// On a phone, a wider or larger graph has its nodes in one column.
     private static let phoneWidthMax = 420.0, topDownNodeCountMax = 12
 
     /// The style sheet shows the drawing whose direction suits the window.
     let direction: String
-    let isLarge: Bool
+    /// The class by which the style sheet scales it.
+    let size: String
     /// The least width, if the drawing is large.
     let width: Int
     let viewBox: String
@@ -83,7 +83,8 @@ struct FlowDrawing: Sendable {
         }
         direction = isTopDown ? "down" : "across"
         viewBox = "0 0 \(placement.width.pixels) \(placement.height.pixels)"
-        isLarge = placement.width > (isTopDown ? Self.largeWidthMin.down : Self.largeWidthMin.across)
+        let isLarge = placement.width > (isTopDown ? 330 : 1_140)
+        size = isLarge ? "large" : placement.width > 840 ? "medium" : "small"
         width = (placement.width * (isLarge ? Self.scaleMin : 1)).pixels
     }
 

@@ -23,7 +23,7 @@ struct NodeFigure {
         init(for nodes: [FlowGraph.Node], in form: Form) {
             isForPhone = form != .across
             let isSmall = nodes.count <= 8
-            (captionBelow, captionBeside) = isSmall ? (170, 190) : (100, 136)
+            (captionBelow, captionBeside) = isSmall ? (170, 190) : nodes.count <= 16 ? (128, 140) : (100, 136)
             let boxed = nodes.filter { form != .across || !$0.kind.isCompact }
             let name = boxed.map { Lettering.name.width(of: $0.name) }.max() ?? 0
             let least = boxed.contains(where: \.kind.isTopic) ? 168.0 : 136
