@@ -96,7 +96,7 @@ def test_the_page_tells_what_an_update_changed(portal: Portal) -> None:
         assert {"_operation", "_changed", "id", "email"} <= set(browser.text("#records thead").split())
         browser.screenshots("change-events")
         browser.open(f"{portal.address}/topics/{team.topic}/records/0/{UPDATE}")
-        assert "visits: 30 → 31" in browser.text(".record dl") and "email" not in browser.text(".record dl")
+        assert "visits: 30 → 31" in browser.text("#record .changes") and "email" not in browser.text("#record .changes")
         browser.screenshots("change-event")
         browser.check()
 

@@ -2,11 +2,15 @@
 """Records in the portal: browsing, searching, following and sending, and the sample programs of topics with a schema."""
 
 import csv
+import html
 import io
 import json
 import os
+import re
 import subprocess
 import sys
+from collections.abc import Callable
+from contextlib import closing
 
 import pytest
 import requests
@@ -30,7 +34,8 @@ ORDER = record(
     {"name": "paid", "type": ["null", "boolean"], "default": None})
 PORTAL_SETTINGS = {
     "myelin.audit.enable": "true", "group.initial.rebalance.delay.ms": 0, "myelin.usage.interval.ms": 200,
-    "log.cleaner.backoff.ms": 200}
+    "log.cleaner.backoff.ms": 200,
+    "myelin.portal.banner": "Fernhill Stores and its 90 days of history are made up. Only the traffic since the demo started is real."}
 
 
 def order(number, email="ann@example.com", city="Rome"):
@@ -69,7 +74,12 @@ def send(team, value, **more):
 
 
 def rows(browser):
-    return browser.run("[...document.querySelectorAll('#records .record-row')].map(row => row.innerText)")
+    return browser.run("[...document.querySelectorAll('#records tbody tr')].map(row => row.innerText)")
+
+
+def search(browser: Browser, text: str) -> None:
+    browser.fill("#filter", text)
+    browser.press("Enter", loads=True)
 
 
 @pytest.fixture(scope="module")
@@ -156,6 +166,15 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     producer.abort_transaction(PATIENCE)
 
 
+def test_a_table_drops_the_padding_of_decimals_and_shows_markup_as_text(portal: Portal) -> None:
+    team = Team(portal)
+    team.produce('{"a": 12.500000000, "b": 1200, "c": 0.123450, "d": 1.5000e10, "<e>": "<b>1.5000"}')
+    text = Pages(portal.address, team.account).text(f"/topics/{team.topic}/records?contains=<b>&record=0-0")
+    assert re.findall(r'class="n"><bdi>([^<]*)</bdi></td>', text) == ["12.50", "1200", "0.12345", "1.5000e10"]
+    # The panel has the text that the producer wrote.
+    assert ">12.500000000<" in text and text.count("<mark>&lt;b&gt;</mark>1.5000") == 2 and "<e>" not in text
+
+
 def test_headers_whose_names_differ_only_in_their_unicode_form_are_refused(portal):
     team = Team(portal)
     answer = team.account.post(f"topics/{team.topic}/records", {"value": "open", "headers": {"\u00e9": "1", "e\u0301": "2"}})
@@ -194,7 +213,7 @@ def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, brows
     assert "Search further" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records?header=large")
     browser = browse(team, "/records?header=large")
     browser.wait_for("#scan", "Found 46 records. Searched all")
-    assert [row.split()[5] for row in rows(browser)] == [f"large-{number}" for number in range(45, -1, -1)]
+    assert [row.split('\t')[3] for row in rows(browser)] == [f"large-{number}" for number in range(45, -1, -1)]
 
 
 def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
@@ -207,7 +226,7 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
         team.produce(value, headers={"raw": b"\xff" + secret.encode()})
     pages, records = Pages(portal.address, team.account), f"topics/{team.topic}/records"
     paths = [records, f"{records}?form=plain", f"{records}/download", f"{records}/download?format=csv", *(f"{records}/0/{offset}" for offset in range(5))]
-    texts = [team.account.get(path).text for path in paths] + [pages.text(f"/{path}") for path in [*paths, f"{records}?live=1"]]
+    texts = [team.account.get(path).text for path in paths] + [pages.text(f"/{path}") for path in [*paths, f"{records}?live=1", f"{records}?record=0-0"]]
     assert all("•••" in text for text in texts)
     assert not any("planted" in text for text in [*texts, pages.text(f"/topics/{team.topic}")])
 
@@ -225,6 +244,11 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
 
     until(lambda: len(searches()) == 12)
     assert all(team.account.email in entry and "planted" not in entry for entry in searches())
+    # So has a count of matches, which reads on from a position.
+    start = next(parts(team, limit=1))["end"]
+    for text, count in ((secret, "No matches"), ("other@secret.example", "No matches"), ("oslo", "1 match")):
+        assert f"<h2>{count}</h2>" in pages.text(f"/{records}?contains={text}&only=count&count={start}~0~0.0")
+    until(lambda: len(searches()) == 15)
     schema = pages.text(f"/topics/{team.topic}/schemas/value")
     assert schema.count(">masked<") == 1 and "Masked, but not a field" in schema and "by <bdi>Ann Lee" in schema
 
@@ -307,25 +331,91 @@ def test_find_a_record_by_key_or_time(shop, browse):
     browser.wait_for("#scan", "100 records, newest first")
     assert len(rows(browser)) == 100
 
-    browser.fill("#find-key", "order-7")
-    browser.press("Enter", loads=True)
+    search(browser, "KEY:“order-7”")
     browser.wait_for("#scan", "Found 2 records. Searched all 500 offsets.")
-    browser.click("#records summary", loads=False)
-    assert '"id": 257' in browser.text("#records pre") and "trace: t257" in browser.text("#records dl")
+    assert browser.run("location.search") == "?key=order-7" and browser.text("#records mark") == "order-7"
+    browser.run("window.isSamePage = true")
+    for key in ("j", "ArrowDown", "k", "Enter"):
+        browser.press(key)
+    assert "trace t257" in browser.wait_for("#record", '"id": 257')
+    browser.press("j")
+    browser.wait_for("#record", '"id": 7,')
+    browser.click("#record [data-step='-1']", loads=False)
+    browser.wait_for("#record", '"id": 257')
+    assert browser.run("[isSamePage, location.search]") == [True, "?key=order-7&record=2-85"]
     browser.check()
     browser.screenshots("records-search")
-    browser.click("=This record alone")
+    browser.press("Escape")
+    browser.press("f")
+    assert browser.run("[document.querySelector('#record'), location.search, document.activeElement.id]") == [None, "?key=order-7", "filter"]
+    browser.click("#records tbody td:last-child", loads=False)
+    browser.wait_for("#record", '"id": 257')
+    browser.click("#record dd a")
     assert browser.run("location.pathname").endswith("/records/2/85") and '"id": 257' in browser.text()
     browser.check()
 
     browser.click("=Records")
-    browser.fill("#find-from", "at noon")
-    browser.press("Enter", loads=True)
-    assert "is not a time" in browser.text("#find-from-help").lower()
-    browser.fill("#find-from", "2026-03-01 12:08:18")
-    browser.press("Enter", loads=True)
+    search(browser, "from:noon")
+    assert "is not a time" in browser.text("#filter-problem") and browser.run("filter.value") == "from:noon"
+    search(browser, "2026-03-01 12:08:18")
     assert [row.split()[-2:] for row in rows(browser)] == [["498", "Rome"], ["499", "Rome"]]
     assert not browser.errors
+
+
+def test_the_histogram_counts_what_was_read_or_the_offsets_and_marks_the_rest(portal: Portal, shop: Team) -> None:
+    pages = Pages(portal.address, shop.account)
+
+    def page(query: str) -> str:
+        return pages.text(f"/topics/{shop.topic}/records{query}")
+
+    def bars(text: str) -> list[str]:
+        return re.findall(r'aria-label="[\d:]+ UTC, (\d+|unknown)', text)
+
+    def link(text: str, pattern: str) -> str:
+        return html.unescape(re.search(pattern.replace("QUERY", r'/topics/[^"?]+(\?[^"]+)'), text)[1])
+
+    latest = page("")
+    assert "About 500 records" in latest and [bar for bar in bars(latest) if bar != "0"] == 33 * ["15"] + ["5"]
+    narrowed = page(link(latest, '<a href="QUERY" tabindex="-1" aria-label="12:01:00'))
+    assert ">15 records<" in narrowed and bars(narrowed) == 15 * ["1"] and "12:01:00 to 12:01:14.999" in narrowed
+
+    first = page("?field=id>=100")
+    assert "50 matches so far" in first and "Not searched yet" in first and bars(first)[0] == "unknown"
+    assert sum(int(bar) for bar in bars(first) if bar != "unknown") == 50
+    assert "100 matches so far" in page(link(first, 'rel="next" href="QUERY"'))
+    counted = page(link(first, 'id="count" href="QUERY"'))
+    assert ">400 matches<" in counted and "Not searched yet" not in counted and sum(map(int, bars(counted))) == 400
+
+
+@pytest.mark.long
+def test_records_come_first_and_need_no_scripts(portal: Portal, shop: Team, browse: Callable[[Team, str], Browser]) -> None:
+    visible = """[...document.querySelectorAll('#records tbody a')].filter(link => {
+        const box = link.getBoundingClientRect()
+        return [box.top + 1, box.bottom - 1].every(y => document.elementFromPoint(box.left + 1, y)?.closest('a') === link)
+    }).length"""
+    browser = browse(shop, "/records?field=id>=100&record=1-166")
+    browser.wait_for("#summary", "400 matches")
+    browser.run("document.body.style.fontFamily = 'DejaVu Sans'; document.documentElement.style.setProperty('--mono', 'DejaVu Sans Mono')")
+    browser.show(1440)
+    assert "made up" in browser.text(".site-banner") and browser.run("document.querySelector('#summary .plot').checkVisibility()")
+    assert browser.run(visible) >= 18
+    browser.press("Escape")
+    browser.show(400)
+    assert browser.run(f"scrollTo(0, 0), {visible}") >= 10
+
+    with closing(Browser(scripts=False)) as plain:
+        sign_in(plain, portal, shop.account.email)
+        plain.open(f"{portal.address}/topics/{shop.topic}/records")
+        search(plain, "köln id < 400")
+        plain.click("=Columns", loads=False)
+        plain.click("#columns label", loads=False)
+        plain.click("=Apply")
+        plain.click("#records tbody a")
+        plain.click("#record [data-step='1']")
+        assert plain.text("#records thead").split()[2:] == ["Offset", "Key", "id", "customer.city"]
+        assert '"id": 7,' in plain.text("#record") and plain.text("#record mark") == "Köln" and len(rows(plain)) == 2
+        plain.click("[aria-label='Remove the filter id < 400']")
+        assert len(rows(plain)) == 3 and "Partition" not in plain.text("#records thead")
 
 
 @pytest.mark.long
@@ -336,24 +426,24 @@ def test_ask_a_question_of_the_table_and_take_the_answer_along(portal, browse):
         send(team, json.dumps(json.loads(order(number, city=city)) | {"paid": paid}), key=str(number))
     assert [json.loads(found(team, **form)[0]["value"])["paid"] for form in ({}, {"form": "plain"})] == [{"boolean": False}, False]
     browser = browse(team, "/records")
-    browser.fill("#find-field", "amount > lots")
-    browser.press("Enter", loads=True)
-    assert "that field has numbers" in browser.text("#find-field-help") and "Found" not in browser.text()
-    browser.fill("#find-field", "amount>50 and placed < yesterday and paid != null")
-    browser.press("Enter", loads=True)
-    assert browser.text("#records thead").split()[4:] == ["id", "amount", "placed", "customer.email", "customer.city", "paid"]
-    assert [row.split()[-4:] for row in rows(browser)] == [["•••", "masked", "007", "false"], ["•••", "masked", "=1+1", "true"]]
+    search(browser, "amount > lots")
+    assert "that field has numbers" in browser.text("#filter-problem") and "Found" not in browser.text()
+    search(browser, "amount>50 and placed < yesterday and paid != null")
+    assert browser.text("#records thead").split()[5:] == ["id", "amount", "placed", "customer.email", "customer.city", "paid"]
+    assert [row.split()[-3:] for row in rows(browser)] == [[8 * "•", "007", "false"], [8 * "•", "=1+1", "true"]]
+    assert browser.run("[...document.querySelectorAll('#records tbody :first-child mark')].map(one => one.innerText)") == [
+        "53.09", "2026-03-01T12:00:00.000Z", "false"]
     browser.screenshots("records-table")
-    text = browser.run("fetch([...document.links].find(one => one.innerText == 'Download CSV').href).then(one => one.text())")
+    text = browser.run("fetch([...document.links].find(one => one.textContent == 'CSV').href).then(one => one.text())")
     assert [(line["amount"], line["customer.email"], line["customer.city"], line["paid"]) for line in csv.DictReader(io.StringIO(text))] == [
         ("53.09", "•••", "'007", "false"), ("53.09", "•••", "'=1+1", "true")]
 
     # A record with another field arrives.
     browser.click("=Records")
-    browser.click("=Follow live")
+    browser.click("=Live tail")
     team.produce('{"coupon": "SPRING", "id": 9}')
     browser.wait_for("#records thead", "coupon")
-    cells = browser.run("[...document.querySelectorAll('.record-row')].map(row => [3, 9].map(place => row.cells[place].innerText))")
+    cells = browser.run("[...document.querySelectorAll('#records tbody tr')].map(row => [4, 10].map(place => row.cells[place].innerText))")
     assert cells == [["9", "SPRING"], ["2", ""], ["1", ""], ["0", ""]] and not browser.errors
 
 
@@ -375,10 +465,10 @@ def test_send_a_test_event_from_the_page(portal, browse):
     browser.errors.clear()
     browser.fill("#value", example)
     browser.click("=Send the record")
-    assert "stored at offset 0" in browser.text() and '"amount": 1.50' in browser.text() and "trace: 7f3a" in browser.text()
+    assert "stored at offset 0" in browser.text() and '"amount": 1.50' in browser.text() and "7f3a" in browser.text("#record .headers")
 
     browser.click("=Records")
-    browser.click("=Follow live")
+    browser.click("=Live tail")
     for number in (2, 3):
         send(team, order(number, city=f"Town {number}"), key=str(number))
         browser.wait_for("#records", f"Town {number}")

@@ -67,7 +67,7 @@ package struct SearchTerms: Equatable, Sendable {
         }.joined(separator: " or ")
     }
 
-    /// A key as the filter `key` takes it. An address loses the spaces around a value, so such a key is written as JSON.
+    /// A text as the filter `key` takes it: as JSON if it has spaces at its ends, which an address would lose.
     package static func exact(_ text: String) -> String {
         let isPlain = !text.isEmpty && text[...].trimmed == text && !text.utf8.contains { $0 < 0x20 }
         return isPlain ? text : JSONValue.string(text).text

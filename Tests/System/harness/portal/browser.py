@@ -20,7 +20,7 @@ FLAGS = [
     "--allow-pre-commit-input",
     # PaintHolding drops them too. The other features make new frames and processes for each page, which costs processor time.
     "--disable-features=PaintHolding,RenderDocument,BackForwardCache,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance"]
-KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "/": 191, "ArrowRight": 39}
+KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "/": 191, "ArrowRight": 39, "ArrowDown": 40, "f": 70, "j": 74, "k": 75}
 WIDE, NARROW = 1280, 400
 # The rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.
 LOOKS = [(NARROW, True, {}), (WIDE, False, {"runOnly": ["color-contrast", "link-in-text-block"]})]
