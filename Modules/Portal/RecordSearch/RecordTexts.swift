@@ -26,6 +26,8 @@ package struct RecordTexts: Sendable {
     package private(set) var headers: [(name: String, value: String?)] = []
     /// How the value is stored: `avro`, `protobuf` or `json` with a registered schema, or else `text` or `binary`.
     package private(set) var format: String?
+    /// Nil unless the value names the schema that has decoded it by an ID.
+    package private(set) var schemaID: Int32?
     /// Why the value was not decoded.
     package private(set) var failure: DecodingFailure?
 
@@ -38,6 +40,11 @@ package struct RecordTexts: Sendable {
         let reading = schemas.read(.value, of: shown, budget)
         format = shown.value.map { Self.format(of: $0, reading, budget) }
         if case .failed(let failure) = reading { self.failure = failure }
+        if case .decoded = reading,
+            case .id(let id) = RecordSchemas.tag(of: .value, shown.value, headers: shown.headers)
+        {
+            schemaID = id.rawValue
+        }
         guard let view else {
             value = record.value.map { Self.part($0, reading, budget) }
             let keyReading = schemas.read(.key, of: record, budget)

@@ -112,7 +112,7 @@ class Browser:
         label = json.dumps(name[1:])
         return (f"(found => found.find(one => one.innerText.trim() === {label}) ?? found[0])("
                 "[...document.querySelectorAll('a, button, summary, label')].filter(one => one.checkVisibility() && "
-                f"one.innerText.trim().startsWith({label})))")
+                f"one.innerText?.trim().startsWith({label})))")
 
     def text(self, name="main"):
         return self.run(f"{self._find(name)}.innerText")

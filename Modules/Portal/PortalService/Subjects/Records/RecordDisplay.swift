@@ -64,6 +64,7 @@ struct RecordDisplay: Sendable {
             return SeenRecord.Header(name: name, value: isHidden ? FieldMask.placeholder : value)
         }
         seen.format = texts.format
+        seen.schemaID = texts.schemaID
         seen.failure = texts.failure
         seen.byteCount = record.contentByteCount
         seen.hasMasks = !mask.isEmpty

@@ -36,6 +36,7 @@ package struct SeenRecord: Sendable {
     package var headers: [Header] = []
     /// How the value is stored: `avro`, `protobuf` or `json` if a schema has decoded it, and else `text` or `binary`.
     package var format: String?
+    package var schemaID: Int32?
     /// Why the value was not decoded.
     var failure: DecodingFailure?
     /// The size of the key, the value and the headers as they are stored, without compression.

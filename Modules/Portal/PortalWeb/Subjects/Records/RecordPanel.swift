@@ -83,10 +83,12 @@ extension RecordPanel.Details {
             case "binary": #"Binary, with bytes shown as \xNN"#
             default: schemaFormat ?? (value?.isJSON == true ? "JSON" : "Text")
             }
+        let size = record.hasMasks ? nil : Words.size(Int64(record.byteCount))
         self.init(
             moment: String(Text.TimeText.format(record.timestamp).replacing("T", with: " ").prefix { $0 != "Z" }),
             key: key.map { html.whole($0) } ?? RecordHTML.quiet("none"),
-            storage: record.hasMasks ? format : "\(format) · \(Words.size(Int64(record.byteCount)))",
+            storage: [format, record.schemaID.map { "schema ID \($0)" }, size].compactMap(\.self).joined(
+                separator: " · "),
             schemaHref: schemaFormat == nil ? nil : schema, document: value?.html, isJSON: value?.isJSON == true,
             keyHref: searchableKey.map { search.with(.key, SearchTerms.exact($0)).path },
             changes: Self.changes(of: record),
@@ -97,12 +99,14 @@ extension RecordPanel.Details {
 
     private static func changes(of record: SeenRecord) -> [String] {
         guard let change = record.fields?.change, change.operation == "update" else { return [] }
-        guard let columns = change.columns else { return ["The database did not send the former row."] }
+        guard let columns = change.columns else {
+            return [RecordHTML.quiet("The database did not send the former row.")]
+        }
         let html = RecordHTML()
         let lines = columns.map {
             "<span class=\"quiet\">\(html.text($0.after.name)):</span> \(html.field($0.before)) → \(html.field($0.after))"
         }
-        return lines + (record.hasMasks ? ["Masked columns are not compared."] : [])
+        return lines + (record.hasMasks ? [RecordHTML.quiet("Masked columns are not compared.")] : [])
     }
 }
 

@@ -178,14 +178,13 @@ struct RecordSearchPage: Sendable {
 
     private func records(around found: FoundRecords) async -> RecordSummary {
         guard !found.records.isEmpty else { return RecordSummary(heading: "No records") }
-        let isWhole = found.next == nil && total("scanned") == 0
-        let period = RecordSummary.period(
-            of: query, around: SearchProgress().adding(found).histogram, hasMore: !isWhole)
-        guard !isWhole else { return RecordSummary(records: period, approximation: nil, of: query, at: address) }
-        let estimate = await pages.unlessSlow {
-            try await pages.service.records.estimate(
-                period, of: topic.name, in: topic.environment, matching: query, for: visit.account)
+        let shown = SearchProgress().adding(found).histogram
+        guard found.next != nil || total("scanned") > 0 else {
+            let period = RecordSummary.period(of: query, around: shown, hasMore: false)
+            return RecordSummary(records: period, approximation: nil, of: query, at: address)
         }
+        let offsetCount = total("scanned") + found.scannedCount + found.remainingCount
+        let estimate = await pages.unlessSlow { try await self.estimate(around: shown, offsetCount: offsetCount) }
         switch estimate {
         case nil: return RecordSummary(heading: "Records", note: "The brokers did not count them in time.")
         case .some(nil): return RecordSummary(heading: "Records", note: "Choose a partition to see a histogram.")
@@ -194,5 +193,21 @@ struct RecordSearchPage: Sendable {
             let note = "in this period, counted by offsets\(isCompacted ? ", so compacted records count too" : "")"
             return RecordSummary(records: estimate, approximation: note, of: query, at: address)
         }
+    }
+
+    /// - Parameter offsetCount: Of the whole query.
+    private func estimate(around shown: TimeHistogram, offsetCount: Int64) async throws -> TimeHistogram? {
+        func estimate(_ period: TimeHistogram) async throws -> TimeHistogram? {
+            try await pages.service.records.estimate(
+                period, of: topic.name, in: topic.environment, matching: query, for: visit.account)
+        }
+        let period = RecordSummary.period(of: query, around: shown, hasMore: true, minuteCountMin: 15)
+        guard let wide = try await estimate(period) else { return nil }
+        let emptyCount = wide.counts.prefix { $0 == 0 }.count
+        guard query.from == nil, wide.total >= offsetCount, 2 * emptyCount > wide.counts.count else { return wide }
+        // All records of a young topic would crowd into the last bars.
+        var narrow = shown
+        narrow.add(0, at: wide.steps[emptyCount].lowerBound)
+        return try await estimate(RecordSummary.period(of: query, around: narrow, hasMore: false))
     }
 }

@@ -8,8 +8,6 @@ internal import Text
 /// How many records a search has, and their histogram. A click on a bar narrows the period.
 struct RecordSummary: PageContent {
     static let template = Template("record-summary", PackageResources.record_summary_mustache)
-    /// The least that a histogram shows if the viewer has not named both ends of a period.
-    private static let periodMillisecondsMin: Int64 = 15 * 60_000
 
     let heading: String
     var note = ""
@@ -68,8 +66,12 @@ extension RecordSummary {
 
     /// Widens a histogram to the period of the query. Where that has no end, the records give it one.
     ///
-    /// - Parameter hasMore: Whether the query has records that the histogram lacks.
-    static func period(of query: RecordQuery, around records: TimeHistogram, hasMore: Bool) -> TimeHistogram {
+    /// - Parameters:
+    ///   - hasMore: Whether the query has records that the histogram lacks.
+    ///   - minuteCountMin: The least length of a period without a beginning.
+    static func period(of query: RecordQuery, around records: TimeHistogram, hasMore: Bool, minuteCountMin: Int64 = 1)
+        -> TimeHistogram
+    {
         var period = records
         let endsNow = query.to == nil && (query.from != nil || hasMore && !query.isNewestFirst)
         for time in [query.from, query.to, endsNow ? .now : nil].compactMap(\.self) { period.add(0, at: time) }
@@ -78,7 +80,7 @@ extension RecordSummary {
         {
             // The room before the oldest record shows that a search has not ended there.
             let room = hasMore ? (last.upperBound.rawValue - first.lowerBound.rawValue) / 4 : 0
-            let start = last.upperBound.advanced(byMilliseconds: 1 - periodMillisecondsMin)
+            let start = last.upperBound.advanced(byMilliseconds: 1 - minuteCountMin * 60_000)
             period.add(0, at: min(start, first.lowerBound.advanced(byMilliseconds: -room)))
         }
         return period

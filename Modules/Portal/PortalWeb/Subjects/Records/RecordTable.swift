@@ -106,7 +106,7 @@ extension RecordTable.Column {
 }
 
 extension RecordHTML {
-    private static let operationTones = ["insert": "good", "update": "warning", "delete": "bad", "truncate": "bad"]
+    private static let operationTones = ["insert": "good", "delete": "bad", "truncate": "bad"]
 
     fileprivate func cell(_ column: ColumnChoice.Column, of record: SeenRecord, fields: [String: RecordFields.Field])
         -> String

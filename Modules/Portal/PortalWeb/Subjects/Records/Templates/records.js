@@ -170,11 +170,11 @@ if (recordList) {
 
   // The link stops the work while it is under way.
   const followWithStop = async (link, part, follow) => {
-    if (link.textContent === "Stop") return requests[part].abort()
+    if (link.ariaBusy) return requests[part].abort()
     const label = link.textContent
-    link.textContent = "Stop"
+    Object.assign(link, { ariaBusy: "true", textContent: part === "count" ? "Stop counting" : "Stop" })
     const fresh = await follow(link.href)
-    link.textContent = label
+    Object.assign(link, { ariaBusy: null, textContent: label })
     return fresh
   }
   const countFurther = () => {
@@ -191,7 +191,7 @@ if (recordList) {
   }
   const requestMore = () => {
     const link = recordList.querySelector("[rel=next]")
-    if (link && link.textContent !== "Stop") goOn(link)
+    if (link && !link.ariaBusy) goOn(link)
   }
   // Once the page is full, one more scan counts the other matches.
   const fillPage = () => recordList.querySelector("[data-goes-on]") ? requestMore() : countFurther()
