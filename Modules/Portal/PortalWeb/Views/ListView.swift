@@ -56,7 +56,7 @@ package struct ListView: PageContent {
     ///   - rows: Those of this page.
     ///   - total: The count of rows on all pages. A caller that does not know it passes `hasMore`.
     ///   - filters: Their values arrive in `Visit.values`.
-    ///   - empty: The title of `emptyState`.
+    ///   - empty: What `emptyState` says. Its first sentence is the title.
     package init(
         _ query: ListQuery, columns: [TableView.Column], rows: [[TableView.Cell]], total: Int? = nil,
         hasMore: Bool = false, filters: [FormField] = [], empty: String
@@ -70,7 +70,12 @@ package struct ListView: PageContent {
         listHref = query.path
         self.filters = shown.isEmpty ? [] : query.kept(without: shown.map(\.name)) + shown
         table = TableView(columns: columns.map { $0.linked(in: query) }, rows: rows)
-        emptyState = EmptyState(.search, empty)
+        let isFiltered = shown.contains { query.values.filled($0.name) != nil }
+        let unfiltered = query.kept(without: shown.map(\.name)).reduce(query.path) { $0.with($1.name, $1.value) }
+        let sentences = empty.split(separator: ". ", maxSplits: 1).map(String.init)
+        emptyState = EmptyState(
+            isFiltered ? .search : .info, sentences.count > 1 ? "\(sentences[0])." : empty,
+            text: sentences.dropFirst().joined(), action: isFiltered ? PageLink("Clear filters", unfiltered) : nil)
         previousHref = query.start > 0 ? query.href(setting: "from", to: "\(max(0, query.start - query.count))") : nil
         nextHref = hasMore || end < total ?? 0 ? query.href(setting: "from", to: "\(end)") : nil
         let range = "\(Words.grouped(Int64(query.start + 1))) to \(Words.grouped(Int64(end)))"
