@@ -50,7 +50,7 @@ extension ApplicationPages {
         let head = PageHead(
             heading: "Applications", note: visit.account.isPlatformAdmin ? "All teams" : "Your teams",
             buttons: [PageLink("Create HTTP sender", ApplicationPath.newSender)],
-            mainAction: PageLink("Create application", ApplicationPath.new))
+            mainAction: PageLink("Create application", ApplicationPath.new, icon: .plus))
         return .page(PageView(head, at: .applications, [list]))
     }
 

@@ -38,7 +38,7 @@ extension ProductPages {
             note: Words.count(Int64(total), "product") + (isFiltered ? " found" : ""),
             buttons: [PageLink("Import a contract", ContractPath.importContract)]
                 + (visit.account.isPlatformAdmin ? [PageLink("What publishing needs", ProductPath.gate)] : []),
-            mainAction: PageLink("Create product", ProductPath.new))
+            mainAction: PageLink("Create product", ProductPath.new, icon: .plus))
         return .page(PageView(head, at: .products, [table]))
     }
 

@@ -66,7 +66,7 @@ struct TopicPages: SubjectPages {
             heading: query.tenant.map { "Topics of \($0)" } ?? "Topics",
             note: Words.count(Int64(total), "topic") + (isFiltered ? " found" : ""),
             buttons: [PageLink("Idle and retired", RetirementPath.idle), PageLink("Deleted", TierPath.deletedTopics)],
-            mainAction: PageLink("Create topic", TopicPath.new))
+            mainAction: PageLink("Create topic", TopicPath.new, icon: .plus))
         return .page(PageView(head, at: .topics, [table]))
     }
 
