@@ -74,7 +74,7 @@ def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_brows
 
     # Its owner decides.
     ann.open(portal.address)
-    ann.click("=Request to decide: shop.orders")
+    ann.click("=Review request")
     assert "as soon as an order is paid" in ann.text()
     ann.fill("#reason", "Of course.")
     ann.click("=Approve")
@@ -120,7 +120,7 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
 
     administrator = open_browser()
     sign_in(administrator, portal, portal.administrator.email)
-    administrator.click("=Request to decide: lab.samples")
+    administrator.click("=Review request")
     administrator.click("=Approve")
     browser.open(f"{portal.address}/topics/lab.samples")
     assert "50" in browser.text(".facts")
