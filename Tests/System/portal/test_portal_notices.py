@@ -304,7 +304,7 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
     finance = portal.account()
     answered(portal.administrator.call("PATCH", f"accounts/{finance.email}", {"isCostViewer": True}))
     sign_in(browser, portal, finance)
-    assert re.search(r"Cost this month\s+\d", browser.text(".facts")) and "Bytes in" not in browser.text()
+    assert re.search(r"Cost this month, USD\s+\d", browser.text(".facts")) and "Bytes in" not in browser.text()
     browser.check()
     browser.screenshots("home-costs")
 

@@ -103,6 +103,7 @@ struct GraphFilter {
         // A traced topic's consumers are in its own lineage only if the viewer is at one of their ends anyway.
         let isOfTracedTopic = edge.isWrite && edges.isTraced(edge.topic)
         var flow = VisibleGraph.Flow(from: edge.isWrite ? user : topic, to: edge.isWrite ? topic : user)
+        flow.isRead = !edge.isWrite
         if viewer.seesVolume(between: team, and: owner, isOfTracedTopic: isOfTracedTopic) { flow.rate = edge.use.rate }
         // The team of a group may open it, and so may the team of a topic that it reads.
         for lag in edge.use.lags where viewer.hasRole(in: lag.team) || viewer.hasRole(in: owner) {

@@ -39,6 +39,8 @@ package struct VisibleGraph: Hashable, Sendable {
         /// Records per second; nil if that is withheld or unknown.
         package var rate: Double?
         package var lag: CompanyGraph.Lag?
+        /// Whether an application or a derived topic consumes over it.
+        var isRead = false
     }
 
     /// The nodes of a team, of a domain or of the whole graph.
@@ -109,7 +111,7 @@ package struct VisibleGraph: Hashable, Sendable {
         for (index, flow) in flows.enumerated() {
             let (from, to) = (nodes[flow.from].team, nodes[flow.to].team)
             if let lag = flow.lag, lag.trouble != nil { lags.append((index, lag.milliseconds)) }
-            if nodes[flow.to].topic == nil { teams[to]?.sum.readRate.add(flow.rate) }
+            if flow.isRead { teams[to]?.sum.readRate.add(flow.rate) }
             teams[from]?.flows.append(index)
             guard from != to else { continue }
             teams[to]?.flows.append(index)

@@ -44,12 +44,17 @@ extension Activity {
 /// The latest activities, the newest first.
 struct ActivityList: PageContent {
     static let template = Template("activity", PackageResources.activity_mustache)
-    static let countMax = 7
+    static let countMax = 6
 
-    let items: [(activity: Activity, at: TimeText)]
+    let items: [(activity: Activity, at: TimeText, age: String)]
 
     init(_ activities: [Activity], now: Timestamp) {
-        items = activities.sorted { $0.time > $1.time }.prefix(Self.countMax).map { ($0, TimeText($0.time, now: now)) }
+        items = activities.sorted { $0.time > $1.time }.prefix(Self.countMax).map { activity in
+            let milliseconds = now.rawValue - activity.time.rawValue
+            let age = Words.briefDuration(milliseconds: milliseconds).split(separator: " ").prefix(2).joined(
+                separator: " ")
+            return (activity, TimeText(activity.time, now: now), milliseconds < 60_000 ? "now" : age)
+        }
     }
 
     static let examples = [

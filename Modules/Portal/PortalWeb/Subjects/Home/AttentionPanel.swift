@@ -80,7 +80,7 @@ struct AttentionPanel {
             Attention(
                 .topic, .neutral, "\(idle.name) has been idle for \(Words.count(dayCount, "day"))",
                 cause: "No record was written or read in that time.",
-                action: PageLink("Review idle topics", choice.inEnvironment(RetirementPath.idle))))
+                action: PageLink("Review topic", choice.inEnvironment(RetirementPath.idle))))
     }
 
     /// - Parameter requests: The open ones that the viewer has made.
@@ -89,7 +89,8 @@ struct AttentionPanel {
             rows.append(
                 Attention(
                     .clock, .neutral, "You asked for \(request.topicName)",
-                    cause: "It waits for \(request.decider.isEmpty ? "the platform" : request.decider).",
+                    cause:
+                        "\(request.decider.isEmpty ? "A platform administrator" : "Team \(request.decider)") has yet to decide.",
                     action: PageLink("View request", RequestPath.page(request.id))))
         }
     }

@@ -16,9 +16,11 @@ extension FlowGraph.Node {
         let size =
             focus.isTeam ? Words.count(Int64(sum.nodeCount), "resource") : Words.count(Int64(sum.teamCount), "team")
         let rate = sum.writeRate.map { Throughput(perSecond: $0).text }
+        // A team that only consumes has no topics whose rates could be added up.
+        let reads = rate == nil ? sum.readRate.map { "Reads \(Throughput(perSecond: $0).text)" } : nil
         self.init(
             id: id, kind: focus.isTeam ? .team : .domain, name: focus.label,
-            caption: [rate, size].compactMap(\.self).joined(separator: " · "),
+            caption: reads ?? [rate, size].compactMap(\.self).joined(separator: " · "),
             team: [.team(""), .domain("")].contains(focus) ? nil : focus.label,
             warning: sum.warningCount > 0 ? Words.count(Int64(sum.warningCount), "warning") : nil,
             href: choice.path(nil, of: focus))

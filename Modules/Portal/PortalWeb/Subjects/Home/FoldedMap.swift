@@ -38,7 +38,7 @@ package struct FoldedMap: Sendable {
         default: foldAll()
         }
         graph = FlowGraph(nodes: nodes, flows: flows)
-        hues = busiest(first: Set(ownTeams.map(MapChoice.Focus.team) + [choice.focus].compactMap(\.self)))
+        hues = busiest(after: ownTeams)
     }
 
     // MARK: Levels
@@ -127,18 +127,26 @@ package struct FoldedMap: Sendable {
         flows.append(FlowGraph.Flow(from: from, to: to, volume: rate, caption: caption, isWarning: isWarning))
     }
 
-    /// The rates choose the five, and the names order them, so that two teams do not swap hues as their rates change.
-    private func busiest(first: Set<MapChoice.Focus>) -> [MapChoice.Focus] {
-        let drawn = Set(nodes.compactMap(\.team))
-        let sums: [(focus: MapChoice.Focus, sum: VisibleGraph.Sum)] =
-            level == .domains
-            ? visible.domains.map { (.domain($0), $1) }
-            : drawn.compactMap { name in visible.teams[name].map { (.team(name), $0.sum) } }
-        let ranks = sums.filter { drawn.contains($0.focus.label) }.map { focus, sum in
-            (focus: focus, name: focus.label, rank: first.contains(focus) ? 0 : 1, rate: sum.traffic)
+    /// The rates choose the five, and sizes and names order them, so that two teams do not swap hues as their rates change.
+    private func busiest(after ownTeams: Set<String>) -> [MapChoice.Focus] {
+        // With few teams, each keeps its hue in every view.
+        let names = visible.teams.count <= Self.hueCount ? Set(visible.teams.keys) : Set(nodes.compactMap(\.team))
+        let candidates: [(focus: MapChoice.Focus, rank: Int, sum: VisibleGraph.Sum)] = names.compactMap { name in
+            let focus: MapChoice.Focus = level == .domains ? .domain(name) : .team(name)
+            guard !name.isEmpty, let sum = level == .domains ? visible.domains[name] : visible.teams[name]?.sum else {
+                return nil
+            }
+            return (focus, focus.isTeam && ownTeams.contains(name) ? 0 : 1, sum)
         }
-        return ranks.sorted { ($0.rank, $1.rate, $0.name) < ($1.rank, $0.rate, $1.name) }.prefix(Self.hueCount)
-            .sorted { ($0.rank, $0.name) < ($1.rank, $1.name) }.map(\.focus)
+        func urgency(_ focus: MapChoice.Focus, _ rank: Int) -> Int { focus == choice.focus ? -1 : rank }
+        let busiest = candidates.sorted {
+            (urgency($0.focus, $0.rank), $1.sum.traffic, $0.focus.label) < (
+                urgency($1.focus, $1.rank), $0.sum.traffic, $1.focus.label
+            )
+        }
+        return busiest.prefix(Self.hueCount)
+            .sorted { ($0.rank, $1.sum.nodeCount, $0.focus.label) < ($1.rank, $0.sum.nodeCount, $1.focus.label) }.map(
+                \.focus)
     }
 }
 

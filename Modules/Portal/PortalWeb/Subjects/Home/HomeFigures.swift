@@ -29,7 +29,7 @@ struct HomeFigures: SubjectPages {
         func fact(_ name: String, _ value: (ClusterSample) -> Double?, words: (Double) -> String) -> Fact {
             Fact(
                 fact: name, figure: value(figures.latest).map(words) ?? "–", detailsHref: cluster,
-                drawing: Sparkline(figures.samples.map(value)).html)
+                drawing: trend(figures.samples.map(value)))
         }
         func bytes(_ name: String, _ value: (ClusterSample) -> Double?) -> Fact {
             fact(name, value) { Throughput(perSecond: $0).byteText }.withUnitApart
@@ -59,9 +59,7 @@ struct HomeFigures: SubjectPages {
             spent += Double(amount)
             sums.append(spent)
         }
-        fact.drawing = Sparkline(sums).html
-        // One team near its budget is no matter for the whole platform.
-        fact.isWarning = false
+        fact.drawing = trend(sums)
         return fact
     }
 
@@ -74,39 +72,51 @@ struct HomeFigures: SubjectPages {
         let topics = figures.topics.map(\.topic).filter { $0.environment == environment }
         let groups = figures.groups.filter { $0.environment == environment }
         let teams = map.map { map in map.viewer.teams.compactMap { map.graph.teams[$0]?.sum } } ?? []
-        func rate(_ name: String, _ rates: [Double?], _ path: PagePath) -> Fact {
+        func rate(_ name: String, _ rates: [Double?], _ path: PagePath, meaning: String = "") -> Fact {
             let total = map?.isLive == true ? Throughput(perSecond: rates.compactMap(\.self).reduce(0, +)) : nil
             return Fact(
-                fact: name, figure: total?.figure ?? "–", detailsHref: path.inEnvironment(of: visit),
+                fact: name, figure: total?.figure ?? "–", meaning: meaning, detailsHref: path.inEnvironment(of: visit),
                 unit: total.map { _ in "records/s" })
         }
         var written = rate("Written to your topics", teams.map(\.writeRate), TopicPath.list)
-        written.drawing = await writeTrend(of: topics, over: period)?.html
-        let read = rate("Read by your applications", teams.map(\.readRate), ApplicationPath.list)
+        written.drawing = await writeTrend(of: topics, over: period)
+        let read = rate(
+            "Read by your applications", teams.map(\.readRate), ApplicationPath.list, meaning: "in the last minute")
         return (topics.isEmpty ? [] : [written]) + [read] + lag(of: groups, over: period, visit)
     }
 
-    func cost(of forecasts: [Outlook.Forecast], in currency: Currency?) -> Fact {
-        guard let money = currency?.words else {
-            return Fact(fact: "Cost this month", figure: "–", detailsHref: UsagePath.costs, unit: "not known yet")
+    func teamCost(_ figures: TeamFigures) -> Fact {
+        var fact = cost(of: figures.forecasts, in: figures.currency)
+        let budgets = figures.forecasts.compactMap { forecast in
+            forecast.budget.map { (terms: $0, spent: forecast.spent) }
         }
-        let spent = forecasts.clampedSum(\.spent)
-        var fact = Fact(fact: "Cost this month", figure: money(spent), detailsHref: UsagePath.costs).withUnitApart
-        fact.isWarning = forecasts.contains { $0.budget?.level(at: $0.spent) ?? .within > .within }
-        if !forecasts.isEmpty, !forecasts.period.isTooEarly {
-            let forecast = forecasts.clampedSum(\.amount)
-            fact.unit = [fact.unit, "est. \(money(forecast).prefix { $0 != " " })"].compactMap(\.self).joined(
-                separator: " · ")
-            let share = Double(spent) / Double(max(1, forecast))
-            fact.drawing = MeterBar(share, tone: fact.isWarning ? .warning : .good, isWide: true).html
+        fact.isWarning = budgets.contains { $0.terms.level(at: $0.spent) > .within }
+        if let share = budgets.map({ Double($0.spent) / Double(max(1, $0.terms.amount)) }).max() {
+            let percent = Words.grouped(Int64(min(100 * share, 1e9)))
+            fact = Fact(
+                fact: fact.fact, figure: fact.figure,
+                meaning: "\(percent)% of \(budgets.count == 1 ? "the" : "a team’s") budget",
+                isWarning: fact.isWarning, detailsHref: fact.detailsHref, unit: fact.unit)
         }
         return fact
     }
 
-    private func writeTrend(of topics: [OwnedTopic], over period: ChartPeriod) async -> Sparkline? {
+    /// The name has the currency, so that the figure and the forecast fit into one line.
+    private func cost(of forecasts: [Outlook.Forecast], in currency: Currency?) -> Fact {
+        guard let currency else {
+            return Fact(fact: "Cost this month", figure: "–", detailsHref: UsagePath.costs, unit: "not known yet")
+        }
+        func number(_ amount: Int64) -> String { String(currency.words(amount).prefix { $0 != " " }) }
+        let isForecast = !forecasts.isEmpty && !forecasts.period.isTooEarly
+        return Fact(
+            fact: "Cost this month, \(currency)", figure: number(forecasts.clampedSum(\.spent)),
+            detailsHref: UsagePath.costs, unit: isForecast ? "est. \(number(forecasts.clampedSum(\.amount)))" : nil)
+    }
+
+    private func writeTrend(of topics: [OwnedTopic], over period: ChartPeriod) async -> String? {
         let countMax = period == .day ? Self.hourlyTopicCountMax : TeamFigures.topicCountMax - 1
         guard (1...countMax).contains(topics.count) else { return nil }
-        return await TopicPages(self).writeRates(of: topics, during: period).map { Sparkline($0.map(\.perSecond)) }
+        return await TopicPages(self).writeRates(of: topics, during: period).flatMap { trend($0.map(\.perSecond)) }
     }
 
     private func lag(of groups: [GroupStatus], over period: ChartPeriod, _ visit: Visit) -> [Fact] {
@@ -125,12 +135,18 @@ struct HomeFigures: SubjectPages {
                 fact: "Lag", figure: known.isEmpty ? "–" : Words.grouped(known.clampedSum(\.lag)),
                 isWarning: isTroubled,
                 detailsHref: path, unit: "records",
-                drawing: Sparkline(sums.sorted { $0.key < $1.key }.map(\.value)).html),
+                drawing: trend(sums.sorted { $0.key < $1.key }.map(\.value))),
             Fact(
                 fact: "Worst lag", figure: worst.map { Words.briefDuration(milliseconds: $0) } ?? "–",
                 meaning: "of \(Words.count(Int64(groups.count), "consumer group"))", isWarning: isTroubled,
                 detailsHref: path),
         ]
+    }
+
+    /// It begins with the first measurement, since a young history would be a sliver. Nil for less than two values.
+    private func trend(_ values: [Double?]) -> String? {
+        let measured = Array(values.drop { $0 == nil })
+        return measured.count > 1 ? Sparkline(measured).html : nil
     }
 }
 

@@ -79,7 +79,7 @@ extension HomePages {
         if visit.account.seesAllCosts {
             facts.append(await figures.platformCost(for: visit.account))
         } else if hasTeam {
-            facts.append(figures.cost(of: team.forecasts, in: team.currency))
+            facts.append(figures.teamCost(team))
         }
         return Tiles(facts)
     }

@@ -113,15 +113,26 @@ package struct MapCard {
         map.isLive = isLive
         map.summary =
             isLive
-            ? visible.sum.writeRate.map { Throughput(perSecond: $0).text(of: "records") }
+            ? focusedSum?.writeRate.map { Throughput(perSecond: $0).text(of: "records") }
             : "The rates are not known yet"
         map.views = views(current: view)
         let notes = [
             view == .table ? nil : "Line width shows records/s",
-            visible.idleTopicCount > 0 ? "\(Words.count(Int64(visible.idleTopicCount), "idle topic")) hidden" : nil,
+            isLive && !viewer.isPlatformAdmin && visible.flows.contains { $0.rate == nil }
+                ? "other teams’ rates are withheld" : nil,
+            visible.idleTopicCount > 0 && choice.focus == nil
+                ? "\(Words.count(Int64(visible.idleTopicCount), "idle topic")) hidden" : nil,
             visible.isTruncated ? "distant flows left out" : nil,
         ]
-        map.note = notes.compactMap(\.self).joined(separator: " · ")
+        map.note = Words.capitalized(notes.compactMap(\.self).joined(separator: " · "))
+    }
+
+    private var focusedSum: VisibleGraph.Sum? {
+        switch choice.focus {
+        case nil: visible.sum
+        case .team(let name): visible.teams[name]?.sum
+        case .domain(let name): visible.domains[name]
+        }
     }
 
     private func views(current: MapChoice.View) -> [PageLink] {

@@ -45,7 +45,7 @@ extension CommunityPages {
         let page = try await service.community.posts(PostQuery(), atMost: Self.homePostCount + told.count, for: account)
         return page.items.filter { !told.contains($0.post.id) }.prefix(Self.homePostCount).map { entry in
             let post = entry.post
-            let lead = "\(entry.author.byline) \(post.type == .question ? "asked" : "posted")"
+            let lead = "\(entry.author.byline) \(post.type == .question ? "asked" : "posted"):"
             return Activity(.community, lead, post.title, href: CommunityPath.post(post.id), at: post.createdAt)
         }
     }
