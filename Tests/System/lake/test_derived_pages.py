@@ -49,7 +49,7 @@ def test_the_forms_take_a_query_from_its_preview_to_its_deletion(portal: Portal,
     query = f"SELECT id, note, cents::INT AS cents FROM {orders.topic} -- </textarea><b>"
     preview = pages.submit(NEW, NEW, query=query, preview="1")
     assert str(LARGE) in preview and html.escape("<b>gift</b>") in preview and "<b>" not in preview
-    assert "Partition 0, offset 1" in preview and "none yet" in pages.text("/derived-topics")
+    assert "Partition 0, offset 1" in preview and "No derived topics yet" in pages.text("/derived-topics")
 
     assert "<b>" not in pages.submit(NEW, NEW, query=query, name="priced")
     until(lambda: re.search(r"The last error was: .*many.*>Running<.*>1<", pages.text(page), re.DOTALL), "it has run into the dead letter")
@@ -59,7 +59,7 @@ def test_the_forms_take_a_query_from_its_preview_to_its_deletion(portal: Portal,
     pages.submit(page, f"{page}/replay", confirm="priced")
     pages.submit(page, f"{page}/resume")
     until(lambda: len(committed(orders.writer, f"{team.name}.priced")) == 3)
-    assert "none yet" in pages.submit(page, f"{page}/delete", confirm="priced")
+    assert "No derived topics yet" in pages.submit(page, f"{page}/delete", confirm="priced")
 
 
 def test_a_refused_form_keeps_the_query_and_names_the_next_step(portal: Portal, orders: Source) -> None:

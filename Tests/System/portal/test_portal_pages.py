@@ -128,7 +128,7 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
     # And topics that were made without the portal get an owner.
     portal.node.myelin("topic", "create", "clicks")
     administrator.open(f"{portal.address}/topics/clicks")
-    administrator.click("=Say who owns it", loads=False)
+    administrator.click("=Assign an owner", loads=False)
     administrator.fill("#team", "lab")
     administrator.click("=Save")
     assert "Team lab" in administrator.text()
@@ -143,7 +143,7 @@ def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp
     sign_in(browser, portal, person.email)
 
     browser.open(f"{portal.address}/applications/ward.monitor")
-    browser.click("=Give it a new key", loads=False)
+    browser.click("=Replace its key", loads=False)
     browser.click("=Create the new key")
     program = snippet(browser, "kcat")
     assert run(program, "kcat", tmp_path).returncode == 0

@@ -26,11 +26,23 @@ package struct DerivedService: SubjectService {
         }
     }
 
-    /// Those of all tenants that the account belongs to.
-    package func list(in environment: String?, for account: Account) async throws -> [DerivedTopicView] {
+    /// A page of those of the account's tenants, by name; of all tenants for a platform administrator.
+    ///
+    /// - Parameter search: A part of the name or of the input's name.
+    package func list(
+        in environment: String?, matching search: String, from start: Int, atMost count: Int, for account: Account
+    ) async throws -> [DerivedTopicView] {
         let environment = try await context.environmentName(environment)
+        let search = search.lowercased()
         return try await views { rows in
-            try rows.memberships(of: account).flatMap { try rows.derived.list(of: $0.tenant, in: environment) }
+            let all =
+                try account.isPlatformAdmin
+                ? rows.all(DerivedTopic.self, where: "environment", is: environment)
+                : rows.memberships(of: account).flatMap { try rows.derived.list(of: $0.tenant, in: environment) }
+            let found = all.filter {
+                search.isEmpty || "\($0.topic) \($0.definition.input.topic)".lowercased().contains(search)
+            }
+            return Array(found.sorted { $0.topic < $1.topic }.dropFirst(start).prefix(count))
         }
     }
 

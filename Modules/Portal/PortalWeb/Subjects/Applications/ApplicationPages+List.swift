@@ -29,8 +29,8 @@ extension ApplicationPages {
                 .init(
                     $0.user, href: href(ApplicationPath.page($0.user), in: $0.environment), tags: tags),
                 .init($0.title), .init($0.tenant), lagCell(of: groups[$0.id] ?? []),
-                .init(lastUses[$0.id].map { TimeText($0).ago } ?? "none yet"),
-                $0.keyedAt.map { .init(TimeText($0).ago) } ?? .init("no key", isWarning: true),
+                .init(time: lastUses[$0.id]),
+                $0.keyedAt.map { .init(time: $0) } ?? .init("no key", isWarning: true),
             ]
         }
         let isFirstVisit = rows.isEmpty && words == nil

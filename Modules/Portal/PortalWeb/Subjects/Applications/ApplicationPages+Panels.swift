@@ -14,14 +14,15 @@ extension ApplicationPages {
             config = try await service.applications.connection(of: application)
         } catch {
             guard let problem = Problem(error) else { throw error }
-            return Panel("How it connects", [Callout(Words.sentence(problem.details.detail), .warning)])
+            return Panel("Client configuration", [Callout(Words.sentence(problem.details.detail), .warning)])
         }
         if let panel = await SenderPages(self).sendingPanel(of: application, config, for: account) { return panel }
         let settings = KeyView.settingNames.compactMap { name in
             config[name].map { (name, TableView.Cell($0, isCode: true, isCopyable: true)) }
         }
         return Panel(
-            "How it connects", text: "Its sasl.password is the key, which the portal shows only when it issues one.",
+            "Client configuration",
+            text: "Its sasl.password is the key, which the portal shows only when it issues one.",
             [Properties(settings)])
     }
 
@@ -53,8 +54,8 @@ extension ApplicationPages {
             ]
         }
         return Panel(
-            title: "What it may use", table: TableView(["Names", "Access"], rows: rows),
-            link: PageLink("Find a topic of another team, and ask for access there", TopicPath.list))
+            title: "Permissions", table: TableView(["Resources", "Access"], rows: rows),
+            link: PageLink("Find a topic to ask for access", TopicPath.list))
     }
 }
 

@@ -74,12 +74,12 @@ struct ApplicationPages: SubjectPages {
             [.week, .month, .quarter], standard: .week, at: href(visit.path, in: environment), visit.query)
         let activity = try await service.applications.activity(of: application, dayCount: periods.chosen.dayCount)
         let added = try await frame.additions(to: .application(application), visit)
-        let settings = PageLink("Its settings", href(ApplicationPath.program(of: user), in: environment))
+        let settings = PageLink("Settings file", href(ApplicationPath.program(of: user), in: environment))
         let script = href(FlinkPath.script(of: team), in: environment).with("application", user)
         let head = PageHead(
             heading: user, tags: [Tag(application.title)] + environmentTags(environment),
-            note: "Team \(team) · created by \(application.createdBy) on \(Words.date(application.createdAt))",
-            buttons: [PageLink("Its team", TenantPath.page(team))]
+            note: "Created by \(application.createdBy) on \(Words.date(application.createdAt))",
+            buttons: [PageLink("Team \(team)", TenantPath.page(team), icon: .team)]
                 + (application.program == .client || added.isManaged ? [] : [settings]),
             mainAction: application.program == .flink ? PageLink("Write a script", script) : nil)
         let trouble = application.trouble.map {
@@ -103,7 +103,7 @@ struct ApplicationPages: SubjectPages {
     private func actions(on application: ClientApplication, role: TenantRole, csrf: String) -> [ActionView] {
         guard role >= .developer else { return [] }
         let change = ActionView(
-            csrf: csrf, does: "Say what it is",
+            csrf: csrf, does: "Change its type",
             consequence: "It gets the names that this kind needs, and loses those that only the former kind needed.",
             button: "Save", href: href(ApplicationPath.program(of: application.user), in: application.environment),
             fields: [.program(application.program.rawValue)])
@@ -123,7 +123,7 @@ struct ApplicationPages: SubjectPages {
         }
         let keys = application.keys
         let replacement = ActionView(
-            csrf: csrf, does: "Give it a new key",
+            csrf: csrf, does: "Replace its key",
             consequence: keys.isEmpty
                 ? "It can log in again with the new key."
                 : "Every present key stops working at once, as it should after a leak. To change keys without a pause, add a second key.",
@@ -153,7 +153,7 @@ struct ApplicationPages: SubjectPages {
 extension FormField {
     static func program(_ chosen: String) -> FormField {
         .choice(
-            "program", "What is it?", chosen,
+            "program", "Type", chosen,
             help: "Some frameworks name topics and consumer groups in ways of their own.",
             Program.allCases.map { ($0.rawValue, $0.title) })
     }

@@ -12,7 +12,7 @@ extension SenderPages {
         -> Panel?
     {
         guard let sender = application.sender else { return nil }
-        let title = "How it sends"
+        let title = "Endpoint"
         guard let base = try? await service.environment(application.environment).schemas.registryURL(),
             let url = application.eventsURL(below: base)
         else { return Panel(title, [Callout("The brokers have no HTTP port, or do not answer now.", .warning)]) }
@@ -27,7 +27,7 @@ extension SenderPages {
     /// Nil unless the application is a sender.
     func accessPanel(of application: ClientApplication) async throws -> Panel? {
         guard let name = application.sender?.topic else { return nil }
-        let title = "What it may use"
+        let title = "Permissions"
         guard let topic = try await service.applications.topic(of: application) else {
             return Panel(title, [Callout("Its topic \(name) was deleted.", .warning)])
         }

@@ -31,7 +31,7 @@ struct SenderPages: SubjectPages {
                 : .choice("team", "Team", values["team"], teams.map { ($0.tenant, $0.tenant) }),
             .name("name", "Name of the sender", values, help: "For example github."),
             .name("topic", "Topic", values, help: "Its full name. Another team’s topic also needs a grant."),
-            .choice("signature", "How does it log in?", values["signature"], [("", "A password")] + schemes),
+            .choice("signature", "Authentication", values["signature"], [("", "A password")] + schemes),
         ]
         if service.environments.count > 1 {
             let names = service.environments.map { ($0.name, $0.name) }

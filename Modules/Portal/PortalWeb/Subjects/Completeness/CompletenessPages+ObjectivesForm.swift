@@ -87,7 +87,8 @@ extension CompletenessPages {
             intro: "They count over \(ErrorBudget.dayCount) days, and the team is notified when one is missed.",
             action: href(CompletenessPath.objectives(of: topic.name), in: topic.environment),
             csrf: visit.session.csrfToken,
-            groups: [.init(title: "Complete", fields: complete), .init(title: "Fresh", fields: fresh)], submit: "Save",
+            groups: [.init(title: "Completeness", fields: complete), .init(title: "Freshness", fields: fresh)],
+            submit: "Save",
             cancelHref: href(CompletenessPath.page(of: topic.name), in: topic.environment))
     }
 }

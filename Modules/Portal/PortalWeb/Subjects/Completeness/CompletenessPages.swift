@@ -87,7 +87,7 @@ struct CompletenessPages: SubjectPages {
         var rows: [[TableView.Cell]] = []
         if let objective = objectives?.completeness {
             let terms = "\(objective.target.percentage) % of records reach \(objective.target.group ?? "every group")"
-            rows.append(row("Complete", terms, objective.budget, allowed: objective.allowed, unit: "record"))
+            rows.append(row("Completeness", terms, objective.budget, allowed: objective.allowed, unit: "record"))
         }
         if let objective = objectives?.freshness {
             let target = objective.target
@@ -99,7 +99,7 @@ struct CompletenessPages: SubjectPages {
             ]
             let terms =
                 "\(target.percentage) % of the time, \(conditions.compactMap(\.self).joined(separator: " and "))"
-            rows.append(row("Fresh", terms, objective.budget, allowed: objective.allowed, unit: "minute"))
+            rows.append(row("Freshness", terms, objective.budget, allowed: objective.allowed, unit: "minute"))
         }
         return Panel(
             title: "Service level objectives (SLOs)",
@@ -152,7 +152,7 @@ extension TopicAudit {
         if let impairment { return warning("At risk", impairment.summary) }
         let meaning =
             switch completeness.verdict {
-            case .pending: "the newest records are not counted yet"
+            case .pending: "newest records pending"
             case .unverified where completeness.precedesRestore:
                 "the topic was restored, and records from before that may be lost"
             case .unverified: "nothing is known to be missing, but some reads cannot be proved"
@@ -198,7 +198,7 @@ extension TopicAudit {
         }
         return Panel(
             title: "Consumer groups", text: rows.isEmpty ? "No group has read these records." : nil,
-            table: TableView(["Group", "Behind", "Read", "Waiting", "Missed"], rows: rows))
+            table: TableView(["Group", "Time lag", "Read", "Lag", "Missed"], rows: rows))
     }
 
     /// Nil if there are no gaps.

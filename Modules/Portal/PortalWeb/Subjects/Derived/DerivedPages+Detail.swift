@@ -112,7 +112,7 @@ extension DerivedPages {
             return found.records.isEmpty ? "None" : found.next == nil ? count : "At least \(count)"
         }
         return Fact(
-            fact: "Dead letters", figure: figure ?? "Unknown", meaning: "records on which the query has failed",
+            fact: "Dead letters", figure: figure ?? "Unknown", meaning: "records that failed",
             isWarning: letters?.records.isEmpty == false, detailsHref: deadLettersHref(of: derived))
     }
 
@@ -168,6 +168,6 @@ extension DerivedPages {
             consequence: "The output gets no more records. It stays as an ordinary topic, and so do the dead letters.",
             button: "Delete \(derived.name)", href: address("delete", of: derived), isDanger: true,
             fields: [.confirmation(of: derived.name)])
-        return Panel("Operate", [ButtonRow(buttons: [button]), replay, role == .admin ? deletion : nil])
+        return Panel("Actions", [ButtonRow(buttons: [button]), replay, role == .admin ? deletion : nil])
     }
 }

@@ -44,10 +44,11 @@ struct DerivedPages: SubjectPages {
     @Sendable private func showList(_ visit: Visit) async throws -> PageAnswer {
         let environment = try service.environment(visit.environment).name
         let query = ListQuery(visit)
-        let word = visit.values["search"].lowercased()
-        let all = try await service.derived.list(in: environment, for: visit.account)
-        let found = all.filter { word.isEmpty || "\($0.topic) \($0.input)".lowercased().contains(word) }
-        let rows: [[TableView.Cell]] = query.page(of: found).map { derived in
+        let search = visit.values["search"]
+        let found = try await service.derived.list(
+            in: environment, matching: search, from: query.start, atMost: query.count + 1, for: visit.account)
+        let isEmpty = found.isEmpty && search.isEmpty && query.start == 0
+        let rows: [[TableView.Cell]] = found.prefix(query.count).map { derived in
             [
                 .init(derived.topic, note: derived.cause, href: href(of: derived)),
                 .init(derived.input, href: href(TopicPath.page(derived.input), in: environment)),
@@ -60,18 +61,19 @@ struct DerivedPages: SubjectPages {
             query,
             columns: [.text("Derived topic"), .text("Input"), .text("State"), .figure("Lag"), .figure("Records/s")],
             rows: rows,
-            total: found.count, filters: all.isEmpty ? [] : [.text("search", "Name or input", visit.values)],
+            hasMore: found.count > query.count,
+            filters: isEmpty ? [] : [.text("search", "Name or input", visit.values)],
             empty: "No derived topic has such a name or input.")
-        if all.isEmpty {
+        if isEmpty {
             list.emptyState = EmptyState(
-                .derived, "Your teams have no derived topics yet",
+                .derived, "No derived topics yet",
                 text: "A derived topic has the rows that a SQL query makes from each record of another topic.")
         }
         let tabs = service.environments.map {
             PageLink($0.name, href(DerivedPath.list, in: $0.name), isCurrent: $0.name == environment)
         }
         let head = PageHead(
-            heading: "Derived topics", note: Words.count(Int64(all.count), "derived topic"),
+            heading: "Derived topics", note: visit.account.isPlatformAdmin ? "All teams" : "Your teams",
             mainAction: PageLink("Create derived topic", href(DerivedPath.new, in: environment)),
             tabs: tabs.count > 1 ? tabs : [])
         return .page(PageView(head, at: .derived, [list]))

@@ -9,7 +9,7 @@ enum DerivedPanels {
             var tags = column.name.lowercased() == key?.lowercased() ? [Tag("key")] : []
             if column.isMasked { tags.append(Tag("masked", .sensitive)) }
             return [
-                .init(column.name, note: column.type, tags: tags),
+                .init(column.name, isCode: true, tags: tags), .init(column.type),
                 .init(column.sources.isEmpty ? "no field" : column.sources.joined(separator: ", ")),
             ]
         }
@@ -18,7 +18,7 @@ enum DerivedPanels {
             + "A later change there does not rewrite the output."
         return Panel(
             title: "Columns", text: lookups.isEmpty ? nil : timing,
-            table: TableView(columns: [.text("Column"), .text("Made from")], rows: rows))
+            table: TableView(columns: [.text("Column"), .text("Type"), .text("Source")], rows: rows))
     }
 
     static func rows(of preview: DerivedPreview) -> Panel {

@@ -25,7 +25,8 @@ extension GroupPages {
             [TableView.Cell($0, href: href(GroupPath.deadLetters(in: $0), in: environment))]
         }
         return TableView(["Dead-letter topic"], rows: links).map {
-            Panel(title: "Dead letters", text: "Records that failed wait in these topics of team \(tenant).", table: $0)
+            Panel(
+                title: "Dead letters", text: "These topics of team \(tenant) have the records that failed.", table: $0)
         }
     }
 

@@ -64,22 +64,24 @@ extension GroupPages {
         let rows = partitions.sorted { $0.lag.lag ?? 0 > $1.lag.lag ?? 0 }.map { topic, lag -> [TableView.Cell] in
             let age = lag.lagMilliseconds ?? 0
             let reader = readers["\(topic)/\(lag.index)"].map {
-                "read by \($0.count == 1 ? $0[0] : "\($0.count) members")"
+                $0.count == 1 ? $0[0] : "\($0.count) members"
             }
             var cells: [TableView.Cell] = [
-                .init(topic, note: reader, href: href(GroupPath.consumers(of: topic), in: group.environment)),
+                .init(topic, href: href(GroupPath.consumers(of: topic), in: group.environment)),
                 .init("\(lag.index)"),
                 .init(lag.lag.map(Words.grouped) ?? "–"),
                 .init(age < 1_000 ? "–" : Words.duration(milliseconds: age), isWarning: age >= 60_000),
                 .init(lag.committed.map { "\($0)" } ?? "nothing"), .init(lag.end.map { "\($0)" } ?? "no leader"),
             ]
             if isShare { cells.insert(.init(lag.inFlightCount.map(Words.grouped) ?? "–"), at: 3) }
-            return cells
+            return cells + [.init(reader ?? "–")]
         }
         let figures = isShare ? ["In flight", "Time lag", "Start offset"] : ["Time lag", "Committed offset"]
+        let captions = ["Partition", "Lag"] + figures + ["End offset"]
         return Panel(
             title: "Partitions", text: rows.isEmpty ? "It reads no topic." : nil,
-            table: TableView(["Topic", "Partition", "Lag"] + figures + ["End offset"], rows: rows))
+            table: TableView(columns: [.text("Topic")] + captions.map { .figure($0) } + [.text("Consumer")], rows: rows)
+        )
     }
 
     /// Nil for a classic group, whose clients hold all its settings.
@@ -111,7 +113,7 @@ extension GroupPages {
 
 extension GroupStatus {
     fileprivate var facts: [Fact] {
-        let inFlight = kind == .share ? "\(Words.grouped(inFlightCount)) in flight" : "not yet committed"
+        let inFlight = kind == .share ? "\(Words.grouped(inFlightCount)) in flight" : "in all its partitions"
         var age = "age of the oldest unread record"
         if case .catchingUp(let seconds) = cause {
             age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))"
@@ -121,7 +123,7 @@ extension GroupStatus {
                 fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag), meaning: inFlight,
                 unit: lag == 1 ? "record" : "records"),
             Fact(
-                fact: "Time lag", figure: behind ?? (cause == .unknown ? "–" : "< 1 s"), meaning: age,
+                fact: "Time lag", figure: behind ?? (cause == .unknown ? "–" : "< 1 second"), meaning: age,
                 isWarning: cause.needsAttention),
             Fact(
                 fact: "Consumed", figure: rates.map { Throughput(perSecond: $0.read).figure } ?? "–",

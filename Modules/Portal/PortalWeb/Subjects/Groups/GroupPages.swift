@@ -29,6 +29,7 @@ struct GroupPages: SubjectPages {
     func consumersPanel(of view: TopicView, for account: Account) async throws -> Panel? {
         guard TopicTab.consumers.isOffered(in: view, of: service) else { return nil }
         let topic = view.topic
+        try await service.groups.refreshGroups(in: topic.environment)
         let groups = try await service.groups.list(ofTopic: topic.name, in: topic.environment, for: account)
             .map(\.status).sorted { $0.lagMilliseconds > $1.lagMilliseconds }
         let rows = groups.prefix(Self.overviewGroupCount).map { row(of: $0, naming: false) }
@@ -97,13 +98,15 @@ struct GroupPages: SubjectPages {
             }
         }
         let sorted = ranks.sorted { query.isDescending ? $0.rank > $1.rank : $0.rank < $1.rank }
+        // A topic seldom has so many groups that a filter helps.
+        let hasFilters = groups.count > (topic == nil ? 0 : Self.overviewGroupCount) || isBehindOnly || !search.isEmpty
         let own: [FormField] = [
             .name("name", topic == nil ? "Group or topic" : "Group", visit.values, help: ""),
             .checkbox("attention", "Only those that need attention", isOn: isBehindOnly),
         ]
         var list = ListView(
             query, columns: Self.columns, rows: query.page(of: sorted).map { row(of: $0.group, naming: topic == nil) },
-            total: sorted.count, filters: filters + (groups.isEmpty ? [] : own),
+            total: sorted.count, filters: filters + (hasFilters ? own : []),
             empty: groups.isEmpty ? empty : "No consumer group matches.")
         list.isDense = true
         return list
@@ -117,7 +120,7 @@ struct GroupPages: SubjectPages {
             .init(group.name, note: reads, href: href(GroupPath.page(group.name), in: group.environment)),
             .init("", tags: [group.tag] + (group.kind == .share ? [Tag("share group")] : [])),
             .init(cause == .unknown ? "–" : Words.grouped(group.lag)),
-            .init(group.behind ?? (cause == .unknown ? "–" : "< 1 s"), isWarning: cause.needsAttention),
+            .init(group.behind ?? (cause == .unknown ? "–" : "< 1 second"), isWarning: cause.needsAttention),
             .init(group.rates.map { Throughput(perSecond: $0.read).figure } ?? "–"), .init("\(group.members.count)"),
         ]
     }

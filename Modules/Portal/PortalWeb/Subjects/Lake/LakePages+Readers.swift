@@ -9,7 +9,7 @@ extension LakePages {
 
     func queryLink(_ table: LakeTableView) -> PageLink {
         sqlLink(
-            "Ask a question in SQL", "SELECT * FROM \(table.fullName.sqlName) ORDER BY _timestamp DESC LIMIT 20", table)
+            "Query in SQL", "SELECT * FROM \(table.fullName.sqlName) ORDER BY _timestamp DESC LIMIT 20", table)
     }
 
     func readingPanel(of table: LakeTableView, _ visit: Visit) -> Panel {
@@ -20,12 +20,12 @@ extension LakePages {
             "SELECT _partition, _offset, _error FROM \(table.fullName.sqlName) WHERE _error IS NOT NULL LIMIT 100",
             table)
         return Panel(
-            "Read it",
+            "Read the table", link: queryLink(table),
             [
-                Callout("", link: queryLink(table)), table.errorRecords > 0 ? Callout("", link: errors) : nil,
+                table.errorRecords > 0 ? Callout("", link: errors) : nil,
                 Links(Self.readers.map { PageLink($0, page.with("reader", $0.lowercased()), isCurrent: $0 == reader) }),
                 CodeBlock(settings(for: reader, table, uri: visit.origin + IcebergCatalog.path)),
-                Callout("TOKEN is one of your API tokens.", link: PageLink("Make one", AccountPath.page)),
+                Callout("TOKEN is one of your API tokens.", link: PageLink("Create token", AccountPath.page)),
                 Callout(
                     service.lake.vendsCredentials
                         ? "These programs get short-lived credentials for this table’s files from the portal."

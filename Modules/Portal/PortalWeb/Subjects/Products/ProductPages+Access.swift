@@ -31,7 +31,7 @@ extension ProductPages {
         let known =
             details.role == nil
             ? table.map { Panel("Your teams’ access", [$0]) }
-            : Panel("Its readers", table, empty: "No other team has asked, and nobody has read it in 30 days.")
+            : Panel("Consumers", table, empty: "No other team has asked, and nobody has read it in 30 days.")
         return productPage(.access, of: details, Stack([known, try await accessForm(details, visit)]))
     }
 
@@ -61,7 +61,7 @@ extension ProductPages {
         }
         let staying = details.readers.count { $0.move(at: now) != .moved }
         return Panel(
-            "Who has not moved yet?",
+            "Consumers that have not moved yet",
             text: "\(staying) of \(Words.count(Int64(rows.count), "application")). "
                 + "A team keeps its notice until its applications have moved.",
             TableView(columns: [.text("Application"), .text("Team"), .text("Last read")], rows: rows),
@@ -85,7 +85,7 @@ extension ProductPages {
         if !applications.isEmpty, details.topics.contains(where: { !$0.topic.maskedFields.isEmpty }) {
             let help = "Its topics have masked fields. Ask for them only if the application needs their values."
             fields.insert(
-                .masking("How is it to read?", isMasked: visit.values["masked"] != "false", help: help), at: 1)
+                .masking("Masking", isMasked: visit.values["masked"] != "false", help: help), at: 1)
         }
         let form = FormView(
             heading: granted.isEmpty ? "Ask for access" : "Ask for another application, or for a later date",

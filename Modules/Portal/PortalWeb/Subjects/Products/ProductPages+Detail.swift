@@ -84,7 +84,7 @@ extension ProductPages {
                 tags: TopicPages(self).tags(topic, isRetiring: entry.isRetiring) + (isOffered ? [] : [Tag("No access")])
             )
             let partitions = TableView.Cell(activity?.partitionCount.map { "\($0)" } ?? "–")
-            rows.append([name, partitions, .init(rateOf: activity), .init(lastRecordOf: activity)])
+            rows.append([name, partitions, .init(rateOf: activity), .init(time: activity?.writtenAt)])
         }
         let table = TableView(["Topic", "Partitions", "Records/s", "Last record"], rows: rows)
         let title = "Choose a topic to see its \(tab.rawValue.lowercased())"
@@ -165,6 +165,6 @@ extension Fact {
         let paid = cost.total.map { "; all teams paid \(cost.currency.words($0))" } ?? ""
         self.init(
             fact: "Cost of reading", figure: cost.currency.words(cost.ofReading),
-            meaning: "for the \(Words.size(cost.writtenByteCount)) of the last \(cost.period.length)\(paid)")
+            meaning: "for \(Words.size(cost.writtenByteCount)) in \(cost.period.length)\(paid)")
     }
 }

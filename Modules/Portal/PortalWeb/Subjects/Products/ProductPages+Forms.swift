@@ -24,7 +24,7 @@ extension ProductPages {
             heading: "Create product", intro: "It begins as a draft, which only the team \(team) sees.",
             action: href(ProductPath.new.with("team", team), in: environment), csrf: visit.session.csrfToken,
             groups: [
-                .init(title: "What is it?", fields: [name] + descriptionFields(visit.values)),
+                .init(title: "Product", fields: [name] + descriptionFields(visit.values)),
                 try await topicGroup(of: team, in: environment, chosen: [visit.values["topic"]], visit),
             ], submit: "Create the draft", cancelHref: ProductPath.list)
         return .page(PageView(form, at: .products))
@@ -60,7 +60,7 @@ extension ProductPages {
             help: "How long before they lose something its readers are told.",
             isOptional: false)
         var groups = [
-            FormView.Group(title: "What is it?", fields: descriptionFields(values) + [owner, notice]),
+            FormView.Group(title: "Product", fields: descriptionFields(values) + [owner, notice]),
             try await topicGroup(of: product.tenant, in: product.environment, chosen: product.topics, visit),
         ]
         if !details.requests.isEmpty {
@@ -106,7 +106,7 @@ extension ProductPages {
             }
         }
         return Panel(
-            "Whose product is it?", TableView(["Team"], rows: rows),
+            "Team", TableView(["Team"], rows: rows),
             empty: "A product belongs to a team, and you are a developer in none.",
             link: teams.isEmpty ? PageLink("Find your team", TenantPath.list) : nil)
     }
@@ -139,7 +139,7 @@ extension ProductPages {
             fields.append(.name("topics", "Further topics", FormValues(""), help: "With commas.", isOptional: true))
         }
         let explanation = fields.isEmpty ? "The team has no topics yet. You can add them later." : nil
-        return FormView.Group(title: "Which topics does it have?", explanation: explanation, fields: fields)
+        return FormView.Group(title: "Topics", explanation: explanation, fields: fields)
     }
 
     private func endings(_ details: ProductDetails, _ visit: Visit) async throws -> Panel {

@@ -91,7 +91,7 @@ extension ProductPages {
         return [
             .init(product.name, note: description, href: ProductPath.page(product.name), tags: tags),
             .init(product.domain.isEmpty ? "–" : product.domain), .init(product.tenant),
-            .init("\(product.topics.count)"), .init(rateOf: activity), .init(lastRecordOf: activity),
+            .init("\(product.topics.count)"), .init(rateOf: activity), .init(time: activity?.writtenAt),
             isRetired ? .init("–") : checksCell(entry),
         ]
     }

@@ -79,7 +79,7 @@ extension SchemaPages {
             .init(latest.definition.format.label), .init("\(latest.number)"), .init(entry.level.rawValue),
             entry.topic.map { .init($0.name, href: href($0)) } ?? .init("–"),
             .init(entry.tenant.flatMap { $0.isEmpty ? nil : $0 } ?? "–"),
-            .init(latest.timestamp == .none ? "–" : TimeText(latest.timestamp).ago),
+            .init(time: latest.timestamp == .none ? nil : latest.timestamp),
         ]
     }
 }

@@ -102,7 +102,7 @@ package struct PartitionTable {
             return [.init("\(partition.inSyncReplicas.count) of \(partition.replicas.count)", isWarning: isShort)]
         }
         func names(_ brokers: [Int32]) -> String {
-            brokers.isEmpty ? "None" : brokers.map { "\($0)" }.joined(separator: ", ")
+            brokers.isEmpty ? "None" : "[\(brokers.map { "\($0)" }.joined(separator: ", "))]"
         }
         return [
             .init(partition.leader.map { "Broker \($0)" } ?? "None"), .init(names(partition.replicas)),

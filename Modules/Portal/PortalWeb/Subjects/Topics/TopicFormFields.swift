@@ -15,9 +15,9 @@ extension FormField {
 
     static func catalogueFields(_ values: FormValues) -> [FormField] {
         [
-            .text("description", "What is in it?", values, help: "Others find the topic by this."),
+            .text("description", "Description", values, help: "Others find the topic by this."),
             .choice(
-                "classification", "How carefully must it be treated?", values.filled("classification") ?? "internal",
+                "classification", "Classification", values.filled("classification") ?? "internal",
                 OwnedTopic.Classification.allCases.map { ($0.rawValue, $0.meaning) }),
         ]
     }
@@ -31,7 +31,7 @@ extension FormField {
             ("compact,delete", "Compact, and delete when the retention is over"),
         ]
         if !policies.contains(where: { $0.0 == values["cleanup.policy"] }) {
-            policies.insert(("", isNew ? "As is usual here" : "Neither delete nor compact"), at: 0)
+            policies.insert(("", isNew ? "Cluster default" : "Neither delete nor compact"), at: 0)
         }
         var others = FormField.long(
             "settings", "Other settings", values,
@@ -46,11 +46,11 @@ extension FormField {
             help: "Such as 7 days, 36 hours or “forever”. Empty: the default.\(place)")
         let keeping = hasStore && !isKept ? keepingFields(values) : []
         var fields: [FormField] = [
-            .choice("cleanup.policy", "Cleanup", values["cleanup.policy"], policies),
+            .choice("cleanup.policy", "Cleanup policy", values["cleanup.policy"], policies),
             .text(
                 "partitions", "Partitions", values,
                 help: "As many members of a consumer group can share the reading. "
-                    + (isNew ? "Empty: as many as is usual here." : "Their number can only grow.")),
+                    + (isNew ? "Empty: the cluster’s default." : "Their number can only grow.")),
             .residency(values),
         ]
         if hasStore || values.filled(ReplicationVia.settingName) != nil { fields.append(replication(values)) }
@@ -146,7 +146,7 @@ extension Words {
     /// A setting of a topic and its value, as the forms call them.
     static func setting(_ name: String, _ value: String) -> (name: String, value: String) {
         let names = [
-            "retention.ms": "Retention", "cleanup.policy": "Cleanup", "partitions": "Partitions",
+            "retention.ms": "Retention", "cleanup.policy": "Cleanup policy", "partitions": "Partitions",
             "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
             "local.retention.ms": "The time on disks", Residency.settingName: "Residency",
             Sender.originsSetting: "The list of allowed origins",

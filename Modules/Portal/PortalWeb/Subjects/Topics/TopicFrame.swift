@@ -139,19 +139,19 @@ struct TopicFrame {
 
     /// The viewer's next step towards the records: to ask for access, to wait for it, or to connect.
     private var mainAction: PageLink? {
-        guard ![.topic(.access), .topic(.connect), .product(.access)].contains(open) else { return nil }
+        let isAsking = open == .topic(.access) || open == .product(.access)
         if details?.role == nil, let waitingRequest { return waitingRequest }
         if let view {
             if TopicTab.connect.isOffered(in: view, of: service) {
                 return PageLink("Connect a client", href(TopicPath.connect(to: view.topic.name)))
             }
             let isClosed = view.storage != nil || view.isRetiring || details?.product.takesReaders == false
-            guard !isClosed, !view.topic.tenant.isEmpty else { return nil }
+            guard !isAsking, !isClosed, !view.topic.tenant.isEmpty else { return nil }
             return PageLink("Ask for access", href(TopicPath.access(to: view.topic.name)))
         }
         guard let details, let first = details.product.topics.first else { return nil }
         if details.role == .admin, let waitingRequest { return waitingRequest }
-        guard details.role == nil, details.product.takesReaders else { return nil }
+        guard !isAsking, details.role == nil, details.product.takesReaders else { return nil }
         return details.requests.contains { $0.state == .approved }
             ? PageLink("Connect a client", href(TopicPath.connect(to: first)))
             : PageLink("Ask for access", ProductTab.access.path(of: name))

@@ -31,7 +31,8 @@ extension TopicPages {
         let rows =
             open.compactMap { $0.access?.cells(isGranted: false, in: view) }
             + grants.map { $0.cells(isGranted: true, in: view) }
-        let table = TableView(columns: [.text("Application or person"), .text("May"), .text("Until")], rows: rows)
+        let table = TableView(
+            columns: [.text("Application or person"), .text("Permission"), .text("Expires")], rows: rows)
         let granted =
             view.role == nil
             ? table.map { Panel("Your teams’ access", [$0]) }
@@ -76,7 +77,7 @@ extension TopicPages {
             : [("read-masked", "Read records, without the masked fields"), ("read", "Read records in full")]
         let operations = reading + (view.mirror == nil ? [("write", "Write records")] : [])
         if !applications.isEmpty {
-            fields.insert(.choice("operation", "What is it to do?", values["operation"], operations), at: 1)
+            fields.insert(.choice("operation", "Permission", values["operation"], operations), at: 1)
         }
         // A reader asks for the product. Once that is deprecated, a grant for the topic alone can still be extended.
         if let product = view.asProduct?.product,
@@ -104,7 +105,7 @@ extension TopicAccess {
                 application.readerName, href: RequestPath.page(request),
                 tags: isGranted ? [] : [Tag("waits for a decision", .warning)]),
             .init(operation.rawValue, note: through.map { "through the product \($0)" }, tags: readingTags),
-            .init(expiresAt.map(Words.date) ?? "no expiry"),
+            .init(expiresAt.map(Words.date) ?? "never"),
         ]
     }
 }

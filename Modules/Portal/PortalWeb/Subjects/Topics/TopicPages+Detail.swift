@@ -37,7 +37,7 @@ struct ArrivalView: PageContent {
 
 // The tab Overview.
 extension TopicPages {
-    private static let latestRecordCount = 8
+    private static let latestRecordCount = 9
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
         try await overview(of: visit.part("topic"), in: visit.environment, visit)
@@ -81,7 +81,7 @@ extension TopicPages {
         ]
         parts += [Stack.row(await chart, about), product?.moves]
         parts += [Stack.row(await records, await schemas), Stack.row(product?.quality, try await consumers)]
-        parts += [Stack.row(await cost?.panel, await storage), await savings]
+        parts += [await storage, Stack.row(await savings, await cost?.panel)]
         parts += [try await RegionPages(self).copiesPanel(of: view, for: account), await places]
         return topicPage(.overview, of: view, visit, Stack(parts + (product?.additions ?? []) + added.panels))
     }

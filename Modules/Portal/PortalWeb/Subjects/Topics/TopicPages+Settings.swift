@@ -98,7 +98,7 @@ extension TopicPages {
             help:
                 "Pages and masked grants hide them. Names or paths with commas between, such as email, customer.phone. "
                 + MaskWarning.text)
-        var groups = [FormView.Group(title: "In the catalogue", fields: FormField.catalogueFields(values) + [masked])]
+        var groups = [FormView.Group(title: "Catalogue", fields: FormField.catalogueFields(values) + [masked])]
         if !masks.isEmpty {
             let boxes = masks.map { FieldMasks.checkbox(for: $0, values) }
             groups.append(FormView.Group(fields: boxes, fold: "Choose fields to mask"))
@@ -113,7 +113,7 @@ extension TopicPages {
             let origins = FormField.text(
                 Sender.originsSetting, "Allowed origins", values,
                 help: "The web pages that may send records over HTTP, with commas between: https://shop.example.")
-            groups.append(FormView.Group(title: "In the cluster", fields: fields + [origins, .hidden("seen", seen)]))
+            groups.append(FormView.Group(title: "Configuration", fields: fields + [origins, .hidden("seen", seen)]))
         }
         if view.topic.isSensitive || view.topic.residency != nil {
             let reason = FormField.text(
@@ -138,7 +138,7 @@ extension TopicPages {
                     link: PageLink("See the request", RequestPath.page($0.id)))
             },
             MaskWarning.text(for: view.topic.maskedFields).map { Callout($0, .warning) },
-            actions.isEmpty ? nil : Panel("For the team’s administrators", actions),
+            actions.isEmpty ? nil : Panel("Administration", actions),
             view.live?.settingsPanel ?? Callout("The cluster does not answer now: its settings are missing.", .warning),
         ]
         let sentence =
@@ -196,7 +196,7 @@ extension TopicPages {
     func transfer(of topic: OwnedTopic, _ visit: Visit, warning: String = "") -> ActionView {
         let exposure = topic.exposure(to: "the new team").map { " \($0)" } ?? ""
         return ActionView(
-            csrf: visit.session.csrfToken, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
+            csrf: visit.session.csrfToken, does: topic.tenant.isEmpty ? "Assign an owner" : "Transfer to another team",
             consequence: "Its administrators then decide who may use it. Its name stays as it is.\(exposure)\(warning)",
             button: "Save",
             href: href(TopicPath.owner(of: topic.name), in: topic.environment),
@@ -267,18 +267,17 @@ extension LiveTopic {
         overrides.filter { !FormField.separateSettings.contains($0.key) && $0.key != Sender.originsSetting }
     }
 
+    /// The settings that the topic overrides come first.
     fileprivate var settingsPanel: Panel {
-        let rows = settings.sorted(by: <).map { name, value -> [TableView.Cell] in
-            [
-                .init(name, note: ownSettings.contains(name) ? "set on this topic" : nil, isCode: true),
-                .init(value, isCode: true),
-            ]
+        let names = ownSettings + settings.keys.filter { !ownSettings.contains($0) }.sorted()
+        let rows: [[TableView.Cell]] = names.compactMap { name in
+            let tags = ownSettings.contains(name) ? [Tag("set on this topic", .good)] : []
+            return settings[name].map { [.init(name, isCode: true, tags: tags), .init($0, isCode: true)] }
         }
-        return Panel(
-            title: "All settings, by Kafka’s names",
-            text:
-                "\(Words.count(Int64(partitionCount), "partition")), each with \(Words.count(Int64(replicationFactor), "replica")).",
-            table: TableView(columns: [.text("Setting"), .text("Value")], rows: rows), isFolded: true)
+        var panel = Panel(
+            title: "Kafka settings", table: TableView(columns: [.text("Setting"), .text("Value")], rows: rows))
+        panel.note = "\(Words.count(Int64(partitionCount), "partition")), replication factor \(replicationFactor)"
+        return panel
     }
 }
 

@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
 struct TopicPages: SubjectPages {
@@ -99,7 +100,7 @@ struct TopicPages: SubjectPages {
             .init(topic.tenant.isEmpty ? "No owner" : topic.tenant),
             .init(activity?.partitionCount.map { "\($0)" } ?? "–"), .init(rateOf: activity),
             .init(activity?.size.map(Words.size) ?? "–", tags: activity?.tieredByteCount == nil ? [] : [Tag("Tiered")]),
-            .init(activity.map { "\($0.readerCount)" } ?? "–"), .init(lastRecordOf: activity),
+            .init(activity.map { "\($0.readerCount)" } ?? "–"), .init(time: activity?.writtenAt),
         ]
     }
 }
@@ -108,5 +109,6 @@ extension TableView.Cell {
     /// For a column "Records/s".
     init(rateOf activity: TopicActivity?) { self.init(activity.map { Throughput($0).figure } ?? "–") }
 
-    init(lastRecordOf activity: TopicActivity?) { self.init(activity?.writtenAt.map { TimeText($0).ago } ?? "–") }
+    /// `3 hours ago`, or a date without "on".
+    init(time: Timestamp?) { self.init(time.map { String(TimeText($0).ago.trimmingPrefix("on ")) } ?? "–") }
 }

@@ -35,10 +35,10 @@ struct PartitionTableTests {
         ]
         #expect(
             rows(partitions).map { $0.joined(separator: "|") } == [
-                "Partition 1|Under-replicated|Broker 701|701, 702|701|0|99|100|10 B|0%",
-                "Partition 2|Offline|None|701, 702|None|–|–|–|–|–",
-                "Partition 3|Leader does not answer|Broker 701|701, 702|701, 702|–|–|–|–|–",
-                "Partition 0|Healthy|Broker 701|701, 702|701, 702|20|119|100|10 B|0%",
+                "Partition 1|Under-replicated|Broker 701|[701, 702]|[701]|0|99|100|10 B|0%",
+                "Partition 2|Offline|None|[701, 702]|None|–|–|–|–|–",
+                "Partition 3|Leader does not answer|Broker 701|[701, 702]|[701, 702]|–|–|–|–|–",
+                "Partition 0|Healthy|Broker 701|[701, 702]|[701, 702]|20|119|100|10 B|0%",
             ])
         let facts = PartitionTable(partitions, showsBrokers: true, recordsHref: nil).facts
         #expect(facts.map(\.figure) == ["4", "1 of 4", "200", "20 B", "0%"])
