@@ -12,13 +12,13 @@ package struct TableColumn: Sendable {
     /// Fields that are nested more deeply are left out.
     private static let depthMax = 3
 
-    /// The data come first, then the masked fields, and then the columns that every table has.
     static func all(in schema: IcebergSchema, masks: [String]) -> [TableColumn] {
         let masked = masks.map { TableColumn(path: [$0], type: nil) }
         let columns = flattened(schema.merged.fields, in: []).filter { !masks.contains($0.path.joined(separator: ".")) }
-        return columns.filter { !$0.isSystem } + masked + columns.filter(\.isSystem)
+        return columns + masked
     }
 
+    /// Whether it is one of the columns that every table has.
     package var isSystem: Bool { path[0].hasPrefix("_") }
 
     private static func flattened(_ fields: [IcebergField], in parents: [String]) -> [TableColumn] {

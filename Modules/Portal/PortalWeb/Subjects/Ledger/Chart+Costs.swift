@@ -6,7 +6,8 @@ internal import Usage
 extension Chart {
     /// - Parameter amounts: One for each day.
     init(costs amounts: [Int64], on days: ClosedRange<Day>, in currency: Currency) {
-        self.init(
-            .bars, over: .days(days), [Series("Cost", whole: amounts)], unit: ChartUnit(whole: { currency.words($0) }))
+        let unit = ChartUnit(
+            whole: { currency.words($0) }, brief: { currency.words($0).replacing(#/\.0+ /#, with: " ") })
+        self.init(.bars, over: .days(days), [Series("Cost", whole: amounts)], unit: unit)
     }
 }

@@ -47,10 +47,14 @@ struct QueryResultView: PageContent {
         let looks = answer.columns.indices.map { answer.isFigure($0) ? "n" : "" }
         heads = zip(answer.columns, looks).map { Cell(text: $0, look: $1) }
         let shown = answer.rows.prefix(max(1, SQLPages.cellCountMax / max(1, answer.columns.count)))
+        let decimalCounts = answer.columns.indices.map { column in
+            answer.isFigure(column) ? shown.compactMap { Self.decimalCount(of: $0[column].text) }.max() : nil
+        }
         rows = shown.enumerated().map { index, row in
             let cells = row.indices.map { column in
-                Cell(
-                    text: answer.text(of: row[column], in: column, lengthMax: SQLPages.cellLengthMax),
+                let text = answer.text(of: row[column], in: column, lengthMax: SQLPages.cellLengthMax)
+                return Cell(
+                    text: Self.padded(text, toDecimalCount: decimalCounts[column]),
                     look: row[column] == .null ? "\(looks[column]) quiet" : looks[column])
             }
             return Row(number: index + 1, cells: cells)
@@ -76,6 +80,19 @@ struct QueryResultView: PageContent {
         chart = QueryChart(answer, values)
         showsChart = chart != nil && values["view"] == "chart"
         deriveHref = DerivedPath.new.with("environment", environment)
+    }
+
+    /// Nil unless the text is a number with a point and without an exponent.
+    private static func decimalCount(of text: String) -> Int? {
+        guard let point = text.utf8.firstIndex(of: UInt8(ascii: ".")) else { return nil }
+        let decimals = text.utf8[point...].dropFirst()
+        return decimals.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ? decimals.count : nil
+    }
+
+    /// Adds zeros, so that the points of amounts such as 12.5 and 20.67 stand below each other.
+    private static func padded(_ text: String, toDecimalCount count: Int?) -> String {
+        guard let count, count <= 4, let own = decimalCount(of: text) else { return text }
+        return text + String(repeating: "0", count: max(0, count - own))
     }
 
     /// - Parameter lags: In milliseconds, for each table; nil for one that is still being filled.

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import PortalService
-
 /// The tables that the viewer may read, by namespace. The editor's script also completes names from it.
 struct TableTree: PageContent {
     static let template = Template("table-tree", PackageResources.table_tree_mustache)
@@ -58,41 +56,5 @@ struct TableTree: PageContent {
         var many = TableTree(["shop.orders"], search: "", open: ["shop.orders": ColumnList.examples[0]], in: "test")
         many.omitted = "2"
         return [many, TableTree(["shop.orders"], search: "<b>", open: [:], in: "test")]
-    }
-}
-
-/// The columns of one table.
-struct ColumnList: PageContent {
-    static let template = Template("column-list", PackageResources.column_list_mustache)
-    private static let columnCountMax = 500
-
-    struct Column: Sendable {
-        let name: String
-        /// How many structs enclose it.
-        let depth: Int
-        /// Nil for a masked field.
-        let type: String?
-        let isSystem: Bool
-    }
-
-    let columns: [Column]
-    let omitted: Int?
-
-    static let examples = [
-        ColumnList(
-            columns: [
-                Column(name: "<b>", depth: 0, type: "varchar", isSystem: false),
-                Column(name: "email", depth: 0, type: nil, isSystem: false),
-                Column(name: "_offset", depth: 0, type: "bigint", isSystem: true),
-            ], omitted: 2)
-    ]
-}
-
-extension ColumnList {
-    init(_ all: [TableColumn]) {
-        columns = all.prefix(Self.columnCountMax).map {
-            Column(name: $0.path[$0.path.count - 1], depth: $0.path.count - 1, type: $0.type, isSystem: $0.isSystem)
-        }
-        omitted = all.count > columns.count ? all.count - columns.count : nil
     }
 }

@@ -45,8 +45,8 @@ package struct Chart: PageContent {
         let latest: String?
     }
 
-    /// There are five hues.
-    package static let seriesCountMax = 5
+    /// There are five hues, and grey.
+    package static let seriesCountMax = 6
     /// More bars would be thinner than three pixels on a phone.
     package static let barCountMax = 120
 

@@ -10,6 +10,8 @@ package struct ChartLine: Sendable {
     let hue: Int
     /// Path data.
     package let course, area: String
+    /// The path data of the values that lie between two gaps; nil if there are none.
+    package let dots: String?
 
     /// - Parameters:
     ///   - places: Ascending percentages of the width.
@@ -24,16 +26,20 @@ package struct ChartLine: Sendable {
             lastColumn = column
             if let height { columns[columns.count - 1].append((place * 10, height)) }
         }
-        var (course, area) = ("", "")
+        var (course, area, dots) = ("", "", "")
         for run in columns.split(whereSeparator: \.isEmpty) {
             let points = run.flatMap(Self.extremes)
-            let texts = points.map { "\(Self.text($0.x)) \(Self.text($0.y))" }
-            // A stroke of no length is a dot, so that a value between two gaps shows.
-            let path = "M" + texts.joined(separator: " ") + (points.count == 1 ? "h0" : "")
-            course += path
-            area += "\(path)V\(Self.text(base))H\(Self.text(points[0].x))z"
+            let path = "M" + points.map { "\(Self.text($0.x)) \(Self.text($0.y))" }.joined(separator: " ")
+            if points.count == 1 {
+                // A stroke of no length is a dot.
+                dots += path + "h0"
+            } else {
+                course += path
+                area += "\(path)V\(Self.text(base))H\(Self.text(points[0].x))z"
+            }
         }
         (self.hue, self.course, self.area) = (hue, course, area)
+        self.dots = dots.isEmpty ? nil : dots
     }
 
     private static func extremes(of column: [Point]) -> [Point] {

@@ -153,7 +153,7 @@ package struct ChartPlot: Sendable {
                 let value = series.values[step]
                 let name = figures.series.count > 1 ? "\(shortened(series.name)) " : ""
                 return Reading(
-                    hue: index + 1, words: name + (value.map(figures.unit.words) ?? "unknown"), wordsY: 33 + 15 * index,
+                    hue: index + 1, words: name + (value.map(figures.unit.words) ?? "no data"), wordsY: 33 + 15 * index,
                     dotY: hasBars ? nil : value.map { scale.y($0).inHundredths })
             }
             var caption = shortened(figures.axis.caption(of: step))

@@ -54,20 +54,22 @@ struct ChartTests {
     @Test("a line has a gap where nothing was measured, and its hover says so")
     func gap() {
         let chart = line([0, 40, nil, .nan, 20])
-        #expect(chart.plot.lines.map(\.course) == ["M0 160 250 0M1000 80h0"])
+        #expect(chart.plot.lines.map(\.course) == ["M0 160 250 0"])
+        #expect(chart.plot.lines.map(\.dots) == ["M1000 80h0"])
         #expect(chart.plot.ticks.map(\.label) == ["01:00", "01:15", "01:30"])
-        #expect(chart.plot.strips.map { $0.readings[0].words } == ["0", "40", "unknown", "unknown", "20"])
+        #expect(chart.plot.strips.map { $0.readings[0].words } == ["0", "40", "no data", "no data", "20"])
         #expect(chart.alternative == "Lag: 0 at first, 20 at last, 40 at most (01:10).")
     }
 
     @Test("a single value is a dot at the end of the chart")
     func dot() {
-        #expect(line([0]).plot.lines.map(\.course) == ["M1000 160h0"])
+        #expect(line([0]).plot.lines.map(\.dots) == ["M1000 160h0"])
     }
 
     @Test("small and large values have round levels")
     func levels() {
         #expect(line([0.01, 0.06]).plot.levels.map(\.label) == ["0", "0.02", "0.04", "0.06"])
+        #expect(line([-1, 60]).plot.levels.map(\.label) == ["0", "20", "40", "60"])
         #expect(line([1_900_000]).plot.levels.map(\.label) == ["0", "500k", "1M", "1.5M", "2M"])
         #expect(
             line([-.greatestFiniteMagnitude, .greatestFiniteMagnitude]).plot.levels.allSatisfy { $0.place.isFinite })

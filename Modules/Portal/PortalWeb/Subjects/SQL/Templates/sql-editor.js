@@ -19,7 +19,7 @@ const functions = `count sum avg min max round coalesce date_trunc time_bucket n
   json_extract_string lag lead least length list lower median nullif quantile_cont rank regexp_extract regexp_matches
   replace row_number split_part starts_with stddev string_agg strptime substring to_timestamp trim try_cast unnest
   upper`.split(/\s+/)
-const suggestionCountMax = 8
+const suggestionCountMax = 50
 
 // Reading the text
 
@@ -72,6 +72,7 @@ class Catalog {
 
   // Each column has the names of the structs around it. A query cannot use a masked field.
   async columns(table) {
+    if (!(await this.tables(table)).includes(table)) return []
     const path = []
     return [...(await this.#part("/columns", { table }, "columns"))?.querySelectorAll("li:has(code)") ?? []].map(item => {
       const name = item.querySelector("code").textContent
@@ -174,7 +175,7 @@ const paintedLines = (source, fault) => {
 
 class Editor {
   painted = createElement("div", { className: "painted", ariaHidden: "true" })
-  list = createElement("ul", { className: "complete card", id: "completions", role: "listbox", ariaLabel: "Completions", hidden: true })
+  list = createElement("ul", { className: "complete card", id: "completions", role: "listbox", ariaLabel: "Completions", tabIndex: 0, hidden: true })
   status = createElement("span", { className: "hidden", role: "status" })
   // Tells the latest request for completions from earlier ones.
   requestCount = 0
@@ -215,8 +216,9 @@ class Editor {
   edited({ inputType, data }) {
     this.paint()
     const isTyping = inputType === "insertText" && /^[\p{L}\p{N}_."]$/u.test(data)
-    if (isTyping || inputType === "deleteContentBackward" && !this.list.hidden) this.suggest(false)
-    else this.close()
+    const isCorrecting = inputType === "deleteContentBackward" && !this.list.hidden
+    this.close()
+    if (isTyping || isCorrecting) this.suggest(false)
   }
 
   pressed(event) {
@@ -259,8 +261,8 @@ class Editor {
     this.start = start
     this.list.hidden = false
     this.status.textContent = `${this.list.children.length} completions. Enter takes one, and Escape closes the list.`
-    this.select(0)
     this.placeList()
+    this.select(0)
   }
 
   // Puts the list below the word that it completes, or above it at the bottom of the window.
@@ -285,6 +287,7 @@ class Editor {
     const options = [...this.list.children]
     this.selected = (index + options.length) % options.length
     options.forEach((option, index) => { option.ariaSelected = index === this.selected })
+    options[this.selected].scrollIntoView({ block: "nearest" })
     this.field.setAttribute("aria-activedescendant", options[this.selected].id)
   }
 
