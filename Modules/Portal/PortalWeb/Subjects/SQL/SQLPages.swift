@@ -75,8 +75,9 @@ struct SQLPages: SubjectPages {
             }
         } catch let refusal as TenancyRefusal {
             RequestTrail.note { $0.refusal = refusal }
-            return try await page(
-                visit, problem: Problem(refusal as any Error).map { Words.sentence($0.details.detail) })
+            let problem = Problem(refusal as any Error).map { Words.sentence($0.details.detail) }
+            guard visit.values.filled("query") == nil else { return try await page(visit, problem: problem) }
+            return try await showTableForm(visit, problem: problem)
         }
         let table = try await service.lake.table(of: topic, in: visit.environment, for: visit.account)
         return try await page(
@@ -89,7 +90,7 @@ struct SQLPages: SubjectPages {
         return .part(try await progress(ofTable: topic, keepsWatching: false, visit))
     }
 
-    private func showTableForm(_ visit: Visit) async throws -> PageAnswer {
+    private func showTableForm(_ visit: Visit, problem: String? = nil) async throws -> PageAnswer {
         var own = TopicQuery()
         own.environment = try service.environment(visit.environment).name
         own.isMine = true
@@ -99,7 +100,7 @@ struct SQLPages: SubjectPages {
         let offer = TableOffer(
             topic: nil, action: SQLPath.table.with("environment", visit.environment), csrf: visit.session.csrfToken,
             query: "", candidates: candidates.map(\.name))
-        return try await page(visit, [offer])
+        return try await page(visit, [Stack([problem.map { Callout($0, .bad) }, offer])])
     }
 
     /// - Parameter keepsWatching: Whether the script asks again even if the table is filled, and so runs the query.
@@ -150,20 +151,20 @@ struct SQLPages: SubjectPages {
             notes: notes.map(\.html), result: result?.html, deriveHref: href(DerivedPath.new, in: environment))
         var page = PageView(head, at: .sql, [content])
         page.isEdgeToEdge = true
+        page.ancestors = []
         if visit.path == SQLPath.table { page.tab = "Create table" }
         return .page(page)
     }
 
     /// A table whose columns do not come in time stays closed. Opening it then shows them, or the cause.
-    private func columns(ofTablesIn query: String, among names: [String], _ visit: Visit) async -> [String: ColumnList]
-    {
+    private func columns(ofTablesIn query: String, among names: [String], _ visit: Visit) async -> [String: String] {
         let named = SQLService.likelyTables(in: query)
         let tables = Array(names.filter(named.contains).prefix(Self.openTableCountMax))
         let lists = await unlessSlow {
-            var lists: [String: ColumnList] = [:]
+            var lists: [String: String] = [:]
             for table in tables {
                 let columns = try? await service.sql.columns(of: table, in: visit.environment, for: visit.account)
-                lists[table] = columns.map { ColumnList($0) }
+                lists[table] = columns.map { ColumnList($0).html }
             }
             return lists
         }

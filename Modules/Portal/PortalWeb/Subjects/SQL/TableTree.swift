@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The tables that the viewer may read, by namespace. The editor's script also completes names from it.
-struct TableTree: PageContent {
-    static let template = Template("table-tree", PackageResources.table_tree_mustache)
+package struct TableTree: PageContent {
+    package static let template = Template("table-tree", PackageResources.table_tree_mustache)
     /// The search finds the others.
-    static let tableCountMax = 200
+    private static let tableCountMax = 200
 
     struct Namespace: Sendable {
         let namespace: String
@@ -28,8 +28,8 @@ struct TableTree: PageContent {
 
     /// - Parameters:
     ///   - names: Sorted, as `namespace.name`.
-    ///   - open: The columns of the tables that are shown open. These tables are listed however many others there are.
-    init(_ names: [String], search: String, open: [String: ColumnList], in environment: String?) {
+    ///   - open: The HTML of the columns of some tables, which are listed however many others there are.
+    package init(_ names: [String], search: String, open: [String: String], in environment: String?) {
         let wanted = search.lowercased()
         let found = wanted.isEmpty ? names : names.filter { $0.contains(wanted) }
         let shown = found.enumerated().filter { $0.offset < Self.tableCountMax || open[$0.element] != nil }.map(
@@ -41,7 +41,7 @@ struct TableTree: PageContent {
                 Table(
                     fullName: name, shortName: String(name.dropFirst(namespace.count + 1)),
                     columnsHref: SQLPath.columns.with("environment", environment).with("table", name),
-                    sampleHref: page.with("query", SQLPages.sample(of: name)), columnList: open[name]?.html)
+                    sampleHref: page.with("query", SQLPages.sample(of: name)), columnList: open[name])
             }
             return Namespace(namespace: namespace, tables: tables)
         }
@@ -52,8 +52,8 @@ struct TableTree: PageContent {
         self.environment = environment
     }
 
-    static var examples: [TableTree] {
-        var many = TableTree(["shop.orders"], search: "", open: ["shop.orders": ColumnList.examples[0]], in: "test")
+    package static var examples: [TableTree] {
+        var many = TableTree(["shop.orders"], search: "", open: ["shop.orders": "<ul></ul>"], in: "test")
         many.omitted = "2"
         return [many, TableTree(["shop.orders"], search: "<b>", open: [:], in: "test")]
     }

@@ -91,21 +91,23 @@ package enum ChartAxis: Sendable {
     /// Empty for categories, which all have their names below them.
     func ticks(in style: Chart.Style) -> [Tick] {
         let places = places(in: style)
-        func spaced(_ label: (Int) -> String) -> [Tick] {
-            let distance = count <= 7 ? (count + 3) / 4 : max(7, (count + Self.tickCountMax - 1) / Self.tickCountMax)
+        /// The labels of the last step and of those that are a multiple of `cycle` before it.
+        func spaced(cycle: Int, _ label: (Int) -> String) -> [Tick] {
+            let cycleCount = (count - 1) / (cycle * Self.tickCountMax) + 1
+            let distance = count <= cycle ? (count + 3) / 4 : cycle * cycleCount
             return stride(from: count - 1, through: 0, by: -max(1, distance)).reversed().map {
                 Tick(place: places[$0].inHundredths, label: label($0))
             }
         }
         switch self {
         case .categories: return []
-        case .days: return spaced(caption)
-        case .months(let months): return spaced { Self.brief(months.lowerBound.advanced(by: $0)) }
+        case .days: return spaced(cycle: 7, caption)
+        case .months(let months): return spaced(cycle: 6) { Self.brief(months.lowerBound.advanced(by: $0)) }
         case .times(let times):
             let ticks = Self.roundTimes(among: times).compactMap { time, label in
                 place(of: time, in: style).map { Tick(place: $0.inHundredths, label: label) }
             }
-            return ticks.isEmpty ? Array(spaced(caption).suffix(1)) : ticks
+            return ticks.isEmpty ? Array(spaced(cycle: 1, caption).suffix(1)) : ticks
         }
     }
 

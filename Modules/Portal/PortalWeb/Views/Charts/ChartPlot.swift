@@ -69,7 +69,7 @@ package struct ChartPlot: Sendable {
 
     init(_ figures: ChartFigures, height: Double, events: [Chart.Event]) {
         let (axis, style) = (figures.axis, figures.style)
-        let scale = ChartScale(figures.extent, isWhole: figures.unit.isWhole, height: height)
+        let scale = ChartScale(figures.extent, stepMin: figures.unit.stepMin, height: height)
         let places = axis.places(in: style)
         plotHeight = height
         levels = scale.levels.map {

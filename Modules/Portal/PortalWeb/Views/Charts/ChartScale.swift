@@ -12,10 +12,10 @@ struct ChartScale {
     private let bottom: Double
 
     /// - Parameter extent: Includes zero.
-    init(_ extent: ClosedRange<Double>, isWhole: Bool, height: Double) {
+    init(_ extent: ClosedRange<Double>, stepMin: Double, height: Double) {
         let (lowest, highest) = (Self.bounded(extent.lowerBound), Self.bounded(extent.upperBound))
         let stepCountMax: Double = height < 100 ? 1 : 4
-        var power = isWhole || lowest == highest ? 1 : 1e-6
+        var power = lowest == highest ? max(1, stepMin) : stepMin
         while 5 * power * stepCountMax < highest - lowest { power *= 10 }
         let step = [power, 2 * power].first { $0 * stepCountMax >= highest - lowest } ?? 5 * power
         // The tolerance keeps a value that lies on a level from adding the next level through a rounding error.

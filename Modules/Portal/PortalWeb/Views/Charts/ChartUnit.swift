@@ -11,19 +11,19 @@ package struct ChartUnit: Sendable {
     package static let recordsPerSecond = ChartUnit(
         words: { Throughput(perSecond: $0).text(of: "records") }, brief: { "\(brief($0))/s" })
     package static let bytesPerSecond = ChartUnit(
-        isWhole: true, words: { Throughput(perSecond: $0).byteText }, brief: { Throughput(perSecond: $0).byteText })
+        stepMin: 1, words: { Throughput(perSecond: $0).byteText }, brief: { Throughput(perSecond: $0).byteText })
 
-    /// Whether the axis has no levels between whole numbers.
-    let isWhole: Bool
+    /// The levels of the axis are 1, 2, 5, 10, 20 or more times this far apart.
+    let stepMin: Double
     let words: @Sendable (Double) -> String
     /// For the levels of the axis, which are round.
     let brief: @Sendable (Double) -> String
 
     private init(
-        isWhole: Bool = false, words: @escaping @Sendable (Double) -> String,
+        stepMin: Double = 1e-6, words: @escaping @Sendable (Double) -> String,
         brief: @escaping @Sendable (Double) -> String
     ) {
-        (self.isWhole, self.words, self.brief) = (isWhole, words, brief)
+        (self.stepMin, self.words, self.brief) = (stepMin, words, brief)
     }
 
     /// A unit of whole numbers, such as an amount of money in its smallest part.
@@ -31,7 +31,16 @@ package struct ChartUnit: Sendable {
     /// - Parameter brief: Writes a level of the axis; nil to write it like any other value.
     package init(whole words: @escaping @Sendable (Int64) -> String, brief: (@Sendable (Int64) -> String)? = nil) {
         let brief = brief ?? words
-        self.init(isWhole: true, words: { words(Self.whole($0)) }, brief: { brief(Self.whole($0)) })
+        self.init(stepMin: 1, words: { words(Self.whole($0)) }, brief: { brief(Self.whole($0)) })
+    }
+
+    /// Durations in seconds, on an axis of whole days, hours or minutes.
+    package static func seconds(upTo most: Int64) -> ChartUnit {
+        let units: [(seconds: Double, name: String)] = [(86_400, "d"), (3_600, "h"), (60, "min")]
+        let unit = units.first { Double(most) >= 2 * $0.seconds } ?? (1, "s")
+        return ChartUnit(
+            stepMin: unit.seconds, words: { Words.duration(milliseconds: whole($0 * 1_000)) },
+            brief: { "\(decimal($0 / unit.seconds)) \(unit.name)" })
     }
 
     private static func whole(_ value: Double) -> Int64 {

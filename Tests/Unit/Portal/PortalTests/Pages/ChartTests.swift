@@ -75,6 +75,15 @@ struct ChartTests {
             line([-.greatestFiniteMagnitude, .greatestFiniteMagnitude]).plot.levels.allSatisfy { $0.place.isFinite })
     }
 
+    @Test("durations have levels in whole hours, and a quarter has a label every three weeks")
+    func calendar() {
+        let days = Day(number: 0)...Day(number: 89)
+        let series = Chart.Series("Wait", whole: days.map { _ in 54_000 })
+        let plot = Chart(.bars, over: .days(days), [series], unit: .seconds(upTo: 54_000)).plot
+        #expect(plot.levels.map(\.label) == ["0", "5 h", "10 h", "15 h"])
+        #expect(plot.ticks.map(\.label) == ["6 Jan", "27 Jan", "17 Feb", "10 Mar", "31 Mar"])
+    }
+
     @Test("a long line has bounded markup, and keeps its peak in the drawing and on hover")
     func thinning() {
         var values: [Double?] = (0..<5_000).map { $0.isMultiple(of: 2) ? 1 : nil }

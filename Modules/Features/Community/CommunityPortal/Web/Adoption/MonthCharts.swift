@@ -34,9 +34,10 @@ extension Panel {
         let known = report.months.filter { months.contains($0.month) }
         let charts = figures.map { figure -> MonthCharts.Entry in
             let values = months.map { month in known.first { $0.month == month }?[figure] }
-            let unit = ChartUnit(
+            var unit = ChartUnit(
                 whole: { figure.words($0, in: currency) },
                 brief: { figure.unit == .stage ? "\($0)" : figure.words($0, in: currency) })
+            if figure.unit == .seconds { unit = .seconds(upTo: values.compactMap(\.self).max() ?? 0) }
             let chart = Chart(
                 .bars, over: .months(months), [Chart.Series(figure.title, whole: values)], unit: unit,
                 height: figures.count == 1 ? 160 : 56)
