@@ -58,7 +58,10 @@ package struct RecordService: SubjectService {
         for account: Account
     ) async throws -> TimeHistogram? {
         try requireReader(of: try await topicService.entry(of: name, in: environment, for: account))
-        return try await OffsetEstimate(of: name, query, in: self.environment(environment)).filling(histogram)
+        let cluster = try self.environment(environment)
+        return try await ScanWorker.browsing.admitting(in: cluster) {
+            try await OffsetEstimate(of: name, query, in: cluster).filling(histogram)
+        }
     }
 
     /// The latest records, newest first.

@@ -45,7 +45,7 @@ struct RecordPages: SubjectPages {
             if let name = SearchTerms.Name(rawValue: field), let text = address.terms[name] {
                 // The filter goes back into the input, where the viewer can correct it.
                 let typed = SearchBar(at: .now).text(for: name, text)
-                let problem = Words.sentence("The filter \(typed.count > 80 ? field : typed) \(message)")
+                let problem = Words.sentence("The filter “\(typed.count > 80 ? field : typed)” \(message)")
                 content = page(at: address.with(name, nil), draft: typed, problem: problem)
             } else {
                 content.problem = Words.sentence("'\(field)' \(message)")
@@ -78,7 +78,9 @@ struct RecordPages: SubjectPages {
             panel.isAudited = topic.classification == .personal
             let page = RecordPath.page(of: topic.name, "\(place.partition)", "\(place.offset)")
             panel.permalink = href(page, in: topic.environment)
-        } catch TenancyRefusal.notFound("record", _) {
+        } catch TenancyRefusal.conflict(.wrongState, let cause) {
+            panel.absence = cause
+        } catch TenancyRefusal.notFound("record", _), TenancyRefusal.invalid("partition", _, _) {
             panel.absence =
                 "There is no record at offset \(place.offset) of partition \(place.partition). Retention or compaction "
                 + "has removed it, or no committed record has had this offset."

@@ -128,7 +128,8 @@ struct RecordSearchPage: Sendable {
     private var emptyState: EmptyState {
         guard address.terms.removing(.order) != SearchTerms() else {
             return EmptyState(
-                .topic, "The topic has no records yet", text: "Records appear here once a producer sends them.")
+                .topic, "The topic has no records yet", text: "Records appear here once a producer sends them.",
+                action: PageLink("Wait for records", address.live(true).path))
         }
         let hasMaskedKey = query.key != nil && !topic.maskedFields.isEmpty
         return EmptyState(

@@ -22,7 +22,7 @@ struct RecordTable: PageContent {
 
     struct Row: Sendable {
         let place: String
-        /// Nil for a record of today.
+        /// Nil if all records are of today.
         let day: String?
         let clock: String
         let cells: String
@@ -57,6 +57,7 @@ extension RecordTable {
         }
         columns = shown.map { Column($0, rows: rows) }
         let today = Text.TimeText.format(now).prefix(10)
+        let areOfToday = records.allSatisfy { Text.TimeText.format($0.timestamp).hasPrefix(today) }
         let html = RecordHTML(marks: marks)
         let starts = columns.map { "<td data-column=\"\($0.column)\" class=\"\($0.classes)\">" }
         self.records = zip(records, rows).map { record, row in
@@ -65,7 +66,7 @@ extension RecordTable {
             let day = moment.prefix { $0 != "T" }
             let cells = zip(starts, shown).map { "\($0)\(html.cell($1, of: record, fields: row))</td>" }
             return Row(
-                place: place.description, day: day == today ? nil : String(day),
+                place: place.description, day: areOfToday ? nil : String(day),
                 clock: String(moment.dropFirst(day.count + 1).dropLast()), cells: cells.joined(),
                 recordHref: href(place), isOpen: place == open)
         }

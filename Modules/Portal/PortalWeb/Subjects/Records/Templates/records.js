@@ -6,10 +6,13 @@ document.addEventListener("click", ({ target }) => {
   for (const menu of document.querySelectorAll(".dropdown[open]")) menu.open = menu.contains(target)
 })
 
+const filter = document.querySelector(".record-tools #filter")
+filter?.setSelectionRange(filter.value.length, filter.value.length)
+
 const recordList = document.getElementById("records")
 if (recordList) {
   const table = recordList.querySelector("table"), rows = table.tBodies[0], liveRowCountMax = 200, columnCountMax = 64
-  const filter = document.getElementById("filter"), panel = () => document.getElementById("record")
+  const panel = () => document.getElementById("record")
   const isPlainClick = event => !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey)
   const requests = {}
 
