@@ -80,7 +80,7 @@ struct CatalogueFollower: Sendable {
 
     private func addEvents(to catalogue: inout CompanyCatalogue) {
         for (name, topic) in catalogue.topics where !topic.team.isEmpty {
-            let event = CompanyCatalogue.Event(kind: .topicCreated, name: name, team: topic.team, time: topic.createdAt)
+            let event = CompanyCatalogue.Event(kind: .topicCreated, name: name, time: topic.createdAt)
             catalogue.newTopicsOfTeam[topic.team, default: []].keepIfRecent(event)
             catalogue.newTopics.keepIfRecent(event)
         }
@@ -89,9 +89,7 @@ struct CatalogueFollower: Sendable {
             guard let time = isPublished ? product.publishedAt : product.deprecatedAt else { continue }
             catalogue.productEvents.keepIfRecent(
                 CompanyCatalogue.Event(
-                    kind: isPublished ? .productPublished : .productDeprecated, name: product.name,
-                    team: product.tenant,
-                    time: time))
+                    kind: isPublished ? .productPublished : .productDeprecated, name: product.name, time: time))
         }
     }
 

@@ -30,7 +30,7 @@ package struct CompanyCatalogue: Sendable {
         package enum Kind: Sendable { case topicCreated, productPublished, productDeprecated }
 
         package let kind: Kind
-        package let name, team: String
+        package let name: String
         package let time: Timestamp
     }
 

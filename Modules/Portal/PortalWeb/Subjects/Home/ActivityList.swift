@@ -37,7 +37,7 @@ extension Activity {
             case .productPublished: (.product, "Product published:", ProductPath.page(event.name))
             case .productDeprecated: (.product, "Product deprecated:", ProductPath.page(event.name))
             }
-        self.init(icon, lead, event.name, "Team \(event.team)", href: path, at: event.time)
+        self.init(icon, lead, event.name, href: path, at: event.time)
     }
 }
 

@@ -13,17 +13,18 @@ extension FlowGraph.Node {
 
     /// A team or a domain, which a click unfolds.
     init(id: String, _ focus: MapChoice.Focus, _ sum: VisibleGraph.Sum, _ choice: MapChoice) {
-        let size =
-            focus.isTeam ? Words.count(Int64(sum.nodeCount), "resource") : Words.count(Int64(sum.teamCount), "team")
         let rate = sum.writeRate.map { Throughput(perSecond: $0).text }
         // A team that only consumes has no topics whose rates could be added up.
-        let reads = rate == nil ? sum.readRate.map { "Reads \(Throughput(perSecond: $0).text)" } : nil
+        let traffic = rate ?? sum.readRate.map { "Reads \(Throughput(perSecond: $0).text)" }
+        let teams = focus.isTeam ? nil : Words.count(Int64(sum.teamCount), "team")
+        let words = [teams, traffic].compactMap(\.self)
         self.init(
             id: id, kind: focus.isTeam ? .team : .domain, name: focus.label,
-            caption: reads ?? [rate, size].compactMap(\.self).joined(separator: " · "),
+            caption: words.isEmpty ? nil : words.joined(separator: " · "),
             team: [.team(""), .domain("")].contains(focus) ? nil : focus.label,
             warning: sum.warningCount > 0 ? Words.count(Int64(sum.warningCount), "warning") : nil,
             href: choice.path(nil, of: focus))
+        details = Words.count(Int64(sum.nodeCount), "resource")
     }
 }
 

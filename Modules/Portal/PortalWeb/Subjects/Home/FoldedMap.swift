@@ -3,15 +3,25 @@
 package import PortalService
 
 /// A viewer's flows at the level that fits a drawing: resources, teams or domains.
-///
-/// `FlowGraph.folded` merges what is still too much into "12 more".
+/// What is still too much merges into "12 more".
 package struct FoldedMap: Sendable {
     package enum Level: Sendable { case resources, teams, domains }
 
     /// A neighbour of what is unfolded has a node on each side, so that it does not seem to be part of a cycle.
     private enum Side: String { case inside, before, after }
 
+    /// A team or a domain that may get a hue.
+    private struct Candidate {
+        let focus: MapChoice.Focus
+        /// 0 for the viewer's own teams, and else 1.
+        let rank: Int
+        let nodeCount: Int
+        let rate: Double
+    }
+
     private static let hueCount = 5
+    /// A map that has to leave something out anyway stays low enough for "Needs attention" to show below it.
+    private static let foldedNodeCount = 20
 
     private let visible: VisibleGraph
     private let choice: MapChoice
@@ -37,7 +47,8 @@ package struct FoldedMap: Sendable {
         case nil where choice.view != .teams && !viewer.isPlatformAdmin && !ownTeams.isEmpty: unfold(teams: ownTeams)
         default: foldAll()
         }
-        graph = FlowGraph(nodes: nodes, flows: flows)
+        let table = choice.path(.table, of: choice.focus)
+        graph = FlowGraph(nodes: nodes, flows: flows).withFewNodes(moreHref: table, leaving: Self.foldedNodeCount)
         hues = busiest(after: ownTeams)
     }
 
@@ -127,33 +138,24 @@ package struct FoldedMap: Sendable {
         flows.append(FlowGraph.Flow(from: from, to: to, volume: rate, caption: caption, isWarning: isWarning))
     }
 
-    /// The rates choose the five, and sizes and names order them, so that two teams do not swap hues as their rates change.
+    /// The rates choose the five, but sizes and names order them, so that teams do not swap hues as their rates change.
     private func busiest(after ownTeams: Set<String>) -> [MapChoice.Focus] {
         // With few teams, each keeps its hue in every view.
-        let names = visible.teams.count <= Self.hueCount ? Set(visible.teams.keys) : Set(nodes.compactMap(\.team))
-        let candidates: [(focus: MapChoice.Focus, rank: Int, sum: VisibleGraph.Sum)] = names.compactMap { name in
+        let names = visible.teams.count <= Self.hueCount ? Set(visible.teams.keys) : Set(graph.nodes.compactMap(\.team))
+        var candidates = names.filter { !$0.isEmpty }.sorted().compactMap { name -> Candidate? in
+            guard let sum = level == .domains ? visible.domains[name] : visible.teams[name]?.sum else { return nil }
             let focus: MapChoice.Focus = level == .domains ? .domain(name) : .team(name)
-            guard !name.isEmpty, let sum = level == .domains ? visible.domains[name] : visible.teams[name]?.sum else {
-                return nil
-            }
-            return (focus, focus.isTeam && ownTeams.contains(name) ? 0 : 1, sum)
+            return Candidate(
+                focus: focus, rank: focus.isTeam && ownTeams.contains(name) ? 0 : 1, nodeCount: sum.nodeCount,
+                rate: focus == choice.focus ? .infinity : (sum.writeRate ?? 0) + (sum.readRate ?? 0))
         }
-        func urgency(_ focus: MapChoice.Focus, _ rank: Int) -> Int { focus == choice.focus ? -1 : rank }
-        let busiest = candidates.sorted {
-            (urgency($0.focus, $0.rank), $1.sum.traffic, $0.focus.label) < (
-                urgency($1.focus, $1.rank), $0.sum.traffic, $1.focus.label
-            )
-        }
-        return busiest.prefix(Self.hueCount)
-            .sorted { ($0.rank, $1.sum.nodeCount, $0.focus.label) < ($1.rank, $0.sum.nodeCount, $1.focus.label) }.map(
-                \.focus)
+        candidates.sort { ($0.rank, $1.rate) < ($1.rank, $0.rate) }
+        candidates = Array(candidates.prefix(Self.hueCount))
+        candidates.sort { ($0.rank, $1.nodeCount, $0.focus.label) < ($1.rank, $0.nodeCount, $1.focus.label) }
+        return candidates.map(\.focus)
     }
 }
 
 extension VisibleGraph {
     var fitsDrawing: Bool { nodes.count <= FlowGraph.nodeCountMax && flows.count <= FlowGraph.flowCountMax }
-}
-
-extension VisibleGraph.Sum {
-    fileprivate var traffic: Double { (writeRate ?? 0) + (readRate ?? 0) }
 }

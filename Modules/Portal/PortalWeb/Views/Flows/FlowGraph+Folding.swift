@@ -20,12 +20,13 @@ extension FlowGraph {
             .map { flows[$0] }
     }
 
-    func withFewNodes(moreHref: PagePath?) -> FlowGraph {
+    /// - Parameter count: The nodes that remain of a graph that has too many.
+    func withFewNodes(moreHref: PagePath?, leaving count: Int = nodeCountMax) -> FlowGraph {
         guard nodes.count > Self.nodeCountMax else { return self }
         let urgent = nodes.filter(\.isFocus) + nodes.filter { $0.warning != nil }
         var kept: Set<String> = []
         for id in urgent.map(\.id) + rankedFlows.flatMap({ [$0.from, $0.to] }) + nodes.map(\.id) {
-            guard kept.count < Self.nodeCountMax - 2 else { break }
+            guard kept.count < count - 2 else { break }
             kept.insert(id)
         }
         let feeding = Set(flows.filter { kept.contains($0.to) }.map(\.from))

@@ -46,7 +46,7 @@ struct MapFoldingTests {
         let visible = VisibleGraph(MadeUpCompany(seed: 7, teamCount: 30, usesPerTeam: 16).graph, seenBy: viewer)
         let map = FoldedMap(visible, for: viewer, MapChoice())
         #expect(map.isPartial)
-        #expect(Set(map.graph.nodes.filter { $0.kind != .team }.map(\.team)) == ["team9"])
+        #expect(Set(map.graph.nodes.filter { $0.kind != .team }.compactMap(\.team)) == ["team9"])
         #expect(map.hues.first == .team("team9"))
     }
 
