@@ -53,8 +53,9 @@ extension ClusterEnvironment {
         let rows = partitions.map {
             PartitionRow($0, isRefusing: refusing[$0.topic]?.contains($0.partition) == true, silent: silent)
         }
+        let internalTopics = Set(InternalTopic.allCases.map(\.name))
         return Dictionary(grouping: rows, by: \.state).sorted { $0.key < $1.key }.flatMap { _, rows in
-            rows.filter { !InternalTopic.isInternal($0.topic) } + rows.filter { InternalTopic.isInternal($0.topic) }
+            rows.filter { !internalTopics.contains($0.topic) } + rows.filter { internalTopics.contains($0.topic) }
         }
     }
 }

@@ -24,7 +24,7 @@ extension ClusterPages {
         }
         let query = ListQuery(visit)
         let rows = query.page(of: found).map { partition -> [Cell] in
-            let isListed = !InternalTopic.isInternal(partition.topic)
+            let isListed = InternalTopic(rawValue: partition.topic) == nil
             let missing = partition.replicas.filter { !partition.inSync.contains($0) }
             return [
                 Cell(partition.topic, href: isListed ? TopicPath.page(partition.topic).inEnvironment(of: visit) : nil),
@@ -37,7 +37,7 @@ extension ClusterPages {
             ]
         }
         let columns: [TableView.Column] = [
-            .text("Topic"), .figure("Partition"), .text("State"), .figure("Leader"), .text("Replicas"),
+            .text("Topic"), .figure("Partition"), .text("State"), .text("Leader"), .text("Replicas"),
             .text("Out of sync"), .figure("Size"),
         ]
         let brokers = try service.environment(visit.environment).health.brokers.map { ("\($0)", "Broker \($0)") }

@@ -22,7 +22,7 @@ extension ClusterPages {
             Fact(fact: "Started", figure: broker.startedAt.map { TimeText($0.timestamp).ago } ?? "–"),
             Fact(fact: "Free on its disk", figure: broker.freeBytes.map(Words.size) ?? "–"),
         ])
-        let list = try await PlatformPages(self).survey("settings", visit) {
+        let list = try await PlatformPages(self).survey("broker-settings", visit) {
             let settings =
                 broker.startedAt == nil
                 ? nil

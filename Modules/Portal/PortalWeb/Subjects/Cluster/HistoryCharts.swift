@@ -11,17 +11,21 @@ struct HistoryCharts {
 
     private let samples: [ClusterSample]
     private let events: [ClusterEvent]
+    /// Says why the charts are shorter than their period.
+    private let note: String?
 
     init(_ figures: ClusterFigures, _ events: [ClusterEvent]) {
         let steps = Self.shownSteps(isKnown: figures.samples.map { $0.partitionCount != nil })
         samples = Array(figures.samples[steps])
+        let first = samples.first { $0.partitionCount != nil }
+        note = steps.lowerBound == 0 ? nil : first.map { "first measured \(TimeText($0.time.timestamp).ago)" }
         self.events = events.suffix(Self.eventCountMax)
     }
 
     /// Leaves out most of the time before the first figure, so that a young history fills its chart, and the step that
     /// has begun without a figure so far.
     static func shownSteps(isKnown: [Bool]) -> Range<Int> {
-        let stepCountMin = 12
+        let stepCountMin = 4
         let end = isKnown.last == false ? isKnown.count - 1 : isKnown.count
         return max(0, min(isKnown.firstIndex(of: true) ?? end, end - stepCountMin))..<end
     }
@@ -48,6 +52,8 @@ struct HistoryCharts {
     private func panel(_ title: String, _ series: [Chart.Series], _ unit: ChartUnit) -> Panel {
         let marks = events.map { Chart.Event($0.label, at: $0.since, until: $0.until, isWarning: $0.isWarning) }
         let chart = Chart(.lines, over: .times(samples.map(\.time.timestamp)), series, unit: unit, events: marks)
-        return Panel(title, chart: chart, hasTable: false)
+        var panel = Panel(title, chart: chart, hasTable: false)
+        panel.note = note
+        return panel
     }
 }

@@ -31,9 +31,10 @@ extension PlatformPages {
         let facts = RiskView.Kind.allCases.map { kind in
             let count = report.risks(of: kind).count
             return Fact(
-                fact: kind.title, figure: Words.grouped(Int64(count)), meaning: count == 1 ? "topic" : "topics",
+                fact: kind.title, figure: Words.grouped(Int64(count)),
                 isWarning: count > 0,
-                detailsHref: count > 0 ? PlatformPath.risks.inEnvironment(of: visit).with("kind", kind.rawValue) : nil)
+                detailsHref: count > 0 ? PlatformPath.risks.inEnvironment(of: visit).with("kind", kind.rawValue) : nil,
+                unit: count == 1 ? "topic" : "topics")
         }
         let kind = RiskView.Kind(rawValue: visit.values["kind"])
         let risks = report.risks(of: kind)
