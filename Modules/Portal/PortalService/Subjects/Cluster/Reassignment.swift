@@ -16,6 +16,9 @@ package struct Reassignment: Sendable {
         fileprivate var name: String { "\(topic):\(partition)" }
     }
 
+    /// Brokers copy in bursts, and the time left should not jump with them.
+    private static let smoothingSeconds = 30.0
+
     /// Ascending by topic and partition.
     package let moves: [Move]
     /// What the moves that have ended meanwhile had to copy. The brokers list those no more.
@@ -44,7 +47,10 @@ package struct Reassignment: Sendable {
             names.contains($1.name) ? $0 : $0 + $1.byteCount
         }
         guard let before = earlier.copiedByteCount, let now = copiedByteCount, uptime > earlier.seenAt else { return }
-        bytesPerSecond = Double(max(0, now - before)) / ((uptime - earlier.seenAt) / .seconds(1))
+        let seconds = (uptime - earlier.seenAt) / .seconds(1)
+        let rate = Double(max(0, now - before)) / seconds
+        let weight = min(1, seconds / Self.smoothingSeconds)
+        bytesPerSecond = earlier.bytesPerSecond.map { $0 + (rate - $0) * weight } ?? rate
     }
 
     package var byteCount: Int64 { moves.reduce(endedByteCount) { $0 + $1.byteCount } }

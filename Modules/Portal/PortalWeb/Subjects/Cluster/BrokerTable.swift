@@ -52,7 +52,7 @@ struct BrokerTable: PageContent {
             versions.count > 1 ? "\(versions.count) versions" : versions.first.map { "version \($0)" },
         ]
         summary = brokers.isEmpty ? "None has answered yet." : facts.compactMap(\.self).joined(separator: " · ")
-        drainHref = brokers.count > 1 ? ClusterPath.reassignments.with("environment", environment).at("commands") : nil
+        drainHref = brokers.count > 1 ? ClusterPath.reassignments.with("environment", environment) : nil
         hasRacks = !racks.isEmpty
         self.period = period.label
         // All sparklines show the same steps, so that a broker's gap stands out.
@@ -74,7 +74,7 @@ struct BrokerTable: PageContent {
                 inSync: upCount == 0
                     ? "–" : "\(Words.grouped(Int64(inSyncCount))) of \(Words.grouped(Int64(broker.replicaCount)))",
                 bytesIn: text(broker.bytesInPerSecond), bytesOut: text(broker.bytesOutPerSecond),
-                isBehind: inSyncCount < broker.replicaCount,
+                isBehind: upCount > 0 && inSyncCount < broker.replicaCount,
                 trend: traffic[NodeID(Int32(broker.id))].map { Sparkline(Array($0[steps])).html } ?? "")
         }
     }

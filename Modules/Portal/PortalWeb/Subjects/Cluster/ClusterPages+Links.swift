@@ -19,7 +19,7 @@ extension ClusterPages {
             parts.append(EmptyState(.move, "No cluster links", text: text, action: guide))
         }
         if let table = incomingTable(links) {
-            let status = CodeBlock(try command("link status", visit))
+            let status = CodeBlock(try commands(visit).aimed("myelin link status"))
             parts.append(Panel("Links into this cluster", link: guide, [table, status]))
         }
         parts.append(outgoingTable(links).map { Panel("Links from this cluster", [$0]) })

@@ -70,29 +70,28 @@ extension ClusterPages {
         let live = Refreshing(
             id: "reassignments", from: visit.address,
             Stack([ReassignmentProgress.panel(reassignment), moves.isEmpty ? nil : list]))
-        return try page(at: .reassignments, visit, [live, try commands(visit)])
+        return try page(at: .reassignments, visit, [live, try waysToMove(visit)])
     }
 
-    private func commands(_ visit: Visit) throws -> Refreshing {
+    private func waysToMove(_ visit: Visit) throws -> Panel {
         let brokers = try service.environment(visit.environment).health.brokers
         let runbook = PageLink("Open runbook", PagePath.manual(file: "guides/nodes.html"))
         guard let last = brokers.last, brokers.count > 1 else {
-            let panel = Panel(
+            return Panel(
                 "Move replicas", text: "Replicas can move once the cluster has a second broker.", link: runbook, [])
-            return Refreshing(id: "commands", from: nil, panel)
         }
-        let commands = [
-            ("Balance the brokers", "cluster balance"),
-            ("Drain a broker", "cluster drain \(last) --dry-run"),
-            ("Move a topic", "partition move TOPIC --from \(brokers[0]) --to \(last) --dry-run"),
-            ("Restore preferred leaders", "partition elect-leader --all --dry-run"),
-            ("Cancel all moves", "partition cancel --all --dry-run"),
+        let ways = [
+            ("Balance the brokers", "myelin cluster balance --apply --dry-run"),
+            ("Drain a broker", "myelin cluster drain \(last) --dry-run"),
+            ("Move a topic", "myelin partition move TOPIC --from \(brokers[0]) --to \(last) --dry-run"),
+            ("Restore preferred leaders", "myelin partition elect-leader --all --dry-run"),
+            ("Cancel all moves", "myelin partition cancel --all --dry-run"),
         ]
-        let rows = try commands.map { ($0, Cell(try command($1, visit), isCode: true, isCopyable: true)) }
-        let panel = Panel(
-            "Move replicas", text: "Each of these commands only shows its plan, and says how to apply it.",
-            link: runbook, [Properties(rows)])
-        return Refreshing(id: "commands", from: nil, panel)
+        let commands = try commands(visit)
+        let rows = ways.map { ($0, Cell(commands.aimed($1), isCode: true, isCopyable: true)) }
+        var panel = Panel("Move replicas", link: runbook, [Properties(rows)])
+        panel.note = "Each command shows its plan. Without --dry-run it carries the plan out."
+        return panel
     }
 
     private static func list(_ brokers: [Int]) -> String {

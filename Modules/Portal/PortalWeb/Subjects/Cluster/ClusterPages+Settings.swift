@@ -33,7 +33,7 @@ extension ClusterPages {
             "Change a setting",
             text: "A setting that needs a restart is changed in the broker’s configuration instead.",
             link: PageLink("Open the guide", PagePath.manual(file: "guides/configuration.html")),
-            [CodeBlock(try command("config alter --broker all --set NAME=VALUE", visit))])
+            [CodeBlock(try commands(visit).aimed("myelin config alter --broker all --set NAME=VALUE"))])
         return try page(at: .clusterSettings, visit, [facts, list, change])
     }
 

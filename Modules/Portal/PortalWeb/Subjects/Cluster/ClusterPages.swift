@@ -43,9 +43,10 @@ struct ClusterPages: SubjectPages {
         return .page(page)
     }
 
-    /// A command for the cluster that the page shows, whichever one the operator's profile names.
-    func command(_ words: String, _ visit: Visit) throws -> String {
-        "myelin \(words) --cluster \(try service.environment(visit.environment).rpcAddresses)"
+    func commands(_ visit: Visit) throws -> ClusterCommands {
+        let addresses = try service.environment(visit.environment).rpcAddresses
+        return ClusterCommands(
+            environment: visit.environment, addresses: service.environments.count > 1 ? addresses : nil)
     }
 
     private func state(_ visit: Visit) throws -> Refreshing {
@@ -67,13 +68,14 @@ struct ClusterPages: SubjectPages {
         let background = try clusters.background(in: name, over: period, for: account)
         let charts = HistoryCharts(try clusters.figures(in: name, over: period, for: account), background.events)
         let brokers = BrokerTable(cluster, traffic: background.traffic, over: periods.chosen, in: name)
+        let findings = FindingList(cluster, commands: try commands(visit))
         var reassignment = ReassignmentProgress.panel(try clusters.reassignment(in: name, for: account))
         reassignment.link = PageLink("Details", ClusterPath.reassignments.inEnvironment(of: visit))
         let parts = Stack([
             Stack([charts.throughput, charts.latency], as: .columns),
             brokers,
             Stack(
-                [FindingList(cluster, in: name), Stack([reassignment, ControllerList(cluster.controllers)])], as: .two),
+                [findings, Stack([reassignment, ControllerList(cluster.controllers)])], as: .two),
         ])
         let live = Refreshing(
             id: "cluster", from: path.with("period", period.rawValue), everySeconds: cluster.findings == nil ? 3 : 10,

@@ -7,6 +7,7 @@ enum ClusterSubject {
     static let definition = Subject(
         pages: ClusterPages.self,
         contents: [BrokerTable.self, ControllerList.self, FindingList.self, ReassignmentProgress.self, StateTag.self],
+        templates: [FindingList.rowTemplate],
         styles: [PackageResources.cluster_css],
         jobs: [.clusterHistory, .reassignments],
         menu: [

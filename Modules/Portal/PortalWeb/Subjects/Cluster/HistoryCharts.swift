@@ -16,7 +16,11 @@ struct HistoryCharts {
 
     init(_ figures: ClusterFigures, _ events: [ClusterEvent]) {
         let steps = Self.shownSteps(isKnown: figures.samples.map { $0.partitionCount != nil })
-        samples = Array(figures.samples[steps])
+        // The legend shows the last value, which must not be an old one while the present is unknown.
+        let isKnown = figures.latest.bytesInPerSecond != nil
+        let afterLast = figures.samples[steps.upperBound - 1].time.timestamp.advanced(byMilliseconds: 1_000)
+        let gap = ClusterSample(time: Moment(max(afterLast, figures.latest.time.timestamp)))
+        samples = figures.samples[steps] + (isKnown ? [] : [gap])
         let first = samples.first { $0.partitionCount != nil }
         note = steps.lowerBound == 0 ? nil : first.map { "first measured \(TimeText($0.time.timestamp).ago)" }
         self.events = events.suffix(Self.eventCountMax)
@@ -50,7 +54,11 @@ struct HistoryCharts {
     }
 
     private func panel(_ title: String, _ series: [Chart.Series], _ unit: ChartUnit) -> Panel {
-        let marks = events.map { Chart.Event($0.label, at: $0.since, until: $0.until, isWarning: $0.isWarning) }
+        let marks = events.map { event in
+            event.isWarning
+                ? Chart.Event(event.label, at: event.since, until: event.until, isWarning: true)
+                : Chart.Event("\(event.label) started", at: event.since)
+        }
         let chart = Chart(.lines, over: .times(samples.map(\.time.timestamp)), series, unit: unit, events: marks)
         var panel = Panel(title, chart: chart, hasTable: false)
         panel.note = note
