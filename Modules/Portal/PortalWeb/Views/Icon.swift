@@ -11,7 +11,7 @@ package enum Icon: String, CaseIterable, CustomStringConvertible, Sendable {
     // States.
     case lock, warn, check, clock, live, info
     // Actions.
-    case search, download, play, pause, close, menu, plus, copy, move, edit, trash, external, up, down, left, right
+    case search, download, play, pause, close, menu, plus, copy, move, edit, trash, up, down
 
     package var description: String { rawValue }
 }
