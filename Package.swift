@@ -453,7 +453,7 @@ let portal: [Target] = [
             "Subjects/Cluster/Templates",
             "Subjects/Completeness/Templates", "Subjects/Contracts/Templates", "Subjects/Erasure/Templates",
             "Subjects/Home/Templates",
-            "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
+            "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
             "Subjects/Patterns/Templates", "Subjects/Platform/Templates", "Subjects/Products/Templates",
             "Subjects/Records/Templates", "Subjects/Requests/Templates",
             "Subjects/SQL/Templates", "Subjects/Search/Templates",

@@ -25,7 +25,7 @@ package struct Subject: Sendable {
 
     var api: (any SubjectAPI.Type)?
     var pages: any SubjectPages.Type
-    /// What its pages show, unless that is a plain form or report. The tests keep a snapshot of each example.
+    /// What its pages show, unless that is made of shared views. The tests keep a snapshot of each example.
     var contents: [any PageContent.Type] = []
     /// Its other templates: those that pages include by name, and example programs.
     var templates: [Template] = []

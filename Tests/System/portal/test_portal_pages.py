@@ -155,7 +155,7 @@ def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp
 
     browser.open(f"{portal.address}/teams/ward")
     browser.fill("#email", "colleague@example.com")
-    browser.click("=Add")
+    browser.click("=Add member")
     assert browser.run("document.querySelector('[aria-label=\"Role of colleague@example.com\"]').value") == "developer"
     browser.click("form[action*=remove][action*=colleague] button")
     assert "colleague@example.com" not in browser.text()

@@ -16,9 +16,9 @@ extension PageContent {
 package struct PageExample: Sendable {
     /// The contents that belong to no subject.
     static let shared: [any PageContent.Type] = [
-        Trouble.self, FormView.self, ReportView.self, PageHead.self, Stack.self, Refreshing.self,
+        Trouble.self, FormView.self, PageHead.self, Stack.self, Refreshing.self,
         Panel.self, Tiles.self, TableView.self, ListView.self, Properties.self, Callout.self, CodeBlock.self,
-        ActionView.self, PostButton.self, Prose.self, Pager.self, FlowMap.self,
+        ActionView.self, PostButton.self, Prose.self, Pager.self, Links.self, FlowMap.self,
         Chart.self, Sparkline.self, PeriodSwitch.self,
         Switch.self, MeterBar.self, AttentionList.self, EmptyState.self,
     ]

@@ -10,7 +10,6 @@ package struct Template: Sendable {
         Template("field", PackageResources.field_mustache),
         Template("legend", PackageResources.legend_mustache),
         Template("icon", PackageResources.icon_mustache),
-        Template("links", PackageResources.links_mustache),
         Template("sprite", PackageResources.sprite_mustache),
         Template("table-row", PackageResources.table_row_mustache),
         Template("tag", PackageResources.tag_mustache),

@@ -55,21 +55,6 @@ extension FormView {
         submit: "Save")
 }
 
-extension ReportView {
-    package static let examples = [
-        ReportView(
-            heading: "Costs of payments", intro: "A team pays for what it uses.",
-            buttons: [PageLink("Set a budget", UsagePath.budget(of: "payments"))],
-            links: [PageLink("Prices", LedgerPath.prices, isCurrent: true)], warnings: ["The budget is exceeded."],
-            facts: [Fact(fact: "Budget", figure: "5.00 USD", meaning: "exceeded by 1.00 USD", isWarning: true)],
-            panels: [
-                Panel("Traffic by day", chart: .example),
-                .example,
-            ], hasColumns: true),
-        ReportView(heading: "Costs", intro: "You are in no team yet."),
-    ]
-}
-
 extension PageHead {
     package static var examples: [PageHead] {
         var head = PageHead(

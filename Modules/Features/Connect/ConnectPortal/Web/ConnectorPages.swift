@@ -120,7 +120,8 @@ struct ConnectorPages: SubjectPages {
             head.buttons.append(link("From MySQL") { ConnectorPath.capture(from: .mysql, in: $0) })
             head.mainAction = link("From PostgreSQL") { ConnectorPath.capture(from: .postgresql, in: $0) }
         }
-        let invitation = EmptyState(.connector, "No connectors yet", text: Self.intro, action: head.mainAction)
+        let guide = PagePath.manual(mentionedIn: "docs/guides/connectors.md").map { PageLink("Open the guide", $0) }
+        let invitation = EmptyState(.connector, "No connectors yet", text: Self.intro, action: head.mainAction ?? guide)
         let panel = table(of: team.entries).map { Panel(title: "Sources and sinks", table: $0) }
         let parts = Stack([obstacle(of: team, visit), panel ?? invitation])
         return .page(PageView(head, at: .connectors, [Refreshing(id: "connectors", from: href(of: team), parts)]))

@@ -41,15 +41,16 @@ extension Holdings {
 
     func tokensTable(csrf: String, revokingAt href: (String) -> PagePath) -> TableView? {
         let rows: [[TableView.Cell]] = tokens.sorted { $0.createdAt > $1.createdAt }.map { token in
-            let label = token.label.isEmpty ? "made on \(Words.date(token.createdAt))" : token.label
+            let label = token.label.isEmpty ? "Created on \(Words.date(token.createdAt))" : token.label
             let revoke = PostButton(csrf: csrf, label: "Revoke", href: href(token.id), subject: label, style: "link")
-            let end = token.expiresAt.map { "expires on \(Words.date($0))" } ?? "does not expire"
+            let end = token.expiresAt.map(Words.date) ?? "never"
             return [
-                .init(label, note: end, tags: token.isReadOnly == true ? [Tag("read-only")] : []),
+                .init(label, tags: token.isReadOnly == true ? [Tag("read-only")] : []), .init(end),
                 .init(token.lastUse), .init("", button: revoke),
             ]
         }
-        return TableView(columns: [.text("Token"), .text("Last used"), .figure("Action")], rows: rows)
+        return TableView(
+            columns: [.text("Token"), .text("Expires"), .text("Last used"), .figure("Action")], rows: rows)
     }
 
     /// Nil if the holder has created no team's token that still exists.

@@ -17,6 +17,7 @@ struct FirstSteps: PageContent {
     let heading: String
     private(set) var all: [Step]
     let topicsHref = TopicPath.list
+    let manualHref = PagePath.manual
 
     /// - Parameter topic: The topic for the first record; nil if the team has no topic yet.
     init(hasTeam: Bool, hasKey: Bool, topic: String?) {

@@ -25,36 +25,28 @@ struct HomePages: SubjectPages {
 
     private func startForm(_ visit: Visit) async throws -> FormView {
         let teams = try await service.tenants.list(of: visit.account).map(\.name)
-        var team = FormField.name("team", "Team name", visit.values, help: "For example payments.")
+        var team = FormField.name(
+            "team", "Team name", visit.values,
+            help: "The team owns the topic and the application. For example payments.")
         var costCentre = try await TenantPages(self).costCentreField(visit.values["costCentre"])
         if let first = teams.first {
             if team.value.isEmpty { team.value = first }
             team.help = "A new name, or one of yours: \(teams.prefix(5).joined(separator: ", "))."
             costCentre.help = "For a new team."
         }
-        let topic = FormField.name("topic", "Topic name", visit.values, help: "For example orders.")
+        let topic = FormField.name(
+            "topic", "Topic name", visit.values, help: "A topic holds records of one kind. For example orders.")
         let application = FormField.name(
-            "application", "Application name", visit.values, help: "For example billing.")
+            "application", "Application name", visit.values,
+            help: "The application gets a key, and writes the records. For example billing.")
+        let description = FormField.text(
+            "description", "Description of the topic", visit.values, help: "Others find the topic by this.")
         return FormView(
             heading: "Get started", intro: "Name a team, a topic and an application. You then get a sample to run.",
             action: HomePath.start,
             csrf: visit.session.csrfToken,
-            groups: [
-                .init(
-                    title: "Your team", number: 1,
-                    explanation: "Topics and applications belong to it. Their names begin with its name.",
-                    fields: [team, costCentre]),
-                .init(
-                    title: "Your topic", number: 2,
-                    explanation: "A topic holds records of one kind, such as every paid order.",
-                    fields: [
-                        topic,
-                        .text("description", "Description", visit.values, help: "Others find the topic by this."),
-                    ]),
-                .init(
-                    title: "Your application", number: 3,
-                    explanation: "It gets a key of its own, and logs in with that.", fields: [application]),
-            ], isLive: true, submit: "Create all three")
+            groups: [.init(fields: [team, topic, application]), .init(fields: [description, costCentre])],
+            isLive: true, submit: "Create all three")
     }
 
     /// Creates all that the plan has and shows the key, or creates nothing and shows the form with every mistake.
@@ -95,7 +87,7 @@ struct HomePages: SubjectPages {
 }
 
 extension StartPlan {
-    fileprivate static let nothingYet = "Nothing is created before you send this."
+    fileprivate static let nothingYet = "What will be created appears here as you type."
 
     init(_ values: FormValues, topic: TopicPlan?) {
         self.init(

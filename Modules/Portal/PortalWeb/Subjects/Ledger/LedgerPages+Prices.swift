@@ -20,13 +20,15 @@ extension LedgerPages {
     @Sendable private func showPrices(_ visit: Visit) async throws -> PageAnswer {
         let book = try await service.ledger.priceBook()
         let version = try book.version(for: visit)
-        let report = ReportView(
-            heading: "Prices", intro: book.explanation(of: version),
-            buttons: visit.account.isPlatformAdmin ? [PageLink("Edit prices", LedgerPath.priceBook)] : [],
-            links: book.links(to: LedgerPath.prices, at: version),
-            panels: version.plans.map { $0.panel(in: book.books.currency) }
-        )
-        return .page(PageView(report, at: .costs))
+        let head = PageHead(
+            heading: "Prices",
+            buttons: visit.account.isPlatformAdmin ? [PageLink("Edit prices", LedgerPath.priceBook)] : [])
+        let parts: [(any PageContent)?] = [
+            Links(book.links(to: LedgerPath.prices, at: version)),
+            Stack(version.plans.map { $0.panel(in: book.books.currency) }, as: .columns),
+            Callout(book.explanation(of: version)),
+        ]
+        return .page(PageView(head, at: .costs, parts))
     }
 
     @Sendable private func showPriceBook(_ visit: Visit) async throws -> PageAnswer {
@@ -212,15 +214,14 @@ extension Plan {
                     TableView.Cell(
                         rate.meter.words,
                         note: tier.from > 0 ? "beyond \(Words.grouped(tier.from)) \(rate.unit.plural) a month" : nil),
-                    .init(
-                        rate.price(of: tier, in: currency), note: "per \(rate.unit.words)"),
+                    .init(rate.price(of: tier, in: currency)), .init("per \(rate.unit.words)"),
                 ]
             }
         }
         let least = minimum > 0 ? "A month costs at least \(currency.words(minimum)). " : ""
         return Panel(
             title: "Plan \(name)", text: "\(least)What is not listed is free.",
-            table: TableView(["Item", "Price"], rows: rows))
+            table: TableView(columns: [.text("Item"), .figure("Price"), .text("Unit")], rows: rows))
     }
 }
 

@@ -31,34 +31,37 @@ struct LedgerPages: SubjectPages {
                 title: title, table: TableView([heading, "Amount"], rows: rows, sum: ["Total", money(bill.sum)]))
         }
         let centre = try await service.tenants.costCentre(bill.costCentre)?.words ?? bill.costCentre
-        var report = ReportView(
-            heading: "Statement of \(bill.payerName), \(Words.month(month))", intro: monthly.tariff.explanation,
-            buttons: Self.downloads("tenants/\(team.formEncoded)/statements/\(month)"),
-            links: [PageLink("Prices", LedgerPath.prices)], warnings: monthly.warnings,
-            facts: [
-                Fact(fact: "Total", figure: money(bill.sum), meaning: bill.mode.meaning),
-                Fact(
-                    fact: "Cost centre", figure: bill.costCentre.isEmpty ? "None" : centre,
-                    meaning: bill.costCentre.isEmpty ? "the team has named none" : "of the team"),
-                Fact(
-                    fact: "Plan", figure: bill.plan,
-                    meaning: bill.hasDefaultPrices ? "built-in prices" : "from the price book"),
-            ])
+        let tiles = Tiles([
+            Fact(fact: "Total", figure: money(bill.sum), meaning: bill.mode.meaning),
+            Fact(
+                fact: "Cost centre", figure: bill.costCentre.isEmpty ? "None" : centre,
+                meaning: bill.costCentre.isEmpty ? "the team has named none" : "of the team"),
+            Fact(
+                fact: "Plan", figure: bill.plan,
+                meaning: bill.hasDefaultPrices ? "built-in prices" : "from the price book"),
+        ])
         let isPresent = try await service.tenants.hasTenant(team)
-        if isPresent { report.links.insert(PageLink("Costs of \(team)", UsagePath.costs(of: team)), at: 0) }
+        var links = [PageLink("Prices", LedgerPath.prices)]
+        if isPresent { links.insert(PageLink("Costs of \(team)", UsagePath.costs(of: team)), at: 0) }
         if visit.account.isPlatformAdmin {
-            if isPresent { report.links.append(PageLink("Change the plan", LedgerPath.plan(of: team))) }
-            report.links.append(PageLink("Post a correction", LedgerPath.correction(of: team).with("corrects", month)))
+            if isPresent { links.append(PageLink("Change the plan", LedgerPath.plan(of: team))) }
+            links.append(PageLink("Post a correction", LedgerPath.correction(of: team).with("corrects", month)))
         }
-        report.panels =
+        let shares = Stack([
+            panel("By application", "Application", by: .application, rest: "Storage, credits and everything else"),
+            panel("By topic", "Topic", by: .product, rest: "Minimum and corrections"),
+        ])
+        let charges = Panel(title: "By resource", table: statement.meterTable(under: monthly.tariff))
+        let details: any PageContent =
             bill.isEmpty
-            ? [Panel(title: "Nothing was used in this month", text: UsagePages.whoPays)]
-            : [
-                Panel(title: "By resource", table: statement.meterTable(under: monthly.tariff)),
-                panel("By application", "Application", by: .application, rest: "Storage, credits and everything else"),
-                panel("By topic", "Topic", by: .product, rest: "Minimum and corrections"),
-            ]
-        return .page(PageView(report, at: .costs).belowCosts)
+            ? EmptyState(.insights, "Nothing was used in this month", text: UsagePages.whoPays)
+            : Stack([Stack([charges]), shares], as: .two)
+        let head = PageHead(
+            heading: "Statement of \(bill.payerName), \(Words.month(month))",
+            buttons: Self.downloads("tenants/\(team.formEncoded)/statements/\(month)"))
+        let warnings = monthly.warnings.map { Callout($0, .warning) }
+        let parts: [(any PageContent)?] = [tiles, details, Callout(monthly.tariff.explanation), Links(links)]
+        return .page(PageView(head, at: .costs, warnings + parts).belowCosts)
     }
 
     /// The API serves the files, and accepts the browser's session.

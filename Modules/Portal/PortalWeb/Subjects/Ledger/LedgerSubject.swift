@@ -6,7 +6,6 @@ internal import PortalService
 enum LedgerSubject {
     static let definition = Subject(
         api: LedgerAPI.self, pages: LedgerPages.self,
-        contents: [Links.self],
         jobs: [.payers, .budgets, .closing],
         indexedMembers: ["endsOn", "month", "tenant"])
 }

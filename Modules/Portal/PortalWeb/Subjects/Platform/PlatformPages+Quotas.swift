@@ -21,8 +21,7 @@ extension PlatformPages {
         let rows = teams.map { team, admins -> [Cell] in
             let slowed = team.slowedTo.map { "throttled to \(Words.size($0))/s by its budget" }
             return [
-                Cell(
-                    team.name, note: team.costCentre.isEmpty ? nil : team.costCentre, href: TenantPath.page(team.name)),
+                Cell(team.name, href: TenantPath.page(team.name)),
                 Cell(admins.isEmpty ? "none" : admins.joined(separator: ", "), isWarning: admins.isEmpty),
                 Cell(QuotaLimit.words(team.quota), note: slowed),
                 Cell("Edit quota", href: PlatformPath.quota(of: team.name)),

@@ -8,7 +8,7 @@ extension RequestPage {
                 Line(line: "Topic", text: "payments.orders", lineHref: TopicPath.page("payments.orders")),
                 Line(line: "Purpose", text: "Totals"),
             ],
-            cautions: ["payments.orders holds personal data."],
+            sensitivity: "payments.orders holds personal data.", cautions: ["The email address is not verified."],
             decision: Decision(
                 consequence: "If you approve, it can read within seconds.", approveHref: RequestPath.approve("fJ2b"),
                 rejectHref: RequestPath.reject("fJ2b"), fields: [.example]), actions: [.example])

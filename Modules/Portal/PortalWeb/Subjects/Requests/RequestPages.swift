@@ -40,7 +40,9 @@ struct RequestPage: PageContent {
     let csrf, who: String
     let at: TimeText
     var lines: [Line]
-    /// What the decider should know about the topic.
+    /// Which of the topics hold personal or confidential data.
+    var sensitivity: String?
+    /// What else the decider should know.
     var cautions: [String] = []
     /// nil where the account does not decide, or there is nothing left to decide.
     var decision: Decision?
@@ -112,7 +114,7 @@ struct RequestPages: SubjectPages {
             query, columns: [.text("Request"), .text("State"), .text("Requested by"), .figure("Created")], rows: rows,
             hasMore: page.next != nil, empty: "")
         list.emptyState = EmptyState(
-            .key, "No requests yet",
+            .key, "No requests for you or your teams",
             text: "To read a topic of another team, request access on its page. Its owner decides here.",
             action: PageLink("Find a topic", TopicPath.list))
         return .page(Place.requests.page([toDecide.isEmpty ? nil : waiting, list]))
@@ -129,7 +131,7 @@ struct RequestPages: SubjectPages {
         if let access = request.access, request.state == .open {
             let (topics, extended) = try await service.requests.background(of: access)
             let cautions = topics.compactMap(\.caution)
-            view.cautions = cautions.isEmpty ? [] : [cautions.joined(separator: " ")]
+            view.sensitivity = cautions.isEmpty ? nil : cautions.joined(separator: " ")
             if isMine, let person = access.person, try await !service.requests.isProved(person) {
                 view.cautions.append("The email address \(person) is not verified.")
             }
@@ -247,13 +249,13 @@ extension ApprovalRequest {
         switch subject {
         case .access(let access) where access.person != nil:
             "If you approve, \(access.application.readerName) can read \(access.target) in the portal, in SQL and in the "
-                + "catalog of tables, without its masked fields. You can end that at any time."
+                + "catalog of tables, without its masked fields. You can revoke that at any time."
         case .access(let access) where access.product != nil:
             "If you approve, \(access.application) can read all topics of \(access.target) within seconds, and those "
-                + "that it gains later. You can end that at any time."
+                + "that it gains later. You can revoke that at any time."
         case .access(let access):
             "If you approve, \(access.application) can \(access.operation.rawValue) all records of \(access.topic) within seconds. "
-                + "You can end that at any time."
+                + "You can revoke that at any time."
         case .topic(let topic, _): "If you approve, \(topic.name) is created as asked, past the rules that it breaks."
         case .copy(let copy):
             "If you approve, all records of \(copy.topic) are copied to \(copy.route.place). Your team pays for that "

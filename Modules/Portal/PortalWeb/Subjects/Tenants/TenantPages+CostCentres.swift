@@ -43,7 +43,7 @@ extension TenantPages {
             words.isEmpty || "\($0.code) \($0.listed?.name ?? "")".lowercased().contains(words)
         }
         let list = ListView(
-            query, columns: [.text("Cost centre"), .text("Teams"), .figure("Action")],
+            query, columns: [.text("Code"), .text("Name"), .text("Teams"), .figure("Action")],
             rows: query.page(of: uses).map { $0.cells(csrf: csrf) }, total: uses.count,
             filters: [.text("search", "Code or name", visit.values)], empty: "No cost centres found.")
         let fields: [FormField] = [
@@ -63,7 +63,7 @@ extension CostCentreUse {
         let names =
             tenants.prefix(5).joined(separator: ", ") + (tenants.count > 5 ? " and \(tenants.count - 5) more" : "")
         let teams = TableView.Cell(tenants.isEmpty ? "none" : names)
-        guard !code.isEmpty else { return [.init("No cost centre", isWarning: true), teams, .init("")] }
+        guard !code.isEmpty else { return [.init("No cost centre", isWarning: true), .init(""), teams, .init("")] }
         let (label, href, tags): (String, PagePath, [Tag]) =
             switch listed?.state {
             case nil: ("Add to the list", TenantPath.costCentres, [Tag("not on the list", .warning)])
@@ -73,6 +73,6 @@ extension CostCentreUse {
             case .closed: ("Open", TenantPath.costCentres.with("state", "open"), [Tag("closed")])
             }
         let button = PostButton(csrf: csrf, label: label, href: href.with("code", code), subject: code, style: "link")
-        return [.init(code, note: listed?.name, tags: tags), teams, .init("", button: button)]
+        return [.init(code, tags: tags), .init(listed?.name ?? ""), teams, .init("", button: button)]
     }
 }

@@ -88,7 +88,7 @@ extension TenantPages {
             try await members(of: team, isEditable: role == .admin, visit),
         ]
         let products = try await ProductPages(self).productsPanel(ofTeam: team, mayCreate: role >= .developer, visit)
-        let parts = Stack([Stack(people), Stack([about, products, owned])], as: .two)
+        let parts = Stack([Stack(people + [products]), Stack([about, owned])], as: .two)
         let mailed = visit.values.filled("mailed").map { _ in Callout("The invitation is on its way.", .good) }
         return .page(PageView(try await teamHead(team, visit), at: .teams, [mailed, parts]))
     }
@@ -133,7 +133,8 @@ extension TenantPages {
         let roles = FormField.choice(
             "role", "Role", "developer", help: "Developers create topics and keys. Administrators also approve access.",
             TenantRole.allCases.map { ($0.rawValue, $0.name) })
-        let form = LineForm(csrf: csrf, href: TenantPath.members(of: team), fields: [email, roles], button: "Add")
+        let form = LineForm(
+            csrf: csrf, href: TenantPath.members(of: team), fields: [email, roles], button: "Add member")
         let table = MembersView(csrf: csrf, membersHref: TenantPath.members(of: team), people: people)
         return Panel("Members", [table, isEditable ? form : nil])
     }
@@ -169,7 +170,7 @@ extension TenantPages {
             let note = FormField.text("note", "Message to its administrators", FormValues(""))
             joining = Panel(
                 "Join this team",
-                text: "To read one of its topics you need not join: ask for access on the topic’s page.",
+                text: "To read one of its topics you need not join: request access on the topic’s page.",
                 [LineForm(csrf: csrf, href: TenantPath.join(team.name), fields: [note], button: "Request to join")])
         }
         var head = PageHead(
@@ -195,6 +196,7 @@ extension TenantPages {
             button: "Delete \(team.name)", href: TenantPath.delete(team.name), isDanger: true,
             fields: [.confirmation(of: team.name)])
         let rare = Panel("Danger zone", [deletion])
-        return .page(PageView(try await teamHead(team.name, visit), at: .teams, [Stack([form, rare], as: .two)]))
+        return .page(
+            PageView(try await teamHead(team.name, visit), at: .teams, [Stack([form, Stack([rare])], as: .two)]))
     }
 }

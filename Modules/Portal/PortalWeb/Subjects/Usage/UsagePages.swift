@@ -61,7 +61,7 @@ struct UsagePages: SubjectPages {
 
         var head = PageHead(
             heading: "Costs of \(team.name)", controls: periods.html,
-            buttons: [PageLink("Statement", status.bill.href), PageLink("Prices", LedgerPath.prices)])
+            buttons: [PageLink("Statement", status.bill.href)])
         if role != nil { head.buttons.append(PageLink("Idle resources", RetirementPath.idle(of: team.name))) }
         if role == .admin {
             head.mainAction = PageLink(
@@ -82,10 +82,11 @@ struct UsagePages: SubjectPages {
                 moversPanel(trend, in: currency),
             ]
         }
-        panels += [await quota, Self.monthsPanel(bills)]
+        panels.append(Stack([await quota, Self.monthsPanel(bills)]))
         let warnings = (team.warnings + usage.warnings).map { Callout($0, .warning) }
         let parts: [(any PageContent)?] = [
-            Tiles(status.facts), invitation, Stack(panels, as: .columns), Callout(Self.whoPays),
+            Tiles(status.facts), invitation, Stack(panels, as: .columns),
+            Callout(Self.whoPays, link: PageLink("Prices", LedgerPath.prices)),
         ]
         let page = PageView(head, at: .costs, warnings + parts)
         return .page(role == nil ? page.belowCosts : page)

@@ -44,7 +44,7 @@ struct WebhookPages: SubjectPages {
         let formats = [("", "Detect from the URL")] + Webhook.Format.allCases.map { ($0.rawValue, $0.label) }
         let fields = [
             FormField(
-                name: "url", label: "Address",
+                name: "url", label: "URL",
                 help: "An incoming webhook of Slack, a workflow of Teams, or a server of your own.", isName: true,
                 autocomplete: "off"),
             .choice("format", "Format", "", formats),
@@ -60,7 +60,7 @@ struct WebhookPages: SubjectPages {
 
     private func panel(of webhook: Webhook, showsSecret: Bool, csrf: String) -> Panel {
         let facts = Properties([
-            ("Address", .init(webhook.url, isCode: true)),
+            ("URL", .init(webhook.url, isCode: true)),
             ("Last delivery", .init(trouble: webhook.trouble, attemptedAt: webhook.attemptedAt)),
         ])
         let secret = Stack([

@@ -1,41 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A page of figures: the main ones in a row, and then panels with the details.
-package struct ReportView: PageContent {
-    package static let template = Template("report", PackageResources.report_mustache)
-
-    package var heading: String
-    package var intro: String
-    /// At the top right.
-    package var buttons: [PageLink] = []
-    package var links: [PageLink] = []
-    package var warnings: [String] = []
-    package var facts: [Fact] = []
-    package var panels: [Panel] = []
-    /// Whether a wide window shows two panels side by side.
-    package var hasColumns = false
-
-    package init(
-        heading: String, intro: String, buttons: [PageLink] = [], links: [PageLink] = [], warnings: [String] = [],
-        facts: [Fact] = [], panels: [Panel] = [], hasColumns: Bool = false
-    ) {
-        self.heading = heading
-        self.intro = intro
-        self.buttons = buttons
-        self.links = links
-        self.warnings = warnings
-        self.facts = facts
-        self.panels = panels
-        self.hasColumns = hasColumns
-    }
-}
-
-extension PageView {
-    package init(_ report: ReportView, at place: Place) {
-        self.init(PageHead(heading: report.heading, buttons: report.buttons, intro: report.intro), at: place, [report])
-    }
-}
-
 package struct PageLink: Sendable {
     package let label: String
     package let href: PagePath

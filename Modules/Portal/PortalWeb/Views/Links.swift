@@ -2,7 +2,7 @@
 
 /// A row of links to related pages.
 package struct Links: PageContent {
-    package static let template = Template("related", PackageResources.related_mustache)
+    package static let template = Template("links", PackageResources.links_mustache)
     package static var examples: [Links] {
         [Links([PageLink("Costs", UsagePath.costs, isCurrent: true), PageLink("Prices", LedgerPath.prices)])]
     }
