@@ -15,6 +15,7 @@ struct Alignment {
     private static let laneGaps = 3.0...16.0
     private static let roundCount = 8
     private static let stretchMax = 1.4
+    private static let breadthPerNode = 18.0
 
     /// By slot, how far it reaches above and below its height.
     let extents: [(above: Double, below: Double)]
@@ -60,7 +61,8 @@ struct Alignment {
         sortRows()
         relax()
         let breadth = (heights.max() ?? 0) - (heights.min() ?? 0)
-        let stretch = (1...Self.stretchMax).clamping(style.breadth / max(1, breadth))
+        let wanted = style.breadths.clamping(Self.breadthPerNode * Double(graph.nodeCount))
+        let stretch = (1...Self.stretchMax).clamping(wanted / max(1, breadth))
         for row in rows { heights[row] *= stretch }
         straighten()
     }

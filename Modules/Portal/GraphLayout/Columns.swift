@@ -5,16 +5,17 @@
 /// Inside a column, an edge stays in the room of its own slot. It bends between the columns, where no node is.
 struct Columns {
     private struct Column {
-        /// How far its nodes and labels reach to the left and to the right of its axis.
-        var before = 0.0, after = 0.0
-        var axis = 0.0
+        var left = 0.0
+        /// That of its widest node with its label.
+        var width = 0.0
+        /// Whether a shape in it has a label at its right, so that the shapes line up at the left.
+        var isFlush = false
         /// How far its line of columns is moved down.
         var shift = 0.0
         /// The links that leave it, from the top down.
         var links: [Int] = []
 
-        var left: Double { axis - before }
-        var right: Double { axis + after }
+        var right: Double { left + width }
     }
 
     /// The links that lead from the end of one line of columns to the start of the next.
@@ -41,8 +42,8 @@ struct Columns {
         columns = graph.layers.map { _ in Column() }
         for (node, footprint) in footprints.enumerated() {
             let layer = graph.layerOf[node]
-            columns[layer].before = max(columns[layer].before, footprint.width / 2 + footprint.left + indent(of: node))
-            columns[layer].after = max(columns[layer].after, footprint.width / 2 + footprint.right - indent(of: node))
+            columns[layer].width = max(columns[layer].width, footprint.left + footprint.width + footprint.right)
+            if footprint.right > footprint.left { columns[layer].isFlush = true }
         }
         for link in graph.links.indices.sorted(by: { startHeight(of: $0) < startHeight(of: $1) }) {
             columns[graph.layerOf[graph.links[link].from]].links.append(link)
@@ -53,7 +54,9 @@ struct Columns {
 
     func centre(of slot: Int) -> Point {
         let column = columns[graph.layerOf[slot]]
-        return Point(column.axis - indent(of: slot), alignment.height(of: slot) + column.shift)
+        let isFlush = column.isFlush && !graph.isLane(slot) && footprints[slot].left == 0
+        let indent = isFlush ? footprints[slot].width / 2 : column.width / 2
+        return Point(column.left + indent, alignment.height(of: slot) + column.shift)
     }
 
     /// From the edge's node in the earlier layer to the one in the later layer.
@@ -83,11 +86,6 @@ struct Columns {
         return path
     }
 
-    /// How far a node's centre is left of its column's axis, so that the shape and the label together are centred.
-    private func indent(of slot: Int) -> Double {
-        graph.isLane(slot) ? 0 : (footprints[slot].right - footprints[slot].left) / 2
-    }
-
     private func startHeight(of link: Int) -> Double {
         alignment.height(of: graph.links[link].from) + alignment.startPorts[link]
     }
@@ -97,7 +95,7 @@ struct Columns {
     }
 
     private func width(of line: Range<Int>, gap: Double) -> Double {
-        columns[line].reduce(-gap) { $0 + $1.before + $1.after + gap }
+        columns[line].reduce(-gap) { $0 + $1.width + gap }
     }
 
     /// The columns of each line.
@@ -108,7 +106,7 @@ struct Columns {
         var start = 0
         while start < columns.count {
             let ends = (start + 1...columns.count).filter { columns[$0 - 1].links.count <= Self.wrappedLinkCountMax }
-            let end = ends.last { width(of: start..<$0, gap: gap) <= style.length - 4 * Self.turnRadius }
+            let end = ends.last { width(of: start..<$0, gap: gap) <= style.length + 2 * Self.turnRadius }
             // Without a thin place near the end of every line, the page rather scrolls one long line.
             guard let end, end == columns.count || width(of: start..<end, gap: gap) > style.length / 2 else {
                 return [columns.indices]
@@ -134,7 +132,7 @@ struct Columns {
             let spare = max(0, length - width(of: line, gap: style.layerGaps.lowerBound)) / weights.reduce(0, +)
             var left = 0.0
             for (column, weight) in zip(line, weights + [0]) {
-                columns[column].axis = left + columns[column].before
+                columns[column].left = left
                 columns[column].shift = top - highest
                 left = columns[column].right + style.layerGaps.clamping(style.layerGaps.lowerBound + spare * weight)
             }

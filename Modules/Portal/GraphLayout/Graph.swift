@@ -69,6 +69,9 @@ package struct Footprint: Sendable {
     /// For labels outside the shape. A margin must not lie on a side at which an edge ends, unless it is also below.
     package var left = 0.0, top = 0.0, right = 0.0, bottom = 0.0
 
+    /// Whether the shape grows to the width of the widest such shape in its layer, so that the layer looks even.
+    package var isElastic = false
+
     package init(width: Double, height: Double, cornerRadius: Double) {
         self.width = width
         self.height = height
@@ -94,11 +97,11 @@ package struct LayoutStyle: Sendable {
     /// From left to right, for a card that is about 1,200 pixels wide.
     package static let across = LayoutStyle(
         isTopDown: false, layerSizeMax: 12, packedLayerCountMax: 6, layerGaps: 44...170, nodeGap: 12, portGap: 11,
-        lanesBreadthMax: 220, breadth: 240, length: 1_150, lengthMax: 1_440)
+        lanesBreadthMax: 220, breadths: 200...350, length: 1_150, lengthMax: 1_440)
     /// From the top down, for a phone.
     package static let down = LayoutStyle(
         isTopDown: true, layerSizeMax: 2, packedLayerCountMax: .max, layerGaps: 44...44, nodeGap: 12, portGap: 20,
-        lanesBreadthMax: 64, breadth: 0, length: .infinity, lengthMax: .infinity)
+        lanesBreadthMax: 64, breadths: 0...0, length: .infinity, lengthMax: .infinity)
 
     let isTopDown: Bool
     /// A layer with more nodes is split.
@@ -111,8 +114,8 @@ package struct LayoutStyle: Sendable {
     let portGap: Double
     /// The lanes of a layer move closer together to stay within this.
     let lanesBreadthMax: Double
-    /// The nodes of a narrower layout move apart.
-    let breadth: Double
+    /// The nodes of a narrower layout move apart. The more nodes it has, the higher in this range it aims.
+    let breadths: ClosedRange<Double>
     /// The gaps between the layers grow until the layout is this long.
     let length: Double
     /// A longer layout is wrapped like a line of text, where few edges lead from one layer to the next.

@@ -13,6 +13,8 @@ package struct Placement: Equatable, Sendable {
     package private(set) var width = 0.0, height = 0.0
     /// The centre of each node's shape, in the order of the graph's nodes.
     package private(set) var centres: [Point] = []
+    /// The width of each node's shape. An elastic one may have grown.
+    package private(set) var widths: [Double] = []
     /// In the order of the graph's edges.
     package private(set) var paths: [EdgePath] = []
 
@@ -24,6 +26,11 @@ package struct Placement: Equatable, Sendable {
         for loop in graph.givenEdges where loop.from == loop.to { footprints[loop.from].top += Self.loopHeight }
 
         let layered = LayeredGraph(Layering(graph, style: style), edges: graph.edges)
+        for slots in layered.layers {
+            let elastic = slots.filter { !layered.isLane($0) && footprints[$0].isElastic }
+            let widest = elastic.map { footprints[$0].width }.max() ?? 0
+            for node in elastic { footprints[node].width = widest }
+        }
         let alignment = Alignment(layered, footprints: footprints, style: style)
         let columns = Columns(layered, alignment, footprints: footprints, style: style)
 
@@ -80,6 +87,7 @@ package struct Placement: Equatable, Sendable {
             return isTopDown ? Point(y, x) : Point(x, y)
         }
         centres = centres.map(move)
+        widths = footprints.map { isTopDown ? $0.height : $0.width }
         paths = paths.map { $0.moved(by: move) }
         (width, height) = (move(most).x + Self.padding, move(most).y + Self.padding)
     }

@@ -22,7 +22,9 @@ extension Graph {
         let nodes = (0..<nodeCount).map { index in
             let id = "\(1_000 + index)"
             guard form == .across, !isBox(index) else {
-                return Node(id: id, footprint: Footprint(width: 168, height: 40, cornerRadius: 20))
+                var box = Footprint(width: Double(168 - 10 * (index % 3)), height: 40, cornerRadius: 20)
+                box.isElastic = true
+                return Node(id: id, footprint: box)
             }
             var circle = Footprint(width: 36, height: 36, cornerRadius: 18)
             if edges.contains(where: { $0.from == index }) {

@@ -93,8 +93,10 @@ struct PlacementTests {
 
     private func faults(of placement: Placement, _ graph: Graph) -> [String] {
         let frame = Box(left: 0, top: 0, right: placement.width, bottom: placement.height)
-        let shapes = zip(graph.nodes, placement.centres).map { $0.footprint.shape(at: $1) }
-        let boxes = zip(graph.nodes, placement.centres).map { $0.footprint.box(at: $1) }
+        var footprints = graph.nodes.map(\.footprint)
+        for (index, width) in placement.widths.enumerated() { footprints[index].width = width }
+        let shapes = zip(footprints, placement.centres).map { $0.shape(at: $1) }
+        let boxes = zip(footprints, placement.centres).map { $0.box(at: $1) }
         var faults: [String] = []
         for (index, box) in boxes.enumerated() {
             if !frame.contains(Point(box.left, box.top)) || !frame.contains(Point(box.right, box.bottom)) {

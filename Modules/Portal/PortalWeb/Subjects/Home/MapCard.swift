@@ -64,10 +64,9 @@ package struct MapCard {
                     isWarning: isFailing || flow.lag?.trouble != nil),
             ]
         }
-        var map = FlowMap(FlowGraph(nodes: [], flows: []), id: "map", title: title(of: choice.focus))
-        map.flowTable = TableView(
+        let table = TableView(
             columns: [.text("From"), .text("To"), .figure("Records/s"), .text("Status")], rows: rows)
-        map.isEmpty = rows.isEmpty
+        var map = FlowMap(table: table, id: "map", title: title(of: choice.focus))
         finish(&map, showing: .table)
         return Stack([map, Pager(choice.path, start: start, count: Self.rowCount, hasMore: indices.count > rows.count)])
     }

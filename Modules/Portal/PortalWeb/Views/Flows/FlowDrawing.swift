@@ -78,7 +78,8 @@ struct FlowDrawing: Sendable {
         let centres = placement.centres.map { isTopDown ? ($0.y, $0.x) : ($0.x, $0.y) }
         nodes = graph.nodes.indices.sorted { centres[$0] < centres[$1] }.map {
             Node(
-                graph.nodes[$0], figures[$0], at: placement.centres[$0], hue: nodeHues[$0], feeding: targets[$0],
+                graph.nodes[$0], figures[$0].widened(to: placement.widths[$0]), at: placement.centres[$0],
+                hue: nodeHues[$0], feeding: targets[$0],
                 highlights: highlights[$0])
         }
         direction = isTopDown ? "down" : "across"
@@ -92,9 +93,10 @@ struct FlowDrawing: Sendable {
         _ graph: FlowGraph, edges: [Graph.Edge], as form: NodeFigure.Form
     ) -> ([NodeFigure], Placement) {
         let form = form == .down && graph.nodes.count > topDownNodeCountMax ? .column : form
-        let sizes = NodeFigure.Sizes(for: graph.nodes, in: form)
         let senders = Set(edges.map(\.from))
-        let figures = graph.nodes.enumerated().map { NodeFigure($1, isEnd: !senders.contains($0), sizes: sizes) }
+        let figures = graph.nodes.enumerated().map {
+            NodeFigure($1, in: form, isEnd: !senders.contains($0), nodeCount: graph.nodes.count)
+        }
         let nodes = zip(graph.nodes, figures).map {
             Graph.Node(id: $0.id, footprint: $1.footprint, isConsumer: $0.kind.isCompact)
         }

@@ -98,34 +98,6 @@ package struct FlowGraph: Sendable {
         self.nodes = unique.sorted { $0.id < $1.id }
         self.flows = merged
     }
-
-    /// Every flow, those that need attention first and then the largest; and every node that has no flow.
-    package var table: TableView? {
-        let byID = Dictionary(uniqueKeysWithValues: nodes.map { ($0.id, $0) })
-        func cell(_ node: Node?) -> TableView.Cell {
-            .init(node?.name ?? "–", note: node?.kind.label, href: node?.href)
-        }
-        func status(_ node: Node?, isWarning: Bool) -> TableView.Cell {
-            .init((isWarning ? node?.warning ?? "Needs attention" : node?.caption) ?? "–", isWarning: isWarning)
-        }
-        let fed = Set(flows.map(\.to))
-        let connected = fed.union(flows.map(\.from))
-        let warned = Set(flows.filter(\.isWarning).map(\.to))
-        // A node's warning appears on its flows with a warning, on all its flows if none has one, or in its own row.
-        func isWarning(_ flow: Flow) -> Bool {
-            flow.isWarning || (byID[flow.to]?.warning != nil && !warned.contains(flow.to))
-        }
-        let alone = nodes.filter { !connected.contains($0.id) || ($0.warning != nil && !fed.contains($0.id)) }
-        let largest = flows.sorted { $0.volume ?? -1 > $1.volume ?? -1 }
-        let rows =
-            (largest.filter(isWarning) + largest.filter { !isWarning($0) }).map { flow in
-                [
-                    cell(byID[flow.from]), cell(byID[flow.to]), .init(flow.caption ?? "–"),
-                    status(byID[flow.to], isWarning: isWarning(flow)),
-                ]
-            } + alone.map { [cell($0), cell(nil), cell(nil), status($0, isWarning: $0.warning != nil)] }
-        return TableView(columns: [.text("From"), .text("To"), .figure("Volume"), .text("Status")], rows: rows)
-    }
 }
 
 extension FlowGraph.Kind {

@@ -23,9 +23,9 @@ package struct FlowMap: PageContent {
     let kinds: [(icon: Icon, label: String)]
     let drawings: [FlowDrawing]
     /// In place of the drawings.
-    var flowTable: TableView?
+    private(set) var flowTable: TableView?
     let hasPulses: Bool
-    var isEmpty: Bool
+    private(set) var isEmpty: Bool
     /// Says how many flows are not drawn.
     let omittedFlows: String?
     let moreHref: PagePath?
@@ -50,18 +50,16 @@ package struct FlowMap: PageContent {
     ///   - teams: The first five get a hue. By default they are the focus's team and the teams with the most nodes.
     ///   - narrow: What a narrow window shows instead of `graph`.
     ///   - moreHref: The table that lists what is folded.
-    ///   - showsTable: Whether the card has the table of the flows in place of the drawing.
     package init(
         _ graph: FlowGraph, id: String, title: String, teams: [Team]? = nil, narrow: FlowGraph? = nil,
-        moreHref: PagePath? = nil, showsTable: Bool = false
+        moreHref: PagePath? = nil
     ) {
         self.id = id
         self.title = title
         self.moreHref = moreHref
         alternative = title
         isEmpty = graph.nodes.isEmpty
-        flowTable = showsTable ? graph.table : nil
-        guard !showsTable, !isEmpty else {
+        guard !isEmpty else {
             (self.teams, kinds, drawings, hasPulses, omittedFlows) = ([], [], [], false, nil)
             return
         }
@@ -84,6 +82,13 @@ package struct FlowMap: PageContent {
         hasPulses = wide.flows.contains { $0.isCurrent && $0.volume ?? 0 > 0 }
     }
 
+    /// The same card with a table of the flows in place of the drawing; an empty card if `table` is nil.
+    package init(table: TableView?, id: String, title: String) {
+        self.init(FlowGraph(nodes: [], flows: []), id: id, title: title)
+        flowTable = table
+        isEmpty = table == nil
+    }
+
     private static func mainTeams(of graph: FlowGraph) -> [Team] {
         var weights: [String: Int] = [:]
         for node in graph.nodes {
@@ -104,14 +109,15 @@ extension FlowMap {
             nodes: [topic, reader], flows: [.init(from: "t", to: "u", volume: 40, caption: "40/s", isWarning: true)])
         var map = FlowMap(graph, id: "map", title: "Data flows", teams: [Team("payments", href: .home), Team("hr")])
         map.isLive = true
-        map.listing = graph.table
+        let table = TableView(["Consumer", "Records/s"], rows: [[.init("reports.daily"), .init("40")]])
+        map.listing = table
         map.summary = "40 records/s"
         map.views = [PageLink("Resources", .home, isCurrent: true)]
         map.note = "Line width shows records/s"
         map.link = PageLink("Open the lineage", LineagePath.page(of: "payments.orders"))
         return [
-            map, FlowMap(graph, id: "map", title: "Data flows", showsTable: true),
-            FlowMap(FlowGraph(nodes: [], flows: []), id: "map", title: "Data flows"),
+            map, FlowMap(table: table, id: "map", title: "Data flows"),
+            FlowMap(table: nil, id: "map", title: "Data flows"),
         ]
     }
 }

@@ -95,15 +95,13 @@ struct FlowMapTests {
         #expect(folded.flows.count == FlowGraph.flowCountMax)
         #expect(Set(folded.flows.flatMap { [$0.from, $0.to] }).count == 20)
         #expect(html(dense).contains("<a href=\"/table\">40 smaller flows in the table</a>"))
-        #expect(dense.table?.rows.count == 100)
     }
 
-    @Test("the table begins with the warnings, and then has the largest flows")
-    func table() {
-        let table = graph([("topic", "a", 1), ("topic", "b", 9), ("topic", "c", nil), ("topic", "d", 0)], late: ["d"])
-            .table
-        #expect(table?.rows.map { $0.cells[1].content } == ["d", "b", "a", "c"])
-        #expect(table?.rows[0].cells[3].content == "4 hours behind")
+    @Test("a caption that is too long loses its last parts whole")
+    func caption() {
+        let node = FlowGraph.Node(
+            id: "t", kind: .topic, name: "t", caption: "3,712/s · personal · deprecated since January")
+        #expect(html(FlowGraph(nodes: [node], flows: [])).ranges(of: ">3,712/s · personal</text>").count == 2)
     }
 
     @Test("a long name keeps both its ends, and is whole on hover")

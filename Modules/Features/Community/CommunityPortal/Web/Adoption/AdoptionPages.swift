@@ -42,7 +42,8 @@ private struct AdoptionPage {
                 + TimeText(report.period.end ?? report.computedAt).exact)
         let parts: [(any PageContent)?] = [
             tiles(.activeTeams, .links, .products, .useCases, .firstRecord, .firstRead), StageLadder(report),
-            Stack([network, teams], as: .columns), value, goalPanel,
+            Stack([network, teams], as: report.network.teams.count > Self.halfWidthTeamCountMax ? .stack : .columns),
+            value, goalPanel,
             Panel(byMonth: Self.chartedFigures, of: report, visit),
             ReadinessGrid(report.readiness, during: report.period),
         ]
@@ -111,6 +112,9 @@ private struct AdoptionPage {
                 ? "None yet. A platform administrator can bind a goal to any figure, on its page." : nil,
             [table, goals.isEmpty ? Links(unbound) : nil])
     }
+
+    /// A larger network needs the whole width of the page.
+    private static let halfWidthTeamCountMax = 8
 
     private var network: any PageContent {
         let links = report.network.links
