@@ -74,7 +74,7 @@ def test_get_a_team_topic_and_key_and_send_an_event(portal, browser, tmp_path):
     done = run(snippet(browser, "kcat"), "kcat", tmp_path)
     assert done.returncode == 0, done.stderr
     browser.wait_for("#arrival", "Your record has arrived")
-    assert "Rome" in browser.await_text("topics/bakery.loaves_sold", "Records written per ")
+    assert "Rome" in browser.await_text("topics/bakery.loaves_sold", "average of ")
     assert "None yet" not in browser.text(".facts")
 
 
@@ -88,7 +88,7 @@ def test_ask_for_and_approve_access(portal, browser):
 
     # A newcomer sees signs of life, and makes a team and an application on the way.
     browser.become(newcomer)
-    assert "orderId" not in browser.await_text(f"topics/{topic}", "Records written per ")
+    assert "orderId" not in browser.await_text(f"topics/{topic}", "average of ")
     assert browser.run("document.querySelector('main a[rel=noreferrer]').href") == "https://chat.example.com/shop"
     browser.examine("topics-outsider")
     browser.click("=Ask for access")
