@@ -19,16 +19,14 @@ struct AttentionPanel {
 
     init(_ choice: MapChoice) { self.choice = choice }
 
-    var isEmpty: Bool { rows.isEmpty }
-
     var panel: Panel {
         let tones = [Tone.bad, .warning, .sensitive, .neutral].map(\.rawValue)
         let shown = tones.flatMap { tone in rows.filter { $0.tone == tone } }.prefix(Self.rowCountMax)
         let calm = Attention(.check, .good, "Nothing waits for you.")
         var panel = Panel(
             "Needs attention", link: PageLink("All notifications", NoticePath.list),
-            [AttentionList(isEmpty ? [calm] : Array(shown))])
-        panel.tags = isEmpty ? [] : [Tag("\(rows.count)")]
+            [AttentionList(rows.isEmpty ? [calm] : Array(shown))])
+        panel.tags = rows.isEmpty ? [] : [Tag("\(rows.count)")]
         return panel
     }
 

@@ -86,30 +86,28 @@ struct HomeFigures: SubjectPages {
     }
 
     func teamCost(_ figures: TeamFigures) -> Fact {
-        var fact = cost(of: figures.forecasts, in: figures.currency)
         let budgets = figures.forecasts.compactMap { forecast in
             forecast.budget.map { (terms: $0, spent: forecast.spent) }
         }
-        fact.isWarning = budgets.contains { $0.terms.level(at: $0.spent) > .within }
+        var meaning = figures.forecasts.isEmpty ? "" : figures.forecasts.period.words
         if let share = budgets.map({ Double($0.spent) / Double(max(1, $0.terms.amount)) }).max() {
             let percent = Words.grouped(Int64(min(100 * share, 1e9)))
-            fact = Fact(
-                fact: fact.fact, figure: fact.figure,
-                meaning: "\(percent)% of \(budgets.count == 1 ? "the" : "a team’s") budget",
-                isWarning: fact.isWarning, detailsHref: fact.detailsHref, unit: fact.unit)
+            meaning = "\(percent)% of \(budgets.count == 1 ? "the" : "a team’s") budget"
         }
+        var fact = cost(of: figures.forecasts, in: figures.currency, meaning: meaning)
+        fact.isWarning = budgets.contains { $0.terms.level(at: $0.spent) > .within }
         return fact
     }
 
     /// The name has the currency, so that the figure and the forecast fit into one line.
-    private func cost(of forecasts: [Outlook.Forecast], in currency: Currency?) -> Fact {
+    private func cost(of forecasts: [Outlook.Forecast], in currency: Currency?, meaning: String = "") -> Fact {
         guard let currency else {
             return Fact(fact: "Cost this month", figure: "–", detailsHref: UsagePath.costs, unit: "not known yet")
         }
         func number(_ amount: Int64) -> String { String(currency.words(amount).prefix { $0 != " " }) }
         let isForecast = !forecasts.isEmpty && !forecasts.period.isTooEarly
         return Fact(
-            fact: "Cost this month, \(currency)", figure: number(forecasts.clampedSum(\.spent)),
+            fact: "Cost this month, \(currency)", figure: number(forecasts.clampedSum(\.spent)), meaning: meaning,
             detailsHref: UsagePath.costs, unit: isForecast ? "est. \(number(forecasts.clampedSum(\.amount)))" : nil)
     }
 

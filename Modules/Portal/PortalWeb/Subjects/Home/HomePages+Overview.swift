@@ -19,26 +19,21 @@ extension HomePages {
         let steps = try await firstSteps(of: account, overview, figures)
         let (map, card) = try await mapAndCard(choice, visit)
         let notices = try await service.notices.list(for: account)
-        let attention = try await attention(notices, overview, map, choice, visit)
         var withoutPeriod = choice
         withoutPeriod.period = nil
         let periods = PeriodSwitch(
             HomeFigures.periods(for: account), standard: .hour, at: withoutPeriod.path, visit.query)
 
-        var parts: [(any PageContent)?]
-        if let steps {
-            let hasNodes = map?.graph.nodes.isEmpty == false
-            let news = notices.contains { !$0.wantsAttention }
-            let panels = hasNodes || news || !attention.isEmpty
-            parts = [steps, hasNodes ? card : nil]
-            if panels {
-                parts.append(Stack([attention.panel, try await activity(notices, map, choice, visit)], as: .two))
-            }
-        } else {
-            parts = [
-                try await tiles(figures, map, over: periods.chosen, hasTeam: overview.hasTenant, visit), card,
-                Stack([attention.panel, try await activity(notices, map, choice, visit)], as: .two),
-            ]
+        // A beginner gets the first steps first, and then only the parts that have something to show.
+        let showsMap = steps == nil || map?.graph.nodes.isEmpty == false
+        var parts: [(any PageContent)?] = [steps]
+        if showsMap {
+            let hasTeam = overview.hasTenant && steps == nil
+            parts += [try await tiles(figures, map, over: periods.chosen, hasTeam: hasTeam, visit), card]
+        }
+        if showsMap || !notices.isEmpty || !overview.asked.isEmpty {
+            let attention = try await attention(notices, overview, map, choice, visit)
+            parts.append(Stack([attention, try await activity(notices, map, choice, visit)], as: .two))
         }
         let seconds = map == nil ? Self.buildingSeconds : try service.map.refreshSeconds(in: visit.environment)
         let source = choice.path.with("from", visit.query.filled("from"))
@@ -86,15 +81,15 @@ extension HomePages {
 
     private func attention(
         _ notices: [Notice], _ overview: Overview, _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit
-    ) async throws -> AttentionPanel {
-        var panel = AttentionPanel(choice)
-        panel.add(notices.filter(\.wantsAttention), features: service.featureRules)
+    ) async throws -> Panel {
+        var rows = AttentionPanel(choice)
+        rows.add(notices.filter(\.wantsAttention), features: service.featureRules)
         if visit.account.isPlatformAdmin {
-            panel.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value ?? [])
+            rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value ?? [])
         }
-        if let map { panel.add(map, at: service.clock.now) }
-        panel.add(asked: overview.asked)
-        return panel
+        if let map { rows.add(map, at: service.clock.now) }
+        rows.add(asked: overview.asked)
+        return rows.panel
     }
 
     private func activity(_ notices: [Notice], _ map: SeenMap?, _ choice: MapChoice, _ visit: Visit) async throws

@@ -118,7 +118,7 @@ package struct MapCard {
         let notes = [
             view == .table ? nil : "Line width shows records/s",
             isLive && !viewer.isPlatformAdmin && visible.flows.contains { $0.rate == nil }
-                ? "other teams’ rates are withheld" : nil,
+                ? "rates between other teams are hidden" : nil,
             visible.idleTopicCount > 0 && choice.focus == nil
                 ? "\(Words.count(Int64(visible.idleTopicCount), "idle topic")) hidden" : nil,
             visible.isTruncated ? "distant flows left out" : nil,

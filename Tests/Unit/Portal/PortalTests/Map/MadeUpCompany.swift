@@ -42,7 +42,7 @@ struct MadeUpCompany {
         }
         for name in topics {
             let isAdopted = entropy.chance(1, in: 10)
-            var topic = CompanyCatalogue.Topic(team: isAdopted ? pick(teams) : name.team, createdAt: Timestamp(0))
+            var topic = CompanyCatalogue.Topic(team: isAdopted ? pick(teams) : claimant(name), createdAt: Timestamp(0))
             topic.isPersonal = entropy.chance(1, in: 5)
             topic.productState = pick([nil, nil, .published, .deprecated])
             catalogue.topics[name] = topic
@@ -73,14 +73,14 @@ struct MadeUpCompany {
         var seen = Lineages()
         seen.tracedTopics = Set(topics.filter { own.contains(owner(of: $0)) })
             .union(own.flatMap { catalogue.grants[$0] ?? [] })
-            .union(uses.keys.filter { own.contains($0.user.team) }.map(\.topic))
+            .union(uses.keys.filter { own.contains(claimant($0.user)) }.map(\.topic))
         let recent = contacts.filter { $0.usedAt ?? .none >= Self.start }
         let ofTopic = Dictionary(grouping: recent, by: \.topic)
         let ofUser = Dictionary(grouping: recent, by: \.principal)
         for topic in seen.tracedTopics {
             let lineage = LineageGraph(
                 around: topic, upstream: 10, downstream: 10, linkCountMax: 1_000,
-                showsConsumer: { own.contains(owner(of: topic)) || own.contains($0.team) },
+                showsConsumer: { own.contains(owner(of: topic)) || own.contains(claimant($0)) },
                 isImport: { uses[Key($0)]?.system != nil }
             ) { node in
                 switch node {
@@ -117,12 +117,12 @@ struct MadeUpCompany {
             rollSecrets(ofTopic: topic)
             if !seen.tracedTopics.contains(topic) { rollTable(of: topic) }
         }
-        for user in users where !own.contains(user.team) { rollSecrets(ofUser: user) }
+        for user in users where !own.contains(claimant(user)) { rollSecrets(ofUser: user) }
         for team in teams where !own.contains(team) { rollGrants(of: team) }
     }
 
     private func isAtAnEnd(of key: Key, _ own: Set<String>) -> Bool {
-        own.contains(key.user.team) || own.contains(owner(of: key.topic))
+        own.contains(claimant(key.user)) || own.contains(owner(of: key.topic))
     }
 
     private func isOwnPast(_ key: Key, _ own: Set<String>) -> Bool {
@@ -138,9 +138,9 @@ struct MadeUpCompany {
     private mutating func addUse() {
         let user = pick(users)
         let isWrite = entropy.chance(1, in: 2)
-        let isAtHome = isWrite && !user.team.isEmpty && entropy.chance(3, in: 4)
+        let isAtHome = isWrite && !claimant(user).isEmpty && entropy.chance(3, in: 4)
         let key = Key(
-            topic: isAtHome ? "\(user.team).topic\(entropy.index(below: 4))" : pick(topics), user: user,
+            topic: isAtHome ? "\(claimant(user)).topic\(entropy.index(below: 4))" : pick(topics), user: user,
             isWrite: isWrite)
         guard uses[key] == nil else { return }
         let time = Timestamp(entropy.chance(1, in: 8) ? 500 : 2_000)
@@ -155,7 +155,7 @@ struct MadeUpCompany {
 
     private mutating func lags(of key: Key) -> [CompanyGraph.Lag] {
         guard !key.isWrite, entropy.chance(1, in: 2) else { return [] }
-        let team = entropy.chance(1, in: 5) ? "" : key.user.team
+        let team = entropy.chance(1, in: 5) ? "" : claimant(key.user)
         return [
             CompanyGraph.Lag(
                 group: "\(team).group\(entropy.index(below: 3))", team: team, milliseconds: Int64(rate()),
@@ -178,7 +178,7 @@ struct MadeUpCompany {
     }
 
     private mutating func rollSecrets(ofUser user: String) {
-        guard !user.team.isEmpty else { return }
+        guard !claimant(user).isEmpty else { return }
         let kind: CompanyCatalogue.Application? = pick([nil, .client, user.hasSuffix("topic0") ? .derived : .sender])
         catalogue.applications[user] = kind
         failures.remove(.application(user))
@@ -195,6 +195,5 @@ extension MadeUpCompany.Key {
     init(_ edge: LineageEdge) { self.init(topic: edge.topic, user: edge.principal, isWrite: edge.direction == .write) }
 }
 
-extension String {
-    fileprivate var team: String { contains(".") ? String(prefix { $0 != "." }) : "" }
-}
+/// The team that a name begins with; empty if it has none.
+private func claimant(_ name: String) -> String { name.contains(".") ? String(name.prefix { $0 != "." }) : "" }
