@@ -62,7 +62,8 @@ struct PlacementTests {
         let graph = Graph((1..<count).map { ($0 - 1, $0) }, nodeCount: count, in: .across)
         let placement = Form.across.place(graph)
         #expect(faults(of: placement, graph) == [])
-        #expect(placement.width <= 1_200)
+        // The card shows this at nine tenths of its size.
+        #expect(placement.width <= 1_320)
         #expect(placement.paths.count { !$0.curves.isEmpty } == Set(placement.centres.map(\.y)).count - 1)
     }
 
