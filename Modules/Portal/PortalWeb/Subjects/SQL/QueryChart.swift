@@ -81,7 +81,7 @@ package struct QueryChart: Sendable {
                 for column in figures { sums.add(Double(row[column].text), at: step, to: answer.columns[column]) }
             }
         }
-        (drawing, explanation) = Self.draw(sums, isCount: measure == .rowCount, isStacked: split != nil, of: answer)
+        (drawing, explanation) = Self.draw(sums, isCount: measure == .rowCount, isSplit: split != nil, of: answer)
         self.choices = choices
     }
 
@@ -89,7 +89,7 @@ package struct QueryChart: Sendable {
         columns.first(where: answer.isTime) ?? columns.first { !answer.isFigure($0) } ?? columns[0]
     }
 
-    private static func draw(_ sums: Sums, isCount: Bool, isStacked: Bool, of answer: QueryAnswer) -> (Chart, String) {
+    private static func draw(_ sums: Sums, isCount: Bool, isSplit: Bool, of answer: QueryAnswer) -> (Chart, String) {
         var remarks: [String] = []
         if answer.isCut { remarks.append("Only the first \(Words.count(Int64(answer.rows.count), "row")) count.") }
         if sums.hasAddedRows, !isCount { remarks.append("Rows with the same X are added up.") }
@@ -105,15 +105,17 @@ package struct QueryChart: Sendable {
             remarks.append("These are the first \(categoryCountMax) of \(Words.count(Int64(steps.count), "bar")).")
             steps.removeLast(steps.count - categoryCountMax)
         }
-        let names = sums.largestSeries(Chart.seriesCountMax)
+        var names = sums.largestSeries(Chart.seriesCountMax)
+        // Groups come in any order, and each is to keep its hue from run to run.
+        if isSplit { names.sort() }
         if names.count < sums.names.count {
             remarks.append("These are the \(names.count) largest of \(Words.grouped(Int64(sums.names.count))) series.")
         }
         let series = names.map { name in
             Chart.Series(String(name.prefix(nameLengthMax)), steps.map { sums.values[name]?[$0] })
         }
-        let style: Chart.Style = sums.isOverTime ? .lines : isStacked ? .stackedBars : .bars
-        let chart = Chart(style, over: axis, series, unit: isCount ? .count : .number, height: 300)
+        let style: Chart.Style = sums.isOverTime ? .lines : isSplit ? .stackedBars : .bars
+        let chart = Chart(style, over: axis, series, unit: isCount ? .count : .number, height: 340)
         return (chart, remarks.joined(separator: " "))
     }
 }

@@ -31,7 +31,7 @@ struct QueryChartTests {
         let chart = try chart(["day": "DATE", "store": "VARCHAR", "n": "BIGINT"], rows)
         #expect(
             chart.drawing.plot.strips.map { $0.readings.map(\.words) } == [
-                ["Rome 1", "Oslo 2"], ["Rome 3", "Oslo no data"],
+                ["Oslo 2", "Rome 1"], ["Oslo no data", "Rome 3"],
             ])
     }
 

@@ -42,6 +42,8 @@ const quote = name => /^[a-z_]\w*$/i.test(name) && !reserved.has(name.toLowerCas
 
 // Whether a table's name belongs at `index`: after FROM or JOIN, or after a comma in a FROM clause.
 const expectsTable = (code, index) => {
+  // These have a FROM too: `a IS DISTINCT FROM b` and `extract(hour FROM a)`.
+  if (isWord(code[index - 2], "distinct") || isWord(code[index - 4], "extract", "substring", "trim")) return false
   if (isWord(code[index - 1], "from", "join", "describe", "summarize")) return true
   if (code[index - 1]?.text !== ",") return false
   return isWord(code.slice(0, index).findLast(token => isWord(token, "from", "select", "where", "by", "on", "using")), "from")
@@ -121,7 +123,10 @@ const completionsAt = async (source, caret, catalog) => {
   const followsValue = !qualifiers.length
     && (isName(before) && !keywords.has(before.name) || ["string", "number"].includes(before?.kind) || before?.text === ")")
   if (isWord(before, "as") || before?.text === "::" || followsValue && typed.length === 1) return { candidates: [] }
-  const tables = followsValue ? [] : tablesIn(code).slice(0, 8)
+  const named = tablesIn(code)
+  // Until the query has its FROM clause, the tables that are open beside the editor stand in.
+  const open = [...document.querySelectorAll("[data-table][open]")].map(table => ({ name: table.dataset.table, alias: null }))
+  const tables = followsValue ? [] : (named.length ? named : open).slice(0, 8)
   const owner = tables.find(table => table.alias === qualifiers[0])
   const parents = qualifiers.slice(owner ? 1 : 0).join(".")
   const columns = (await Promise.all((owner ? [owner] : tables).map(table => catalog.columns(table.name)))).flat()
