@@ -183,8 +183,10 @@ def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
     browser.sign_in(fraud.account)
     browser.visit("products?domain=retail")
     assert browser.run("[...document.querySelectorAll('.listing tbody th a')].map(one => one.innerText)") == [baskets, product]
-    browser.choose("#filter-domain", "")
-    browser.click("=Filter")
+    browser.run("{ const domain = document.querySelector('#filter-domain'); domain.value = ''; "
+                "domain.dispatchEvent(new Event('change', {bubbles: true})) }")
+    browser.wait_for_next_page()
+    assert "domain=&" in browser.run("location.search")
     browser.click(f"={product}")
     browser.click("=Ask for access")
     browser.fill("#purpose", "Stops stolen cards")

@@ -227,7 +227,7 @@ def test_a_new_topic_is_told_its_policy_in_days_and_an_exception_has_a_reason(po
     assert "needs an exception" in browser.text("#reason-help")
     browser.fill("#reason", "The law demands it.")
     browser.click("=Create the topic")
-    assert "Why\tThe law demands it." in browser.text() and "Retention\tforever" in browser.text()
+    assert "Purpose\tThe law demands it." in browser.text() and "Retention\tforever" in browser.text()
 
 
 def test_a_topic_is_promoted_with_its_schema(portal, browser):

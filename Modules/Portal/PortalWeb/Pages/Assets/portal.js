@@ -169,3 +169,13 @@ const addFileChooser = (field, accept, label) => {
   })
   field.before(chooser)
 }
+
+// A click on a choice filters a list at once. Arrow keys change a choice at each step, so with them the user confirms.
+for (const form of document.querySelectorAll("form.filters")) {
+  let usesKeys = false
+  form.addEventListener("keydown", () => { usesKeys = true })
+  form.addEventListener("pointerdown", () => { usesKeys = false })
+  form.addEventListener("change", event => {
+    if (event.target.matches(usesKeys ? "[type=checkbox]" : "[type=checkbox], select")) form.requestSubmit()
+  })
+}

@@ -7,7 +7,7 @@ internal import Primitives
 internal import Tenancy
 internal import Usage
 
-/// The tab Table of a topic, and the tab Tables of a product.
+/// The Iceberg table of a topic, and the tables of a product.
 struct LakePages: SubjectPages {
     let frame: PageFrame
 

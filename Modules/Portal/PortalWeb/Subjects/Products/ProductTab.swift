@@ -6,7 +6,7 @@ internal import Tenancy
 /// A page of a product.
 enum ProductTab: String, Sendable {
     case overview = "Summary"
-    case tables = "Tables"
+    case tables = "Iceberg tables"
     case records = "Records"
     case schemas = "Schemas"
     case contract = "Contract"

@@ -20,12 +20,12 @@ extension AboutCard {
     ]
 }
 
-extension TopicGlimpse {
+extension LatestRecords {
     static let examples = [
-        TopicGlimpse(
-            records: [Record(at: .example, key: "4711", text: #"{"amount": 12}"#)],
+        LatestRecords(
+            table: TableView(["Time", "amount"], rows: [[.init("just now"), .init("12")]]),
             recordsHref: TopicTab.records.path(of: "payments.orders")),
-        TopicGlimpse(),
+        LatestRecords(),
     ]
 }
 

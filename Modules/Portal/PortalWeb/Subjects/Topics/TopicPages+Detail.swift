@@ -8,22 +8,6 @@ internal import Primitives
 internal import Tenancy
 internal import Usage
 
-/// A topic's latest records.
-struct TopicGlimpse: PageContent {
-    static let template = Template("topic-glimpse", PackageResources.topic_glimpse_mustache)
-
-    struct Record: Sendable {
-        let at: TimeText
-        let key: String?
-        let text: String
-    }
-
-    var records: [Record] = []
-    /// Why there are no records to see.
-    var noRecords = "You see them once an application of yours may read the topic."
-    var recordsHref: PagePath?
-}
-
 /// Whether the first record of a topic is there.
 struct ArrivalView: PageContent {
     static let template = Template("arrival", PackageResources.arrival_mustache)
@@ -37,7 +21,7 @@ struct ArrivalView: PageContent {
 
 // The tab Overview.
 extension TopicPages {
-    private static let latestRecordCount = 9
+    private static let latestRecordCount = 8
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
         try await overview(of: visit.part("topic"), in: visit.environment, visit)
@@ -58,7 +42,7 @@ extension TopicPages {
         async let places = LineagePages(self).placesPanel(of: view, for: account)
         async let storage = TierPages(self).storagePanel(of: view)
         async let savings = UsagePages(self).savingsPanel(of: view, for: account)
-        async let records = isLive ? glimpse(view, for: account) : nil
+        async let records = isLive ? latestRecords(of: view, for: account) : nil
         async let schemas = isLive ? SchemaPages(self).schemaPanel(of: view, for: account) : nil
         async let consumers = GroupPages(self).consumersPanel(of: view, for: account)
         let product = try await ProductPages(self).summary(ofProductWith: view, known, visit)
@@ -95,10 +79,10 @@ extension TopicPages {
             topicHref: TopicPath.page(topic).with("environment", visit.environment))
     }
 
-    private func glimpse(_ view: TopicView, for account: Account) async -> TopicGlimpse {
+    private func latestRecords(of view: TopicView, for account: Account) async -> LatestRecords {
         let topic = view.topic
-        if view.storage != nil { return TopicGlimpse(noRecords: "Only its Kafka Connect workers can read them.") }
-        guard view.showsRecords else { return TopicGlimpse() }
+        if view.storage != nil { return LatestRecords(noRecords: "Only its Kafka Connect workers can read them.") }
+        guard view.showsRecords else { return LatestRecords() }
         // The leader of an impaired partition may keep the page waiting.
         let isImpaired = (try? service.environment(topic.environment).health.impairment(of: topic.name)) != nil
         let records =
@@ -106,10 +90,9 @@ extension TopicPages {
             ? nil
             : try? await service.records.records(
                 of: topic.name, in: topic.environment, for: account, atMost: Self.latestRecordCount)
-        return TopicGlimpse(
-            records: (records ?? []).map {
-                .init(at: TimeText($0.timestamp), key: $0.key, text: String(($0.value ?? "deleted").prefix(500)))
-            }, noRecords: records == nil ? "They are left out while the cluster has trouble." : "There are none yet.",
+        return LatestRecords(
+            table: LatestRecords.table(of: records ?? []),
+            noRecords: records == nil ? "They are left out while the cluster has trouble." : "There are none yet.",
             recordsHref: href(TopicTab.records.path(of: topic.name), in: topic.environment))
     }
 

@@ -6,7 +6,7 @@ internal import Tenancy
 /// A page of a topic. Each has an address of its own, which the subject that fills the page serves.
 enum TopicTab: String, Sendable {
     case overview = "Summary"
-    case table = "Table"
+    case table = "Iceberg table"
     case records = "Records"
     case schema = "Value schema"
     case keySchema = "Key schema"

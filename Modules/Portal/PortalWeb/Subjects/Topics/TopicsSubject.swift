@@ -7,7 +7,7 @@ internal import Tenancy
 enum TopicsSubject {
     static let definition = Subject(
         api: TopicAPI.self, pages: TopicPages.self,
-        contents: [TopicAlerts.self, AboutCard.self, TopicGlimpse.self, TopicPrograms.self, ArrivalView.self],
+        contents: [TopicAlerts.self, AboutCard.self, LatestRecords.self, TopicPrograms.self, ArrivalView.self],
         styles: [PackageResources.topics_css],
         jobs: [.reconciliation, .columnWatch, .storageTopics, .topicActivity, .topicFields, DerivedWatch.job],
         provisionedRows: [OwnedTopic.self],
