@@ -291,7 +291,7 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
         assert part in text
     browser.check()
     browser.screenshots("home")
-    browser.click("=All notices")
+    browser.click("=All notifications")
     browser.screenshots("notices")
 
     answered(team.account.call("PUT", f"tenants/{team.name}/budget", {"amount": 10**9}))
