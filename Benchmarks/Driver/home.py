@@ -68,7 +68,8 @@ def is_within_budget(portal: Portal, size: company.Size, executables: Path) -> b
     until(lambda: "records/s" in administrator.text("/"))
 
     team = company.team_name(size.teams // 2)
-    addresses = ["/", "/?view=teams", "/?view=table", f"/?team={team}", f"/?domain={company.WORDS[0]}", "/?period=24h"]
+    addresses = ["/", "/?view=teams", "/?view=table", f"/?team={team}", f"/?domain={company.WORDS[0]}", "/?domain=-",
+                 "/?period=24h"]
     fits = [measure_page(portal, role, pages, address)
             for role, pages in (("member", member), ("administrator", administrator))
             for address in addresses if role != "member" or "domain" not in address]
