@@ -45,6 +45,15 @@ package struct TimeHistogram: Equatable, Sendable {
         counts[Int(step - first)] += count
     }
 
+    /// The histogram from its first record on.
+    package var trimmed: TimeHistogram {
+        var trimmed = self
+        let emptyCount = counts.prefix { $0 == 0 }.count
+        trimmed.counts.removeFirst(emptyCount)
+        trimmed.first += Int64(emptyCount)
+        return trimmed
+    }
+
     /// Merges steps until there are at most so many, which must be at least two.
     package mutating func limitSteps(to countMax: Int) {
         precondition(countMax >= 2, "two times can lie in two steps of any length")

@@ -375,7 +375,7 @@ def test_the_histogram_counts_what_was_read_or_the_offsets_and_marks_the_rest(po
         return html.unescape(re.search(pattern.replace("QUERY", r'/topics/[^"?]+(\?[^"]+)'), text)[1])
 
     latest = page("")
-    assert "About 500 records" in latest and [bar for bar in bars(latest) if bar != "0"] == 33 * ["15"] + ["5"]
+    assert "About 500 records" in latest and bars(latest) == 33 * ["15"] + ["5"]
     narrowed = page(link(latest, '<a href="QUERY" tabindex="-1" aria-label="12:01:00'))
     assert ">15 records<" in narrowed and bars(narrowed) == 15 * ["1"] and "12:01:00 to 12:01:14.999" in narrowed
 

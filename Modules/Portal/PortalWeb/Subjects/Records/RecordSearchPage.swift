@@ -204,11 +204,11 @@ struct RecordSearchPage: Sendable {
         }
         let period = RecordSummary.period(of: query, around: shown, hasMore: true, minuteCountMin: 15)
         guard let wide = try await estimate(period) else { return nil }
-        let emptyCount = wide.counts.prefix { $0 == 0 }.count
-        guard query.from == nil, wide.total >= offsetCount, 2 * emptyCount > wide.counts.count else { return wide }
-        // All records of a young topic would crowd into the last bars.
+        guard query.from == nil, wide.total >= offsetCount, let start = wide.trimmed.steps.first else { return wide }
+        guard 2 * wide.trimmed.counts.count < wide.counts.count else { return wide.trimmed }
+        // A young topic has few bars of this length, so it gets shorter ones.
         var narrow = shown
-        narrow.add(0, at: wide.steps[emptyCount].lowerBound)
-        return try await estimate(RecordSummary.period(of: query, around: narrow, hasMore: false))
+        narrow.add(0, at: start.lowerBound)
+        return try await estimate(RecordSummary.period(of: query, around: narrow, hasMore: false))?.trimmed
     }
 }

@@ -68,18 +68,18 @@ extension RecordSummary {
     ///
     /// - Parameters:
     ///   - hasMore: Whether the query has records that the histogram lacks.
-    ///   - minuteCountMin: The least length of a period without a beginning.
+    ///   - minuteCountMin: The least length of a period whose beginning is not known.
     static func period(of query: RecordQuery, around records: TimeHistogram, hasMore: Bool, minuteCountMin: Int64 = 1)
         -> TimeHistogram
     {
         var period = records
         let endsNow = query.to == nil && (query.from != nil || hasMore && !query.isNewestFirst)
         for time in [query.from, query.to, endsNow ? .now : nil].compactMap(\.self) { period.add(0, at: time) }
-        if query.from == nil, query.isNewestFirst || !hasMore, let first = period.steps.first,
+        if query.from == nil, query.isNewestFirst, hasMore, let first = period.steps.first,
             let last = period.steps.last
         {
             // The room before the oldest record shows that a search has not ended there.
-            let room = hasMore ? (last.upperBound.rawValue - first.lowerBound.rawValue) / 4 : 0
+            let room = (last.upperBound.rawValue - first.lowerBound.rawValue) / 4
             let start = last.upperBound.advanced(byMilliseconds: 1 - minuteCountMin * 60_000)
             period.add(0, at: min(start, first.lowerBound.advanced(byMilliseconds: -room)))
         }
