@@ -11,6 +11,7 @@ struct RecordSummary: PageContent {
 
     let heading: String
     var note = ""
+    var isEstimate = false
     var order: PageLink?
     var histogram: String?
     /// The offsets that the figures cover. The page's script keeps the summary that covers the most.
@@ -61,6 +62,7 @@ extension RecordSummary {
     init(records period: TimeHistogram, approximation: String?, of query: RecordQuery, at address: RecordAddress) {
         let records = Words.count(period.total, "record")
         self.init(heading: approximation == nil ? records : "About \(records)", note: approximation ?? "")
+        isEstimate = approximation != nil
         histogram = Self.chart(period, named: "Records", unsearched: nil, of: query, at: address)
     }
 
