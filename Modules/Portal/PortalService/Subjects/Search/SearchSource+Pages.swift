@@ -9,9 +9,9 @@ extension SearchSource {
             featurePages + [
                 SearchHit(
                     .page, "derived-topics", title: "Derived topics (continuous SQL, stream processing)",
-                    text: "Keep a query running that filters, transforms or enriches a topic, as in ksqlDB."),
+                    text: "Create a topic from a query that filters, transforms or enriches another, as in ksqlDB."),
                 SearchHit(
-                    .page, "applications/new-sender", title: "New HTTP sender (webhooks, REST, curl)",
+                    .page, "applications/new-sender", title: "Create HTTP sender (webhooks, REST, curl)",
                     text: "Receive JSON, CloudEvents or signed webhooks, such as those of GitHub and Stripe."),
                 SearchHit(
                     .page, "erasures", title: "Erasures (GDPR, privacy)",
