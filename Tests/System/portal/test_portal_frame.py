@@ -172,7 +172,7 @@ def test_the_menu_and_its_tabs_show_what_the_viewer_may_open(company: Company) -
     member, administrator = Pages(address, company.shop.account), Pages(address, company.portal.administrator)
     sections = [
         "Home", "Topics", "Products", "Schemas", "SQL", "Applications", "Connectors", "Cluster", "Governance", "Insights",
-        "Community", "Documentation", "Help"]
+        "Community", "Help"]
     assert list(links(administrator.text("/"), "Main")) == sections
     assert list(links(member.text("/"), "Main")) == [section for section in sections if section != "Cluster"]
     assert re.search('Governance <span class="count" aria-label="[1-9] waiting"', member.text("/"))

@@ -16,7 +16,7 @@ extension PortalPages {
         .open(.get, .help) { request, context in
             let session = try await frame.identity.signedIn(request)
             let page = PageView(
-                PageHead(heading: "Help"), at: .help,
+                PageHead(heading: "Help", mainAction: PageLink("Documentation", .manual, icon: .docs)), at: .help,
                 [
                     Stack([errands, Self.terms], as: .columns),
                     Panel(

@@ -57,7 +57,6 @@ struct Menu: Sendable {
         ],
         [
             Section("Community", .community, [.patterns]),
-            Section("Documentation", .docs, [.manual]),
             Section("Help", .help, [.help]),
         ],
     ]

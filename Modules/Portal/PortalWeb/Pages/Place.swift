@@ -33,7 +33,6 @@ extension PageView {
         package static let prices = Place("Prices", LedgerPath.priceBook, for: .administrators)
         package static let costCentres = Place("Cost centres", PagePath("admin", "cost-centres"), for: .administrators)
         package static let patterns = Place("Patterns", PatternPath.list)
-        package static let manual = Place("Documentation", .manual)
         package static let help = Place("Help", .help)
         package static let account = Place("Account", AccountPath.page)
         package static let none = Place()
