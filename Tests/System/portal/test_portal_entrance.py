@@ -140,7 +140,7 @@ def test_another_host_name_or_a_proxy_needs_the_password(demo: Node, header: str
     assert visitor.continue_as(ANN, page="/account") == 403 and visitor.email() == OMAR
 
 
-@pytest.mark.parametrize("settings", [{"myelin.portal.host": "0.0.0.0"}, {"myelin.portal.address": "https://portal.example"}, None])
+@pytest.mark.parametrize("settings", [{"myelin.portal.host": "0.0.0.0"}, {"myelin.portal.address": "http://portal.example"}, None])
 def test_the_demos_data_needs_the_password_on_any_other_node(demo: Node, settings: dict[str, str] | None) -> None:
     """Either other machines can reach the portal, or the kept data folder is started without the demo."""
     demo.stop()

@@ -48,7 +48,7 @@ final class ChartFigures: Sendable {
             return [TableView.Cell(axis.caption(of: step), href: link(at: step))] + values
         }
         let sums = series.compactMap(sum)
-        return TableView([axis.heading] + series.map(\.name), rows: rows, sum: sums.isEmpty ? nil : ["Sum"] + sums)
+        return TableView([axis.heading] + series.map(\.name), rows: rows, sum: sums.isEmpty ? nil : ["Total"] + sums)
     }
 
     /// Only amounts by day are known to add up.
