@@ -16,6 +16,7 @@ from typing import Any
 ROOT = Path(__file__).resolve().parents[2]
 SETTINGS = {
     "myelin.portal.banner": "Fernhill Stores and its 90 days of history are made up.",
+    "myelin.audit.enable": "true",
     # Brokers usually report what they have counted once a minute.
     "myelin.usage.interval.ms": 2_000,
     # Otherwise the node takes the weeks between two starts for a wrong clock.

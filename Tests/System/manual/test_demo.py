@@ -55,9 +55,7 @@ class Demo(NamedTuple):
 def demo() -> Iterator[Demo]:
     ports, first_day = free_ports(5), this_date()
     flags = [f"--{name}-port={port}" for name, port in zip(("portal", "kafka", "rpc", "admin", "registry"), ports)]
-    settings = [
-        "audit.enable=true", f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000",
-        "sql.timeout.ms=120000"]
+    settings = [f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000", "sql.timeout.ms=120000"]
     flags += [f"--set=myelin.{setting}" for setting in settings]
     command = [sys.executable, ROOT / "Apps/demo/run", "--node", BINARIES, *flags]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=clean_environment()) as demo:

@@ -297,7 +297,7 @@ def test_the_page_opens_its_facts_takes_a_goal_and_prints(company, browser):
     assert len(statuses) > 40 and set(statuses) == {200}
 
     browser.click("=Links between teams")
-    browser.click("=Set a goal")
+    browser.click("=Set goal")
     browser.fill("#target", "many")
     browser.choose("#by", NEXT_YEAR)
     browser.click("=Save")

@@ -132,8 +132,9 @@ def test_only_the_platform_sees_the_costs_of_other_teams(company, browser):
     for page in ("costs", "budget", "idle", f"statements/{this_month()}"):
         browser.visit(f"teams/{company.shop.name}/{page}")
         assert browser.text("h1") in ("Access denied", "Not found"), page
-    browser.reload_until(f"topics/{company.topic}", company.writer.name)
-    assert "What it costs" not in browser.text()
+    browser.reload_until(f"topics/{company.topic}/lineage", company.writer.name)
+    browser.click("=Overview")
+    assert "Cost by application" not in browser.text() and "this month so far" not in browser.text()
 
 
 @pytest.mark.long

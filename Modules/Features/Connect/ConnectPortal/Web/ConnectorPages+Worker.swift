@@ -69,13 +69,13 @@ extension ConnectorPages {
         ca.isCode = true
         let elsewhere = "Only if the worker reaches the cluster at another address than applications do."
         let fields = [
-            field("url", "Address of its REST port", worker?.url, "For example https://connect.example.com:8083."),
+            field("url", "REST URL", worker?.url, "For example https://connect.example.com:8083."),
             field("user", "User", worker?.user, "For HTTP Basic."),
             .secret(
                 "password", "Password", help: "An empty field keeps it while address and user stay.", isOptional: true),
             ca,
             field(
-                "application", "Its application", worker?.application, "Only platform administrators then get its keys."
+                "application", "Application", worker?.application, "Only platform administrators then get its keys."
             ),
             field("region", "Region", worker?.region, "Without one, its sinks get no topic that has a residency."),
             field("bootstrapServers", "Bootstrap servers", worker?.bootstrapServers, elsewhere),

@@ -10,6 +10,9 @@ internal import Tenancy
 struct ConnectorPages: SubjectPages {
     private static let intro =
         "Connectors copy data between topics and other systems, in the team’s Kafka Connect worker."
+    private static let guide = PagePath.manual(mentionedIn: "docs/guides/connectors.md").map {
+        PageLink("Open the guide", $0)
+    }
 
     let frame: PageFrame
 
@@ -96,7 +99,8 @@ struct ConnectorPages: SubjectPages {
                 .connector, "Connectors belong to a team", text: Self.intro,
                 action: PageLink("Join or create a team", TenantPath.list))
         }
-        return .page(PageView(head("Connectors", visit), at: .connectors, [list]))
+        let remark = rows.isEmpty ? nil : Callout(Self.intro, link: Self.guide)
+        return .page(PageView(head("Connectors", visit), at: .connectors, [list, remark]))
     }
 
     private func head(_ heading: String, _ visit: Visit) -> PageHead {
@@ -120,8 +124,8 @@ struct ConnectorPages: SubjectPages {
             head.buttons.append(link("From MySQL") { ConnectorPath.capture(from: .mysql, in: $0) })
             head.mainAction = link("From PostgreSQL") { ConnectorPath.capture(from: .postgresql, in: $0) }
         }
-        let guide = PagePath.manual(mentionedIn: "docs/guides/connectors.md").map { PageLink("Open the guide", $0) }
-        let invitation = EmptyState(.connector, "No connectors yet", text: Self.intro, action: head.mainAction ?? guide)
+        let invitation = EmptyState(
+            .connector, "No connectors yet", text: Self.intro, action: head.mainAction ?? Self.guide)
         let panel = table(of: team.entries).map { Panel(title: "Sources and sinks", table: $0) }
         let parts = Stack([obstacle(of: team, visit), panel ?? invitation])
         return .page(PageView(head, at: .connectors, [Refreshing(id: "connectors", from: href(of: team), parts)]))

@@ -11,9 +11,9 @@ extension PatternPages {
             .get(PatternPath.use(":pattern")) { visit in
                 let form = try await projectForm(visit)
                 guard form.groups.isEmpty else { return .page(PageView(form, at: .patterns)) }
-                let advice = Callout(
-                    "A project belongs to a team, and you are not a developer of any yet.", .neutral,
-                    link: PageLink("Create or join a team", TenantPath.list))
+                let advice = EmptyState(
+                    .team, "A project belongs to a team", text: "You are not a developer of any team yet.",
+                    action: PageLink("Create or join a team", TenantPath.list))
                 return .page(PageView(PageHead(heading: form.heading), at: .patterns, [advice]))
             },
             .post(PatternPath.use(":pattern")) { visit in

@@ -40,9 +40,9 @@ struct RegionPages: SubjectPages {
         }
         let text =
             found.copies.isEmpty
-            ? "It has none. A copy has the same records at the same offsets, and serves readers nearby."
-            : "Each has the same records at the same offsets. Other teams ask for access to a copy on its own page."
-                + (view.role == .admin ? " To end one, open its request." : "")
+            ? "No copies yet. A copy has the same records at the same offsets, and serves readers nearby."
+            : "Each has the same records at the same offsets. Other teams request access to a copy on its own page."
+                + (view.role == .admin ? " To delete one, open its request." : "")
         let copies =
             own != nil && found.copies.isEmpty
             ? nil : Panel(title: "Copies in other regions", text: text, table: table(of: found.copies))
@@ -62,7 +62,7 @@ struct RegionPages: SubjectPages {
                         : "Its records must stay in \(found.allowed), which rules out a copy in \(places).")
             }
             guard found.own == nil, found.copies.isEmpty, !view.isRetiring, !topic.tenant.isEmpty else { return nil }
-            return Callout("No link leads from \(topic.environment) to another environment. Operators make links.")
+            return Callout("A copy needs a cluster link from \(topic.environment), which an operator can create.")
         }
         guard found.mayAsk else {
             let places = found.offers.map(\.place).joined(separator: ", ")

@@ -77,7 +77,7 @@ extension TenantPages {
             return [.init($0.user, href: target, tags: environmentTags($0.environment)), .init($0.title)]
         }
         let owned = Panel(
-            "Applications", TableView(["Application", "Kind"], rows: applications), empty: "It has none yet.",
+            "Applications", TableView(["Application", "Kind"], rows: applications), empty: "No applications yet.",
             link: role >= .developer ? PageLink("Create application", ApplicationPath.new.with("team", team)) : nil)
         let about = Panel(
             "About",

@@ -14,12 +14,12 @@ extension TermsPages {
         ) -> ActionView? {
             guard !options.isEmpty else { return nil }
             var fields = [
-                FormField.choice(kind, "Which one", "", options),
-                .name("heir", "To the team", FormValues(""), help: "For example payments."),
+                FormField.choice(kind, "Name", "", options),
+                .name("heir", "New owner", FormValues(""), help: "For example payments."),
             ]
             for index in fields.indices { fields[index].idPrefix = "\(kind)-" }
             return ActionView(
-                csrf: visit.session.csrfToken, does: does, consequence: consequence, button: "Transfer",
+                csrf: visit.session.csrfToken, does: does, consequence: consequence, button: "Move",
                 href: TermsPath.handover(from: team), affected: affected, fields: fields)
         }
         let users = applications.map { ($0.id, ([$0.user] + tags(in: $0.environment)).joined(separator: " in ")) }
@@ -39,9 +39,9 @@ extension TermsPages {
                 "use-case", "Move a use case", useCases.map { ($0.name, $0.name) },
                 "It keeps its name and its posts. Move its applications first."),
         ].compactMap(\.self)
-        let text = actions.isEmpty ? "The team has no product, application or use case." : "Both teams get a notice."
+        let text = actions.isEmpty ? "The team has no product, application or use case." : "Both teams are notified."
         let head = try await TenantPages(self).teamHead(team, visit)
-        return .page(PageView(head, at: .teams, [Panel("Transfer to another team", text: text, actions)]))
+        return .page(PageView(head, at: .teams, [Panel("Move to another team", text: text, actions)]))
     }
 
     @Sendable func handOver(_ visit: Visit) async throws -> PageAnswer {

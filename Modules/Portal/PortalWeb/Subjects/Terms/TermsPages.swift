@@ -65,9 +65,9 @@ struct TermsPages: SubjectPages {
     private func breaches(_ details: TermsDetails, csrf: String) -> Panel? {
         guard let breaches = details.terms?.breaches, !breaches.isEmpty else { return nil }
         let acceptance = ActionView(
-            csrf: csrf, does: "Make this the terms",
+            csrf: csrf, does: "Adopt these terms",
             consequence: "Its readers are told. It stays a breach until their notice period is over.",
-            button: "Announce it", href: TermsPath.terms(of: details.product.name),
+            button: "Announce terms", href: TermsPath.terms(of: details.product.name),
             affected: TopicPages.shortened(details.dependants.map(\.text)), fields: [reason("accept")])
         let callouts: [(any PageContent)?] = breaches.map { Callout($0.breachSentence, .bad) }
         return Panel(
@@ -91,25 +91,25 @@ struct TermsPages: SubjectPages {
         if change.dueAt == nil, pending.mayAnnounce {
             parts.append(
                 ActionView(
-                    csrf: csrf, does: "Announce it",
+                    csrf: csrf, does: "Announce the change",
                     consequence: "The readers are told now, and the portal makes the change in "
                         + "\(Words.count(Int64(pending.noticeDays), "day")).",
-                    button: "Tell the readers", href: announcement, fields: [reason(change.id)]))
+                    button: "Notify readers", href: announcement, fields: [reason(change.id)]))
         }
         if details.role == .admin {
             parts.append(
                 ActionView(
-                    csrf: csrf, does: "Make it now",
+                    csrf: csrf, does: "Apply the change now",
                     consequence:
                         "For an emergency. The readers are told, and the history says that they had no notice.",
-                    button: "Make the change now", href: announcement, isDanger: true,
+                    button: "Apply now", href: announcement, isDanger: true,
                     fields: [.hidden("now", "yes"), reason("now-\(change.id)", isOptional: false)]))
         }
         if pending.mayWithdraw {
             parts.append(
                 ActionView(
-                    csrf: csrf, does: "Withdraw it", consequence: "The terms stay as they are.",
-                    button: "Withdraw the change",
+                    csrf: csrf, does: "Withdraw the change", consequence: "The terms stay as they are.",
+                    button: "Withdraw change",
                     href: TermsPath.change(change.id, of: product, "withdraw")))
         }
         let proposal =

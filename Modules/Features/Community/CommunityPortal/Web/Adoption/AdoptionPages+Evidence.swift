@@ -34,7 +34,7 @@ extension AdoptionPages {
             intro: "\(figure.meaning) \(report.observation(isTooEarly: report[figure].isTooEarly))")
         if visit.account.isPlatformAdmin {
             head.mainAction = PageLink(
-                progress == nil ? "Set a goal" : "Change the goal", AdoptionPath.goal(figure.rawValue))
+                progress == nil ? "Set goal" : "Edit goal", AdoptionPath.goal(figure.rawValue))
         }
         let goal = progress.map { progress in
             let goal = progress.goal

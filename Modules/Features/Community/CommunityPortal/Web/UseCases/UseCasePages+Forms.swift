@@ -23,9 +23,9 @@ extension UseCasePages {
     private func newUseCase(_ visit: Visit, isSent: Bool) async throws -> PageAnswer {
         let teams = try await service.tenants.list(of: visit.account).map(\.name)
         guard let team = visit.values.filled("team") ?? teams.first else {
-            let hint = Callout(
-                "A use case belongs to a team, and you are in none.",
-                link: PageLink("Join or create a team", TenantPath.list))
+            let hint = EmptyState(
+                .team, "A use case belongs to a team", text: "You are in no team yet.",
+                action: PageLink("Join or create a team", TenantPath.list))
             return .page(PageView(PageHead(heading: "Create use case"), at: .useCases, [hint]))
         }
         let currency = try await service.useCases.currency()
