@@ -209,7 +209,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         assert cards_for_fraud > 0 and sales_for_marketing > 0 and cards_for_marketing == 0
 
         browser.click("=Records")
-        browser.fill("main [name=field]", "cents > 2500")
+        browser.fill("#filter", "cents > 2500")
         browser.press("Enter", loads=True)
         shows("5-records", "loyaltyCard", "••• masked", "kettle")
         assert "milk" not in browser.text()
@@ -322,7 +322,7 @@ def addresses(demo: Demo) -> dict[str, str]:
     assert demo.administrator.call("PUT", "tenants/tills/connect", new_registration()).ok
     answered(ann.call("PUT", "tenants/tills/connectors/capture", {"config": SOURCE}))
     answered(ann.call("PUT", "tenants/tills/connectors/archive", {"config": sink("tills.cards"), "format": "json"}))
-    names |= {"connector": "capture", "sink": "tills.archive"}
+    names |= {"connector": "capture", "sink": "tills.archive", "subject": "tills.sales-value"}
     answered(diego.post("tenants", {"name": "gone"}), 201)
     assert diego.call("DELETE", "tenants/gone").ok
     pipeline = "/completeness?topics=tills.sales,inventory.stock"
