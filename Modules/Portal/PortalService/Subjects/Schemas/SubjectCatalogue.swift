@@ -69,18 +69,21 @@ package struct SubjectCatalogue: Sendable {
 private struct Candidates {
     private let idPrefix: String
     private let topicIDs: Set<String>
-    private let tenants: Set<String>
+    private let tenantPrefixes: [String]
 
     init(in registry: VisibleRegistry, _ rows: StoredRows) throws {
         idPrefix = OwnedTopic.id(registry.environment.name, "")
         let visible = RowCondition.all([.idBegins(with: idPrefix), .not(try rows.hidesSchemas(from: registry.account))])
         topicIDs = Set(try rows.rows.ids(OwnedTopic.kind, where: visible))
-        tenants = Set(try rows.tenantNames(of: registry.account))
+        tenantPrefixes = try rows.tenantNames(of: registry.account).map { "\($0)." }
     }
 
+    /// A subject belongs to a topic that has its name, with or without the part from the last hyphen on. This runs for
+    /// every subject of the registry, so it takes the name apart only once.
     func contains(_ subject: SubjectName) -> Bool {
-        let name = subject.name
-        return topicIDs.contains(idPrefix + subject.topic { _ in true }) || topicIDs.contains(idPrefix + name)
-            || tenants.contains(name.tenantPrefix)
+        let name = subject.rawValue.hasPrefix(":") ? subject.name : subject.rawValue
+        let id = idPrefix + name
+        if topicIDs.contains(id) || tenantPrefixes.contains(where: name.hasPrefix) { return true }
+        return id.utf8.lastIndex(of: UInt8(ascii: "-")).map { topicIDs.contains(String(id[..<$0])) } ?? false
     }
 }
