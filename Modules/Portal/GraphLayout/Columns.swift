@@ -32,7 +32,7 @@ struct Columns {
     private var columns: [Column]
     /// By the last column of a line.
     private var wraps: [Int: Wrap] = [:]
-    /// By slot, where its links may begin to bend, and where the links that reach it must have ended their bend.
+    /// By link, where its bend begins and ends.
     private var exits: [Double] = [], entries: [Double] = []
 
     init(_ graph: LayeredGraph, _ alignment: Alignment, footprints: [Footprint], style: LayoutStyle) {
@@ -52,6 +52,8 @@ struct Columns {
         widenBends()
     }
 
+    var isWrapped: Bool { wraps.count > 1 }
+
     func centre(of slot: Int) -> Point {
         let column = columns[graph.layerOf[slot]]
         let isFlush = column.isFlush && !graph.isLane(slot) && footprints[slot].left == 0
@@ -68,10 +70,9 @@ struct Columns {
             from: Point(centre(of: first).x + footprints[first].reach(at: startPort), centre(of: first).y + startPort),
             to: Point(centre(of: last).x - footprints[last].reach(at: endPort), centre(of: last).y + endPort))
         for index in links {
-            let link = graph.links[index]
-            let layer = graph.layerOf[link.from]
-            let start = Point(exits[link.from], startHeight(of: index) + columns[layer].shift)
-            let end = Point(entries[link.to], endHeight(of: index) + columns[layer + 1].shift)
+            let layer = graph.layerOf[graph.links[index].from]
+            let start = Point(exits[index], startHeight(of: index) + columns[layer].shift)
+            let end = Point(entries[index], endHeight(of: index) + columns[layer + 1].shift)
             guard let wrap = wraps[layer], let rank = columns[layer].links.firstIndex(of: index) else {
                 path.bend(from: start, to: end)
                 continue
@@ -145,19 +146,33 @@ struct Columns {
     }
 
     /// Lets the bends reach into the columns as far as the slots have room, which makes them gentler.
+    ///
+    /// All links that leave a slot upward begin to bend at one place, so that they do not cross. So do the others.
     private mutating func widenBends() {
-        exits = graph.layerOf.indices.map { centre(of: $0).x + (graph.isLane($0) ? 0 : footprints[$0].width / 2) }
-        entries = graph.layerOf.indices.map { centre(of: $0).x - (graph.isLane($0) ? 0 : footprints[$0].width / 2) }
+        let drops = graph.links.indices.map { endHeight(of: $0) - startHeight(of: $0) }
+        var earliest = graph.layerOf.indices.map {
+            centre(of: $0).x + (graph.isLane($0) ? 0 : footprints[$0].width / 2)
+        }
+        var latest = graph.layerOf.indices.map { centre(of: $0).x - (graph.isLane($0) ? 0 : footprints[$0].width / 2) }
+        // A lane's two bends share its column, unless only one of them exists.
+        for (link, drop) in zip(graph.links, drops) where abs(drop) < 0.01 && wraps[graph.layerOf[link.from]] == nil {
+            if graph.isLane(link.to) { earliest[link.to] = columns[graph.layerOf[link.to]].left }
+            if graph.isLane(link.from) { latest[link.from] = columns[graph.layerOf[link.from]].right }
+        }
+        var starts = earliest.map { [$0, $0] }
+        var ends = latest.map { [$0, $0] }
+        let sides = drops.map { $0 > 0 ? 1 : 0 }
         for (index, link) in graph.links.enumerated() {
-            let layer = graph.layerOf[link.from]
+            let (layer, side) = (graph.layerOf[link.from], sides[index])
             let (right, left) = (columns[layer].right, columns[layer + 1].left)
             let gap = wraps[layer] == nil ? left - right : 0
-            let drop = endHeight(of: index) - startHeight(of: index)
-            let out = lead(in: link.from, port: alignment.startPorts[index], drop: drop, gap: gap)
-            let into = lead(in: link.to, port: alignment.endPorts[index], drop: -drop, gap: gap)
-            exits[link.from] = max(exits[link.from], right - out)
-            entries[link.to] = min(entries[link.to], left + into)
+            let out = lead(in: link.from, port: alignment.startPorts[index], drop: drops[index], gap: gap)
+            let into = lead(in: link.to, port: alignment.endPorts[index], drop: -drops[index], gap: gap)
+            starts[link.from][side] = max(starts[link.from][side], right - out)
+            ends[link.to][side] = min(ends[link.to][side], left + into)
         }
+        exits = zip(graph.links, sides).map { starts[$0.from][$1] }
+        entries = zip(graph.links, sides).map { ends[$0.to][$1] }
     }
 
     /// How far inside the slot's column a bend may begin, if it then falls by `drop` across a gap between columns.
@@ -165,7 +180,7 @@ struct Columns {
         let room = max(0, room(of: slot, isDownward: drop > 0) - (drop > 0 ? port : -port))
         guard gap > 0 else { return 0 }
         guard room < abs(drop) else { return .infinity }
-        // At parameter t, a bend has fallen by less than 3t² of its drop, and has covered this share of its length.
+        // At parameter t, a bend has fallen by less than 3t² of its drop, and has covered at least this share of its way.
         let t = (room / (3 * abs(drop))).squareRoot()
         let share = 1.5 * t * (1 - t) + t * t * t
         return gap * share / (1 - share)
@@ -180,8 +195,6 @@ struct Columns {
         guard slots.indices.contains(rank) else { return .infinity }
         let other = alignment.extents[slots[rank]]
         let distance = abs(alignment.height(of: slots[rank]) - alignment.height(of: slot))
-        let free = distance - (isDownward ? other.above : other.below) - Alignment.clearance
-        // The neighbour's own edges bend there too.
-        return free / 2
+        return distance - (isDownward ? other.above : other.below) - Alignment.clearance
     }
 }

@@ -30,9 +30,10 @@ package struct EdgePath: Equatable, Sendable {
     /// Adds a curve that begins and ends level.
     mutating func bend(from start: Point, to end: Point) {
         guard abs(start.y - end.y) > 0.01 else { return }
-        let middle = (start.x + end.x) / 2
-        curves.append(
-            Curve(start: start, startControl: Point(middle, start.y), endControl: Point(middle, end.y), end: end))
+        // Controls a little beyond the middle make the corners of a steep bend rounder.
+        let handle = (end.x - start.x) * 0.6
+        let (startControl, endControl) = (Point(start.x + handle, start.y), Point(end.x - handle, end.y))
+        curves.append(Curve(start: start, startControl: startControl, endControl: endControl, end: end))
     }
 
     /// Adds a rounded corner between each two of the level or upright lines that join `points`.

@@ -11,6 +11,8 @@ package struct Placement: Equatable, Sendable {
     private static let loopHeight = 18.0
 
     package private(set) var width = 0.0, height = 0.0
+    /// Whether the layers take several lines.
+    package private(set) var isWrapped = false
     /// The centre of each node's shape, in the order of the graph's nodes.
     package private(set) var centres: [Point] = []
     /// The width of each node's shape. An elastic one may have grown.
@@ -35,6 +37,7 @@ package struct Placement: Equatable, Sendable {
         let columns = Columns(layered, alignment, footprints: footprints, style: style)
 
         let positions = Dictionary(uniqueKeysWithValues: zip(graph.edges, graph.edges.indices))
+        isWrapped = columns.isWrapped
         centres = graph.numbers.map(columns.centre)
         paths = graph.givenEdges.map { edge in
             guard let position = positions[edge] else {

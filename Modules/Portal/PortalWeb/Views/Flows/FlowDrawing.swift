@@ -19,6 +19,8 @@ struct FlowDrawing: Sendable {
     struct Line: Sendable {
         let lineID, classes, tip, path: String
         let isWarning: Bool
+        /// The length that a short path claims to have, so that it always has a pulse on it.
+        let pathLength: Int?
         /// SVG that strokes the path.
         let fibres: String
     }
@@ -27,8 +29,12 @@ struct FlowDrawing: Sendable {
     private static let fibreGap = 2.6
     /// A large drawing shrinks with its card, down to this scale. After that the card scrolls.
     private static let scaleMin = 0.75
-    /// On a phone, a wider or larger graph has its nodes in one column.
-    private static let phoneWidthMax = 420.0, topDownNodeCountMax = 12
+    /// The widest drawings that their cards show at about full size.
+    private static let cardWidths = (across: 1_220.0, down: 420.0)
+    /// A larger graph would not fit its card in a generous form.
+    private static let smallNodeCountMax = 16
+    /// The distance between two pulses in the style sheet.
+    private static let pulseGap = 140.0
 
     /// The style sheet shows the drawing whose direction suits the window.
     let direction: String
@@ -47,10 +53,7 @@ struct FlowDrawing: Sendable {
     init(_ graph: FlowGraph, id: String, hues: [String: String], isTopDown: Bool) {
         let positions = Dictionary(uniqueKeysWithValues: zip(graph.nodes.map(\.id), graph.nodes.indices))
         let edges = graph.flows.map { Graph.Edge(from: positions[$0.from] ?? 0, to: positions[$0.to] ?? 0) }
-        var (figures, placement) = Self.place(graph, edges: edges, as: isTopDown ? .down : .across)
-        if isTopDown, placement.width > Self.phoneWidthMax {
-            (figures, placement) = Self.place(graph, edges: edges, as: .column)
-        }
+        let (figures, placement) = Self.bestFit(of: graph, edges: edges, isTopDown: isTopDown)
 
         let nodeHues = graph.nodes.map { $0.team.flatMap { hues[$0] } ?? (hues.isEmpty ? "c1" : "grey") }
         let largest = graph.flows.compactMap(\.volume).max() ?? 0
@@ -63,11 +66,14 @@ struct FlowDrawing: Sendable {
             let fibres = Self.fibres(
                 Self.fibreCount(of: flow.volume, largest: largest), along: lineID,
                 isMoving: flow.isCurrent && flow.volume ?? 0 > 0, isTopDown: isTopDown)
+            let span = abs(path.end.x - path.start.x) + abs(path.end.y - path.start.y)
+            let isShort = span < Self.pulseGap && !graph.nodes[edge.to].isInferred
             lines.append(
                 Line(
                     lineID: lineID, classes: nodeHues[edge.from] + (graph.nodes[edge.to].isInferred ? " inferred" : ""),
                     tip: "\(from) to \(to)" + (flow.caption.map { ": \($0)" } ?? ""), path: path.pathData,
-                    isWarning: flow.isWarning, fibres: fibres + (path.isBackward ? path.arrowhead : "")))
+                    isWarning: flow.isWarning, pathLength: isShort ? Self.pulseGap.pixels : nil,
+                    fibres: fibres + (path.isBackward ? path.arrowhead : "")))
             let highlight = "<use href=\"#\(lineID)\" class=\"\(nodeHues[edge.from])\"/>"
             highlights[edge.from] += highlight
             highlights[edge.to] += highlight
@@ -89,13 +95,26 @@ struct FlowDrawing: Sendable {
         width = (placement.width * (isLarge ? Self.scaleMin : 1)).pixels
     }
 
-    private static func place(
-        _ graph: FlowGraph, edges: [Graph.Edge], as form: NodeFigure.Form
+    /// Tries the more generous forms first, and takes the first that fits its card.
+    private static func bestFit(
+        of graph: FlowGraph, edges: [Graph.Edge], isTopDown: Bool
     ) -> ([NodeFigure], Placement) {
-        let form = form == .down && graph.nodes.count > topDownNodeCountMax ? .column : form
+        let generous: [(NodeFigure.Form, extra: Double)] = isTopDown ? [(.down, 0)] : [(.across, 64), (.across, 28)]
+        for (form, extra) in generous where graph.nodes.count <= smallNodeCountMax {
+            let (figures, placement) = place(graph, edges: edges, as: form, extra: extra)
+            if placement.width <= (isTopDown ? cardWidths.down : cardWidths.across), !placement.isWrapped {
+                return (figures, placement)
+            }
+        }
+        return place(graph, edges: edges, as: isTopDown ? .column : .across, extra: 0)
+    }
+
+    private static func place(
+        _ graph: FlowGraph, edges: [Graph.Edge], as form: NodeFigure.Form, extra: Double
+    ) -> ([NodeFigure], Placement) {
         let senders = Set(edges.map(\.from))
         let figures = graph.nodes.enumerated().map {
-            NodeFigure($1, in: form, isEnd: !senders.contains($0), nodeCount: graph.nodes.count)
+            NodeFigure($1, in: form, isEnd: !senders.contains($0), extra: extra)
         }
         let nodes = zip(graph.nodes, figures).map {
             Graph.Node(id: $0.id, footprint: $1.footprint, isConsumer: $0.kind.isCompact)

@@ -25,11 +25,10 @@ struct NodeFigure {
 
     /// - Parameters:
     ///   - isEnd: Whether no flow passes the node's right side, so that its words can be there.
-    ///   - nodeCount: The fewer nodes a drawing has, the more room it gives to their captions.
-    init(_ node: FlowGraph.Node, in form: Form, isEnd: Bool, nodeCount: Int) {
+    ///   - extra: Room for captions beyond the least, in a drawing that has width to spare.
+    init(_ node: FlowGraph.Node, in form: Form, isEnd: Bool, extra: Double) {
         (lead, trail) = form == .across ? (40, 12) : (32, 6)
         let name = Lettering.name.width(of: node.name)
-        let extra = nodeCount <= 8 ? 64.0 : nodeCount <= 16 ? 28 : 0
         guard node.kind.isCompact, form == .across else {
             let least = node.kind.isTopic ? 168.0 : 148
             let width =
