@@ -35,7 +35,7 @@ struct RecentReportsTests {
         #expect(reports.rate(at: 4) == nil)
         for second in stride(from: 1 + interval, to: 300, by: interval) {
             reports.add(Int64(5 * interval), at: Double(second))
-            #expect(reports.rate(at: Double(second) + 2) == 5)
+            #expect(abs((reports.rate(at: Double(second) + 2) ?? 0) - 5) < 1e-9)
         }
     }
 

@@ -71,6 +71,7 @@ struct CatalogueFollower: Sendable {
             }
         }
         for (topic, name) in tables.values { catalogue.topics[topic]?.table = name }
+        catalogue.topicsWithTables = tables.values.map(\.topic)
         for (user, kind) in applications.values { catalogue.applications[user] = kind }
         for (holder, topic) in grants.values { catalogue.grants[holder, default: []].append(topic) }
         catalogue.domains = holdsName.mapValues { _ in "" }.merging(domainsOfTeams) { $1 }

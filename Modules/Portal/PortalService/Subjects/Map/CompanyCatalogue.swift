@@ -16,6 +16,8 @@ package struct CompanyCatalogue: Sendable {
         package var holdsDeadLetters = false
         /// The full name of its Iceberg table.
         package var table: String?
+        /// How far that table is behind; nil if that was not measured.
+        package var tableLagMilliseconds: Int64?
 
         package init(team: String, createdAt: Timestamp) {
             self.team = team
@@ -45,6 +47,7 @@ package struct CompanyCatalogue: Sendable {
     package var domains: [String: String] = [:]
     /// The topics to which an application of a team has access, by team, and those that a person may read, by party.
     package var grants: [String: [String]] = [:]
+    var topicsWithTables: [String] = []
     /// The latest events of products, and the latest new topics of each team and of all teams.
     var productEvents: [Event] = []
     var newTopicsOfTeam: [String: [Event]] = [:]

@@ -21,7 +21,7 @@ struct GraphFilter {
     /// The nodes of derived topics, by name. Their team sees the application and its output as one node.
     private var outputs: [String: Int] = [:]
 
-    init(_ company: CompanyGraph, _ viewer: LineageViewer, party: String) {
+    init(_ company: CompanyGraph, _ viewer: LineageViewer, party: String?) {
         self.company = company
         self.viewer = viewer
         edges = VisibleEdges(in: company, for: viewer, party: party)
@@ -65,7 +65,7 @@ struct GraphFilter {
         if isOwn, company.catalogue.applications[name] == .derived, viewer.hasRole(in: name.tenantPrefix) {
             node.kind = .derived
             node.isFailing = company.failures.contains(.application(name))
-        } else if let state = topic.productState, state != .draft || isOwn {
+        } else if topic.productState ?? .draft != .draft {
             node.kind = .product
         } else if isOwn, topic.holdsDeadLetters {
             node.kind = .deadLetters
@@ -76,7 +76,7 @@ struct GraphFilter {
     private mutating func placeUser(_ number: Int) -> Int {
         if places[number] >= 0 { return places[number] }
         let user = company.vertices[number]
-        if let output = outputs[user.name] {
+        if let output = output(of: user.name) {
             places[number] = output
             return output
         }
@@ -93,6 +93,17 @@ struct GraphFilter {
         places[number] = nodes.count
         nodes.append(node)
         return places[number]
+    }
+
+    /// The node of a derived topic, also before it has written a record; nil for any other user.
+    private mutating func output(of user: String) -> Int? {
+        if let place = outputs[user] { return place }
+        guard let topic = company.catalogue.topics[user] else { return nil }
+        var node = node(ofTopic: user, topic)
+        guard node.kind == .derived else { return nil }
+        node.rate = company.hasRates ? 0 : nil
+        nodes.append(node)
+        return nodes.count - 1
     }
 
     private mutating func addFlow(over number: Int) {
@@ -124,6 +135,7 @@ struct GraphFilter {
         let source = nodes[topic]
         let isOwn = viewer.hasRole(in: source.team)
         var node = VisibleGraph.Node(kind: .table, name: name, team: source.team, topic: source.name)
+        if isOwn { node.tableLagMilliseconds = company.catalogue.topics[source.name]?.tableLagMilliseconds }
         node.isFailing = isOwn && company.failures.contains(.table(ofTopic: source.name))
         flows.append(
             VisibleGraph.Flow(from: topic, to: nodes.count, rate: isOwn && !node.isFailing ? source.rate : nil))

@@ -42,6 +42,9 @@ package struct MapService: SubjectService {
     /// A flow stays on the map for this long after its last record, so that a nightly job is there by day.
     private static let flowMilliseconds = Day.milliseconds
 
+    /// A table's head is a large row that changes with each commit. Beyond this, the map tells only of failing tables.
+    private static let measuredTableCountMax = 200
+
     /// How often the graph is built at most, and so how often a page should ask.
     package func refreshSeconds(in environment: String?) throws -> Int {
         try self.environment(environment).isLarge ? 60 : 10
@@ -85,11 +88,26 @@ package struct MapService: SubjectService {
             return use
         }
         let company = CompanyGraph(
-            follower.catalogue, uses: uses, since: now.advanced(byMilliseconds: -Self.flowMilliseconds),
+            try await withTableLags(follower.catalogue, in: name), uses: uses,
+            since: now.advanced(byMilliseconds: -Self.flowMilliseconds),
             failures: failing)
         return MapRound(
             company: company, whole: VisibleGraph(company, seenBy: LineageViewer(teams: [], isPlatformAdmin: true)),
             isLive: rates != nil, watchedSince: try await environment.usage.read { try $0.watchedTime(at: now)?.start })
+    }
+
+    private func withTableLags(_ catalogue: CompanyCatalogue, in environment: String) async throws -> CompanyCatalogue {
+        guard catalogue.topicsWithTables.count <= Self.measuredTableCountMax else { return catalogue }
+        return try await store.read { rows in
+            var catalogue = catalogue
+            for topic in catalogue.topicsWithTables {
+                let completeUntil = try rows.lake.entry(OwnedTopic.id(environment, topic))?.completeUntil
+                catalogue.topics[topic]?.tableLagMilliseconds = completeUntil.map {
+                    max(0, rows.now.rawValue - $0.rawValue)
+                }
+            }
+            return catalogue
+        }
     }
 
     /// By group and then by topic. A lag that is not known is left out.

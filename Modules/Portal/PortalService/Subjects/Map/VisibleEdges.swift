@@ -25,10 +25,10 @@ struct VisibleEdges {
     private(set) var isTruncated = false
 
     /// - Parameter party: Stands for the account in grants to the person alone.
-    init(in graph: CompanyGraph, for viewer: LineageViewer, party: String) {
+    init(in graph: CompanyGraph, for viewer: LineageViewer, party: String?) {
         self.graph = graph
         self.viewer = viewer
-        traced = Set((viewer.teams + [party]).flatMap { graph.tracedTopics[$0] ?? [] })
+        traced = Set((viewer.teams + [party].compactMap(\.self)).flatMap { graph.tracedTopics[$0] ?? [] })
         guard !viewer.isPlatformAdmin else { return }
         walk(.downstream)
         walk(.upstream)

@@ -22,6 +22,8 @@ package struct VisibleGraph: Hashable, Sendable {
         package var system: CompanyGraph.System?
         /// The worst lag of a consumer.
         package var lag: CompanyGraph.Lag?
+        /// How far a table is behind its topic.
+        package var tableLagMilliseconds: Int64?
         package var isPersonal = false
         package var isDeprecated = false
         package var isFailing = false
@@ -94,7 +96,7 @@ package struct VisibleGraph: Hashable, Sendable {
     package internal(set) var isTruncated = false
 
     /// - Parameter party: Stands for the account in grants to the person alone.
-    package init(_ company: CompanyGraph, seenBy viewer: LineageViewer, party: String = "") {
+    package init(_ company: CompanyGraph, seenBy viewer: LineageViewer, party: String? = nil) {
         var filter = GraphFilter(company, viewer, party: party)
         filter.fill(&self)
         sumTeams(domains: company.catalogue.domains)

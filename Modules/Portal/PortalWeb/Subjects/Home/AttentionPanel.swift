@@ -15,6 +15,7 @@ struct AttentionPanel {
 
     private let choice: MapChoice
     private var rows: [Attention] = []
+    private var isDoctorLooking = false
     private var stalledGroups: Set<String> = []
 
     init(_ choice: MapChoice) { self.choice = choice }
@@ -22,7 +23,9 @@ struct AttentionPanel {
     var panel: Panel {
         let tones = [Tone.bad, .warning, .sensitive, .neutral].map(\.rawValue)
         let shown = tones.flatMap { tone in rows.filter { $0.tone == tone } }.prefix(Self.rowCountMax)
-        let calm = Attention(.check, .good, "Nothing waits for you.")
+        let calm = Attention(
+            .check, isDoctorLooking ? .neutral : .good, "Nothing waits for you.",
+            cause: isDoctorLooking ? "The doctor is still looking at the cluster." : "")
         var panel = Panel(
             "Needs attention", link: PageLink("All notifications", NoticePath.list),
             [AttentionList(rows.isEmpty ? [calm] : Array(shown))])
@@ -41,12 +44,19 @@ struct AttentionPanel {
         }
     }
 
-    mutating func add(_ findings: [FindingView]) {
-        let problems = findings.filter { $0.severity != "info" }
+    /// - Parameter findings: Nil while the doctor has not looked at the cluster lately.
+    mutating func add(_ findings: [FindingView]?) {
+        isDoctorLooking = findings == nil
+        let problems = findings?.filter { $0.tone != .neutral && $0.cause == nil } ?? []
         for finding in problems.prefix(Self.kindCountMax) {
+            // What follows a colon in the summary explains it, and is too long for a title.
+            var finding = finding
+            let parts = finding.summary.split(separator: ": ", maxSplits: 1).map(String.init)
+            if parts.count == 2 { finding.summary = parts[0] }
             rows.append(
                 Attention(
-                    .cluster, finding.tone, Words.sentence(finding.summary), cause: Words.sentence(finding.remedy),
+                    .cluster, finding.tone, String(finding.title.dropLast(finding.title.hasSuffix(".") ? 1 : 0)),
+                    cause: Words.sentence(parts.count == 2 ? parts[1] : finding.remedy),
                     action: finding.nextAction(in: choice.environment)))
         }
         addRest(

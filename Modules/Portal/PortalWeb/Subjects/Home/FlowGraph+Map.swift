@@ -61,7 +61,10 @@ extension VisibleGraph.Node {
     }
 
     fileprivate var caption: String? {
-        guard kind != .table else { return "Iceberg table" }
+        guard kind != .table else {
+            return tableLagMilliseconds.map { "Iceberg · \(Words.briefDuration(milliseconds: $0)) behind" }
+                ?? "Iceberg table"
+        }
         let rate = rate.map { Throughput(perSecond: $0).text }
         let state = isDeprecated ? "deprecated" : isPersonal ? "personal" : nil
         let words = (topic == nil ? [system?.product, lag?.words] : [rate, state]).compactMap(\.self)

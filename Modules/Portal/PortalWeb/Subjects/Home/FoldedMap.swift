@@ -70,7 +70,7 @@ package struct FoldedMap: Sendable {
     }
 
     private mutating func foldAll() {
-        guard visible.teams.count > FlowGraph.nodeCountMax, visible.domains.count > 1 else {
+        guard visible.foldsIntoDomains else {
             level = .teams
             for team in visible.teams.keys { _ = place(team: team, .inside) }
             for flow in visible.teamFlows {
@@ -158,4 +158,5 @@ package struct FoldedMap: Sendable {
 
 extension VisibleGraph {
     var fitsDrawing: Bool { nodes.count <= FlowGraph.nodeCountMax && flows.count <= FlowGraph.flowCountMax }
+    var foldsIntoDomains: Bool { teams.count > FlowGraph.nodeCountMax && domains.count > 1 }
 }

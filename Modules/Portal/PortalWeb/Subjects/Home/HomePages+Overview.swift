@@ -85,7 +85,7 @@ extension HomePages {
         var rows = AttentionPanel(choice)
         rows.add(notices.filter(\.wantsAttention), features: service.featureRules)
         if visit.account.isPlatformAdmin {
-            rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value ?? [])
+            rows.add(try await service.clusters.recentFindings(in: visit.environment, for: visit.account)?.value)
         }
         if let map { rows.add(map, at: service.clock.now) }
         rows.add(asked: overview.asked)

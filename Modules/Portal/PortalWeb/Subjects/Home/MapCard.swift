@@ -139,8 +139,10 @@ package struct MapCard {
         // An administrator reaches the resources of a large company through its teams.
         let hasResources = team != nil || visible.fitsDrawing || !viewer.isPlatformAdmin
         let resources = PageLink("Resources", choice.path(.resources, of: team), isCurrent: current == .resources)
+        let domain = team == nil ? choice.focus : nil
+        let label = domain == nil && visible.foldsIntoDomains ? "Domains" : "Teams"
         return (hasResources ? [resources] : []) + [
-            PageLink("Teams", choice.path(.teams, of: team == nil ? choice.focus : nil), isCurrent: current == .teams),
+            PageLink(label, choice.path(.teams, of: domain), isCurrent: current == .teams),
             PageLink("Table", choice.path(.table, of: choice.focus), isCurrent: current == .table),
         ]
     }

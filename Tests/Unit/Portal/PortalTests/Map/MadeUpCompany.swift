@@ -167,6 +167,7 @@ struct MadeUpCompany {
         guard var topic = catalogue.topics[name] else { return }
         if topic.productState ?? .draft == .draft { topic.productState = pick([nil, .draft]) }
         topic.holdsDeadLetters = entropy.chance(1, in: 5)
+        topic.tableLagMilliseconds = Int64(rate())
         catalogue.topics[name] = topic
         failures.remove(.table(ofTopic: name))
         if entropy.chance(1, in: 4) { failures.insert(.table(ofTopic: name)) }
