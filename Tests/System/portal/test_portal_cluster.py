@@ -19,16 +19,13 @@ def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Ca
     operator, stranger = Pages(address, admin), Pages(address, member)
     cluster.create("orders", partitions=3)
 
-    def words(page: str) -> str:
-        return " ".join(re.sub(r"<[^>]*>", " ", operator.text(page)).split())
-
     def measured() -> bool:
         cluster.myelin("topic", "produce", "orders", input="paid\n")
         latest = answered(admin.get("cluster/history"))["latest"]
         return bool(latest.get("bytesInPerSecond", 0) > 0 and "produceP99Milliseconds" in latest)
 
     until(measured)
-    assert "3 of 3 up" in words("/cluster")
+    assert "3 of 3 up" in operator.words("/cluster")
     for tab in TABS:
         assert operator.session.get(address + tab).status_code == 200, tab
         for headers in ({}, {"Refresh-Part": "cluster-state"}):
@@ -36,8 +33,8 @@ def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Ca
     assert member.get("cluster/history").status_code == 403
 
     cluster.stop("broker", 3)
-    until(lambda: "Broker 3 Down" in words("/cluster") and "Broker 3 is fenced" in words("/cluster"))
-    assert "2 of 3 up" in words("/cluster")
-    until(lambda: re.search(r"Size orders 0 Under-replicated \d [\d, ]+ 3 ", words("/cluster/partitions")))
+    until(lambda: "Broker 3 Down" in operator.words("/cluster") and "Broker 3 is fenced" in operator.words("/cluster"))
+    assert "2 of 3 up" in operator.words("/cluster")
+    until(lambda: re.search(r"Size orders 0 Under-replicated \d [\d, ]+ 3 ", operator.words("/cluster/partitions")))
     stopped = answered(admin.get("cluster"))["brokers"][2]
     assert not {"cpuPercent", "diskUsedPercent", "bytesInPerSecond"} & stopped.keys()

@@ -2,11 +2,13 @@
 """Teams see the copies of their topics in other regions, ask for more, and pay for them."""
 
 import json
+import re
 from contextlib import closing
 
 import pytest
 
 from harness.node import PROMPT_PORTAL
+from harness.portal.api import Pages
 from harness.portal.regions import OVERSEAS, LinkedPortal, copies, notices, reader_overseas, until_copied
 from harness.portal.tenant_clients import Team, answered, values
 from harness.portal.visitor import Visitor
@@ -96,6 +98,14 @@ def test_an_application_that_calls_itself_a_link_pays_for_its_reads(portal):
     till.config["client.id"] = "myelin-link:home@eu-west"
     till.read(orders, 5, "till")
     until(lambda: shop.get(f"tenants/{shop.name}/usage")["total"]["recordsOut"] == 5)
+
+
+def test_the_cluster_page_shows_the_link_at_both_ends(portal: LinkedPortal) -> None:
+    shop, pages = Team(portal, "shop"), Pages(portal.address, portal.administrator)
+    until_copied(shop, shop.topic("everywhere"))
+    assert re.search(r"home production Active [1-9]", pages.words(f"/cluster/links{OVERSEAS}"))
+    assert f"myelin --cluster {portal.overseas.cluster} link status" in pages.words(f"/cluster/links{OVERSEAS}")
+    until(lambda: re.search(r"home overseas us-east [1-9]", pages.words("/cluster/links")))
 
 
 def test_residency_refuses_a_request_and_its_approval(portal):

@@ -70,6 +70,10 @@ class Pages:
     def text(self, page):
         return self.session.get(self.address + page).text
 
+    def words(self, page: str) -> str:
+        """The page without its markup, on one line."""
+        return " ".join(re.sub(r"<[^>]*>", " ", self.text(page)).split())
+
     def submit(self, page, action, **fields):
         """Sends the page's form that has this action."""
         token = re.search(rf'action="{action}"[^>]*>\s*<input type="hidden" name="csrf" value="(\w+)"', self.text(page))[1]
