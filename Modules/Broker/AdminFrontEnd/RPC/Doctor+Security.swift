@@ -5,6 +5,7 @@ internal import ClusterSecurity
 internal import KafkaFrontEnd
 internal import Metadata
 internal import Settings
+internal import Shard
 
 /// Checks of what is open. A default that Kafka's users expect gives only an info, which leaves the exit status 0.
 extension Doctor {
@@ -14,9 +15,11 @@ extension Doctor {
         guard settings[.rpcEncryption] != .required else { return [] }
         // A new standalone node lets anonymous clients do everything, and has no rule yet that could be bypassed.
         if policy.superUsers.contains(.anonymous), facts.view.image.security.entryCount == 0 { return [] }
+        // Only local clients reach such a node's port, and those may do everything without a login anyway.
+        let isTrial = facts.view.node.isStandalone && facts.isRPCLocal && policy.superUsers.contains(.anonymous)
         return [
             finding(
-                .accessControl, .warning, broker,
+                .accessControl, isTrial ? .info : .warning, broker,
                 "ACLs are set, but any client that reaches the RPC port can bypass them: callers need not prove"
                     + " that they are nodes.", "Set myelin.rpc.tls to required on every node, a step at a time.",
                 command: "myelin config explain myelin.rpc.tls")

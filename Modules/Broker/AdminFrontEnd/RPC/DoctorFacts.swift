@@ -11,6 +11,7 @@ internal import Primitives
 internal import Restoring
 internal import Shard
 internal import StorageEngine
+internal import Synchronization
 internal import Transactions
 internal import Transport
 internal import WireProtocol
@@ -121,6 +122,8 @@ struct DoctorFacts: Sendable {
     /// nil if no portal has sent one lately.
     var tables: Admin.TableReport?
     var hasPortal = false
+    /// Whether only this machine can reach the RPC port.
+    var isRPCLocal = false
     /// One for each shard. Empty if the check was not asked for.
     var readBacks: [ReadBackOutcome] = []
 
@@ -169,6 +172,7 @@ extension DoctorService {
                         shard.wallClock.advanced(byMilliseconds: -shard.now.milliseconds(since: $0))
                     }))
         }
+        facts.isRPCLocal = node.address.withLock { $0?.isLoopback == true }
         (facts.quorum, facts.troubledVoters) = await (quorum, troubledVoters)
         (facts.futureRecords, facts.lag, facts.unverifiedCount) = (futureRecords, lag, unverifiedCount)
         // A simulated disk has no choice of mechanism, and no file system to ask.
