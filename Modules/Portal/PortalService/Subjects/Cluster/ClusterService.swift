@@ -62,6 +62,13 @@ package struct ClusterService: SubjectService {
             samples: environment.memory.contents.history.samples(over: period, until: now))
     }
 
+    /// From memory.
+    package func finestPeriod(showingAllOf period: HistoryPeriod, in name: String?, for account: Account) throws
+        -> HistoryPeriod
+    {
+        try environment(name, for: account).memory.contents.history.finestPeriod(showingAllOf: period, until: clock.now)
+    }
+
     /// From memory: each broker's bytes in and out per second over the period, and what has happened in it.
     package func background(in name: String?, over period: HistoryPeriod, for account: Account) throws
         -> (traffic: [NodeID: [Double?]], events: [ClusterEvent])

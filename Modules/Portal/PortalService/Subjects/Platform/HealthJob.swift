@@ -24,12 +24,14 @@ extension Job {
     .paced(.vigilant)
 
     /// Adds what `Job.health` and `Job.groups` have seen to each cluster's history. It asks no broker.
-    package static let clusterHistory = Job("cluster history", seconds: 5, in: .eachEnvironment, needs: .nothing) {
+    package static let clusterHistory = Job("cluster history", seconds: 1, in: .eachEnvironment, needs: .nothing) {
         worker, environment in
         var recorder = HistoryRecorder(environment, logger: worker.service.logger)
+        let start = environment.clock.uptime
         return { _ in
             await recorder.round()
-            return .zero
+            // A rate needs two readings, and the first visitor should not wait long for them.
+            return environment.clock.uptime - start < .seconds(10) ? .zero : .seconds(4)
         }
     }
 

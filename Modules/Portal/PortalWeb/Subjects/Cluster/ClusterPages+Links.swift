@@ -23,7 +23,7 @@ extension ClusterPages {
             parts.append(Panel("Links into this cluster", link: guide, [table, status]))
         }
         parts.append(outgoingTable(links).map { Panel("Links from this cluster", [$0]) })
-        return try page(at: .clusterLinks, visit, [Refreshing(id: "links", from: visit.address, Stack(parts))])
+        return try await page(at: .clusterLinks, visit, [Refreshing(id: "links", from: visit.address, Stack(parts))])
     }
 
     private func incomingTable(_ links: ClusterLinks) -> TableView? {

@@ -13,7 +13,7 @@ extension ClusterPages {
                 try partitionList($0.value, visit)
             }
         }
-        return try page(at: .partitions, visit, [list])
+        return try await page(at: .partitions, visit, [list])
     }
 
     private func partitionList(_ all: [PartitionRow], _ visit: Visit) throws -> ListView {
@@ -40,7 +40,7 @@ extension ClusterPages {
             .text("Topic"), .figure("Partition"), .text("State"), .text("Leader"), .text("Replicas"),
             .text("Out of sync"), .figure("Size"),
         ]
-        let brokers = try service.environment(visit.environment).health.brokers.map { ("\($0)", "Broker \($0)") }
+        let brokers = try service.environment(visit.environment).health.brokers.map { ("\($0)", "\($0)") }
         let filters: [FormField] = [
             .text("topic", "Topic", visit.values),
             .choice("broker", "Broker", visit.values["broker"], [("", "All")] + brokers),
@@ -70,7 +70,7 @@ extension ClusterPages {
         let live = Refreshing(
             id: "reassignments", from: visit.address,
             Stack([ReassignmentProgress.panel(reassignment), moves.isEmpty ? nil : list]))
-        return try page(at: .reassignments, visit, [live, try waysToMove(visit)])
+        return try await page(at: .reassignments, visit, [live, try waysToMove(visit)])
     }
 
     private func waysToMove(_ visit: Visit) throws -> Panel {

@@ -14,7 +14,7 @@ extension ClusterPages {
         let usual = brokers.first { $0.startedAt != nil } ?? brokers.first
         guard let broker = asked == nil ? usual : brokers.first(where: { "\($0.id)" == asked }) else {
             if let asked, !brokers.isEmpty { throw TenancyRefusal.notFound("broker", name: asked) }
-            return try page(at: .clusterSettings, visit, [Callout("No broker has answered yet.", .warning)])
+            return try await page(at: .clusterSettings, visit, [Callout("No broker has answered yet.", .warning)])
         }
         let facts = Tiles([
             Fact(fact: "Broker \(broker.id)", figure: broker.address.isEmpty ? "–" : broker.address),
@@ -34,7 +34,7 @@ extension ClusterPages {
             text: "A setting that needs a restart is changed in the broker’s configuration instead.",
             link: PageLink("Open the guide", PagePath.manual(file: "guides/configuration.html")),
             [CodeBlock(try commands(visit).aimed("myelin config alter --broker all --set NAME=VALUE"))])
-        return try page(at: .clusterSettings, visit, [facts, list, change])
+        return try await page(at: .clusterSettings, visit, [facts, list, change])
     }
 
     /// - Parameter settings: Nil if the broker does not answer.
@@ -55,7 +55,7 @@ extension ClusterPages {
         }
         let filters: [FormField] = [
             .text("name", "Setting", visit.values),
-            .choice("broker", "Broker", "\(broker.id)", brokers.map { ("\($0.id)", "Broker \($0.id)") }),
+            .choice("broker", "Broker", "\(broker.id)", brokers.map { ("\($0.id)", "\($0.id)") }),
         ]
         return ListView(
             query, columns: [.text("Setting"), .text("Value"), .text("Source"), .text("Change")], rows: rows,

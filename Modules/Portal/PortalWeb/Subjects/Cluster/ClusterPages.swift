@@ -3,7 +3,6 @@
 internal import PortalAPI
 internal import PortalService
 internal import Primitives
-internal import Tenancy
 
 /// The tab Overview, and the header that all tabs share.
 struct ClusterPages: SubjectPages {
@@ -23,7 +22,7 @@ struct ClusterPages: SubjectPages {
     }
 
     /// A tab below the cluster's name, its state and the choice of another cluster.
-    func page(at place: Place, _ visit: Visit, periods: PeriodSwitch? = nil, _ parts: [(any PageContent)?]) throws
+    func page(at place: Place, _ visit: Visit, periods: PeriodSwitch? = nil, _ parts: [(any PageContent)?]) async throws
         -> PageAnswer
     {
         let name = try service.environment(visit.environment).name
@@ -34,7 +33,7 @@ struct ClusterPages: SubjectPages {
                 isCurrent: health.environment == name)
         }
         let head = PageHead(
-            heading: name, beside: try state(visit).html,
+            heading: name, beside: try await state(visit).html,
             choice: clusters.count > 1 ? Switch("Cluster", clusters) : nil,
             controls: periods?.html ?? "")
         var page = PageView(head, at: place, parts)
@@ -49,24 +48,26 @@ struct ClusterPages: SubjectPages {
             environment: visit.environment, addresses: service.environments.count > 1 ? addresses : nil)
     }
 
-    private func state(_ visit: Visit) throws -> Refreshing {
-        try visit.account.checkIsPlatformAdmin()
+    private func state(_ visit: Visit) async throws -> Refreshing {
+        let findings = try await service.clusters.recentFindings(in: visit.environment, for: visit.account)
         let name = try service.environment(visit.environment).name
         let health = service.platform.health.filter { $0.environment == name }
         return Refreshing(
             id: Self.statePart, from: ClusterPath.overview.inEnvironment(of: visit), everySeconds: 5,
-            StateTag(health[0]))
+            StateTag(health[0], findings: findings?.value))
     }
 
     @Sendable private func showOverview(_ visit: Visit) async throws -> PageAnswer {
-        guard visit.refreshedPart != Self.statePart else { return .part(try state(visit)) }
+        guard visit.refreshedPart != Self.statePart else { return .part(try await state(visit)) }
         let (clusters, name, account) = (service.clusters, visit.environment, visit.account)
         let path = ClusterPath.overview.inEnvironment(of: visit)
         let periods = PeriodSwitch([.hour, .day, .week, .month], standard: .hour, at: path, visit.query)
-        let period = HistoryPeriod(rawValue: periods.chosen.rawValue) ?? .hour
+        let asked = HistoryPeriod(rawValue: periods.chosen.rawValue) ?? .hour
+        let period = try clusters.finestPeriod(showingAllOf: asked, in: name, for: account)
         let cluster = try await clusters.describe(name, for: account)
         let background = try clusters.background(in: name, over: period, for: account)
-        let charts = HistoryCharts(try clusters.figures(in: name, over: period, for: account), background.events)
+        let charts = HistoryCharts(
+            try clusters.figures(in: name, over: period, for: account), over: period, background.events)
         let brokers = BrokerTable(cluster, traffic: background.traffic, over: periods.chosen, in: name)
         let findings = FindingList(cluster, commands: try commands(visit))
         var reassignment = ReassignmentProgress.panel(try clusters.reassignment(in: name, for: account))
@@ -78,8 +79,8 @@ struct ClusterPages: SubjectPages {
                 [findings, Stack([reassignment, ControllerList(cluster.controllers)])], as: .two),
         ])
         let live = Refreshing(
-            id: "cluster", from: path.with("period", period.rawValue), everySeconds: cluster.findings == nil ? 3 : 10,
+            id: "cluster", from: path.with("period", asked.rawValue), everySeconds: cluster.findings == nil ? 3 : 10,
             parts)
-        return try page(at: .cluster, visit, periods: periods, [live])
+        return try await page(at: .cluster, visit, periods: periods, [live])
     }
 }

@@ -52,7 +52,7 @@ struct FindingList: PageContent {
     }
 
     /// Joins the findings that differ only in their subject, as those of every broker do. The order stays.
-    private static func alike(_ findings: [FindingView]) -> [[FindingView]] {
+    static func alike(_ findings: [FindingView]) -> [[FindingView]] {
         var groups: [[FindingView]] = []
         var places: [[String]: Int] = [:]
         for finding in findings {

@@ -14,22 +14,31 @@ struct HistoryCharts {
     /// Says why the charts are shorter than their period.
     private let note: String?
 
-    init(_ figures: ClusterFigures, _ events: [ClusterEvent]) {
-        let steps = Self.shownSteps(isKnown: figures.samples.map { $0.partitionCount != nil })
-        // The legend shows the last value, which must not be an old one while the present is unknown.
-        let isKnown = figures.latest.bytesInPerSecond != nil
-        let afterLast = figures.samples[steps.upperBound - 1].time.timestamp.advanced(byMilliseconds: 1_000)
-        let gap = ClusterSample(time: Moment(max(afterLast, figures.latest.time.timestamp)))
-        samples = figures.samples[steps] + (isKnown ? [] : [gap])
-        let first = samples.first { $0.partitionCount != nil }
-        note = steps.lowerBound == 0 ? nil : first.map { "first measured \(TimeText($0.time.timestamp).ago)" }
+    init(_ figures: ClusterFigures, over period: HistoryPeriod, _ events: [ClusterEvent]) {
+        let steps = Self.shownSteps(isKnown: figures.samples.map { $0.bytesInPerSecond != nil })
+        var samples = Array(figures.samples[steps])
+        // The legend shows the last value. It has to agree with the brokers' rows, and must not be an old one.
+        if period == .hour || figures.latest.bytesInPerSecond == nil {
+            var latest = figures.latest
+            let afterLast = samples[samples.count - 1].time.timestamp.advanced(byMilliseconds: 1_000)
+            latest.time = Moment(max(afterLast, latest.time.timestamp))
+            samples.append(latest)
+        }
+        self.samples = samples
         self.events = events.suffix(Self.eventCountMax)
+        guard let first = samples.first(where: { $0.bytesInPerSecond != nil })?.time else {
+            note = "not measured yet"
+            return
+        }
+        let since =
+            period == .hour || period == .day ? "\(first.text.dropFirst(11).prefix(5)) UTC" : Words.day(first.timestamp)
+        note = steps.lowerBound == 0 ? nil : "measuring since \(since)"
     }
 
     /// Leaves out most of the time before the first figure, so that a young history fills its chart, and the step that
     /// has begun without a figure so far.
     static func shownSteps(isKnown: [Bool]) -> Range<Int> {
-        let stepCountMin = 4
+        let stepCountMin = 3
         let end = isKnown.last == false ? isKnown.count - 1 : isKnown.count
         return max(0, min(isKnown.firstIndex(of: true) ?? end, end - stepCountMin))..<end
     }

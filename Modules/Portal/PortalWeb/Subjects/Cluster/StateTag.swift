@@ -12,7 +12,9 @@ struct StateTag: PageContent {
 }
 
 extension StateTag {
-    init(_ health: ClusterHealth) {
+    /// - Parameter findings: Nil while the doctor is looking.
+    init(_ health: ClusterHealth, findings: [FindingView]?) {
+        let problems = FindingList.alike(findings?.filter { $0.cause == nil && $0.tone != .neutral } ?? [])
         func partitions(_ count: Int) -> String { Words.count(Int64(count), "partition") }
         state =
             if health.checkedAt == nil {
@@ -25,8 +27,14 @@ extension StateTag {
                 Tag("Down", .bad, icon: .warn)
             } else if health.impairedCount > 0 {
                 Tag("\(partitions(health.impairedCount)) under-replicated", .warning, icon: .warn)
+            } else if health.state != .healthy {
+                Tag("Degraded", .warning, icon: .warn)
+            } else if let worst = problems.first?.first {
+                Tag(
+                    Words.count(Int64(problems.count), worst.tone == .bad ? "problem" : "warning"), worst.tone,
+                    icon: .warn)
             } else {
-                health.state == .healthy ? Tag("Healthy", .good, icon: .check) : Tag("Degraded", .warning, icon: .warn)
+                Tag(findings == nil ? "All partitions in sync" : "Healthy", .good, icon: .check)
             }
     }
 }

@@ -24,7 +24,7 @@ extension PlatformPages {
                 overview($0.value, visit)
             }
         }
-        return try ClusterPages(self).page(at: .risks, visit, [risks, try await important])
+        return try await ClusterPages(self).page(at: .risks, visit, [risks, try await important])
     }
 
     private func overview(_ report: RiskReport, _ visit: Visit) -> Stack {

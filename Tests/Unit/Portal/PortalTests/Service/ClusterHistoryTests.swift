@@ -84,6 +84,17 @@ struct ClusterHistoryTests {
         #expect(bytesIn(history, .hour, until: 400 * 86_400).allSatisfy { $0 == nil })
     }
 
+    @Test("a long period is shown with finer steps only while those have all of it")
+    func young() {
+        var history = ClusterHistory()
+        history.add(reading(1, atSecond: 0), lasting: 5)
+        let periods = [Int64(600), 7_200, 2 * 86_400].map {
+            history.finestPeriod(showingAllOf: .month, until: time($0))
+        }
+        #expect(periods == [.hour, .day, .month])
+        #expect(history.finestPeriod(showingAllOf: .hour, until: time(7_200)) == .hour)
+    }
+
     @Test("an event lasts while it is seen")
     func events() {
         var history = ClusterHistory()

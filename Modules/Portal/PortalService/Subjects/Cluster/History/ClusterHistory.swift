@@ -74,6 +74,15 @@ package struct ClusterHistory: Sendable {
         brokers = brokers.filter { registered.contains($0.key) }
     }
 
+    /// A shorter period if that has all that was measured in `period`, so that a young history is more than a point.
+    package func finestPeriod(showingAllOf period: HistoryPeriod, until now: Timestamp) -> HistoryPeriod {
+        let shorter: HistoryPeriod = period == .day ? .hour : .day
+        let (start, shorterStart) = (now.rawValue - period.milliseconds, now.rawValue - shorter.milliseconds)
+        guard period != .hour else { return period }
+        guard !cluster[period.track].hasStep(beginningIn: start..<shorterStart) else { return period }
+        return finestPeriod(showingAllOf: shorter, until: now)
+    }
+
     /// One sample for each step of the period.
     package func samples(over period: HistoryPeriod, until now: Timestamp) -> [ClusterSample] {
         ClusterReading.samples(of: cluster[period.track].rows(lasting: period.milliseconds, until: now))

@@ -49,6 +49,8 @@ struct FigureTrack: Sendable {
         return rows
     }
 
+    func hasStep(beginningIn times: Range<Int64>) -> Bool { steps.contains { times.contains($0 * stepMilliseconds) } }
+
     /// Steps are dropped by their number and not by their age, so a clock that jumps ahead erases nothing.
     private mutating func begin(_ step: Int64) {
         let futureCount = steps.reversed().prefix { $0 >= step }.count
