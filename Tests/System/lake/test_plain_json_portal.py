@@ -78,7 +78,7 @@ def test_a_derived_topic_shows_strangers_only_the_names_in_its_query(portal: Por
     team, other = Team(portal, "shop"), Team(portal, "reports")
     topic = topic_of_orders(team)
     derived = f"tenants/{team.name}/derived-topics"
-    for columns in ("*", "card", "[card] AS cards"):
+    for columns in ("*", "card", "[card] AS cards", "card.*", "unnest(card)"):
         refusal = answered(team.account.post(derived, {"name": "all", "query": f"SELECT {columns} FROM {topic}"}), 409)
         assert "-- Fields: digits, issuer" in refusal["detail"]
     for name, columns, status in (

@@ -16,12 +16,15 @@ struct UnspelledNames: Sendable {
     /// The `words` that are keys within an object.
     private let nestedWords: Set<String>
 
-    init(in definition: DerivedDefinition, reading sources: some Sequence<IcebergSchema>) {
+    init(in definition: DerivedDefinition, reading sources: some Collection<IcebergSchema>) {
         let inferred = Self.words(in: sources.flatMap(OwnColumn.inferredNames))
         words = inferred.intersection(Self.words(inColumnsOf: definition))
             .subtracting(Self.words(in: [definition.query]))
         let types = definition.columns.map(\.type).filter { $0.contains("STRUCT(") }
-        nestedWords = words.intersection(Self.words(in: types))
+        // `card.*` and `unnest(card)` turn the keys of an object into columns.
+        let topLevel = Self.words(in: sources.flatMap(\.fields).map(\.name))
+        let unnested = Self.words(in: definition.columns.map(\.name)).subtracting(topLevel)
+        nestedWords = words.intersection(Self.words(in: types).union(unnested))
     }
 
     var isEmpty: Bool { words.isEmpty }
