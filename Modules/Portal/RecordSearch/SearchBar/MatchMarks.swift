@@ -5,6 +5,9 @@ internal import Text
 
 /// Tells a page which parts of a record a search has matched. It sees only what the page shows.
 package struct MatchMarks: Sendable {
+    /// A longer text gets no marks, because a page looks for them without a budget.
+    private static let byteCountMax = 20_000
+
     private let comparisons: [FieldComparison]
     private let text: [Unicode.Scalar]
     package let marksKey: Bool
@@ -29,7 +32,7 @@ package struct MatchMarks: Sendable {
 
     /// A text in parts, of which every second one is the searched text, in any letter case.
     package func parts(of whole: String) -> [String] {
-        guard !text.isEmpty else { return [whole] }
+        guard !text.isEmpty, whole.utf8.count <= Self.byteCountMax else { return [whole] }
         let scalars = Array(whole.unicodeScalars)
         let folded = scalars.map(Self.lowercased)
         var ends = [0]

@@ -51,5 +51,6 @@ struct MatchMarksTests {
         let marks = MatchMarks(SearchTerms([.contains: "köln"]))
         #expect(marks.parts(of: "KÖLN to Köln") == ["", "KÖLN", " to ", "Köln", ""])
         #expect(marks.parts(of: "Bonn") == ["Bonn"])
+        #expect(marks.parts(of: String(repeating: "Köln", count: 5_000)).count == 1)
     }
 }

@@ -22,7 +22,8 @@ struct Lettering {
     /// Keeps the start, where a caption has its figure. It rather drops a whole part, such as ` · personal`.
     func cut(_ text: String, to room: Double) -> String {
         guard width(of: text) > room else { return text }
-        if let dot = text.lastIndex(of: "·") { return cut(String(text[..<dot].dropLast()), to: room) }
+        // No room has 200 letters, and a caption may quote a connector's settings.
+        if let dot = text.prefix(200).lastIndex(of: "·") { return cut(String(text[..<dot].dropLast()), to: room) }
         return String(prefix(of: text, within: room - size)) + "…"
     }
 
