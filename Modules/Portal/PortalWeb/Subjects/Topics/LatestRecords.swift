@@ -12,7 +12,7 @@ struct LatestRecords: PageContent {
 
     var table: TableView?
     /// Why there are no records to see.
-    var noRecords = "You see them once an application of yours may read the topic."
+    let noRecords: String
     var recordsHref: PagePath?
 
     /// Nil without records. Unless all values are objects, each is shown whole.

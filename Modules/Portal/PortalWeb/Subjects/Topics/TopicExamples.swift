@@ -23,9 +23,9 @@ extension AboutCard {
 extension LatestRecords {
     static let examples = [
         LatestRecords(
-            table: TableView(["Time", "amount"], rows: [[.init("just now"), .init("12")]]),
+            table: TableView(["Time", "amount"], rows: [[.init("just now"), .init("12")]]), noRecords: "",
             recordsHref: TopicTab.records.path(of: "payments.orders")),
-        LatestRecords(),
+        LatestRecords(noRecords: "There are none yet."),
     ]
 }
 

@@ -79,10 +79,11 @@ extension TopicPages {
             topicHref: TopicPath.page(topic).with("environment", visit.environment))
     }
 
-    private func latestRecords(of view: TopicView, for account: Account) async -> LatestRecords {
+    /// Nil if the viewer may not read the records.
+    private func latestRecords(of view: TopicView, for account: Account) async -> LatestRecords? {
         let topic = view.topic
         if view.storage != nil { return LatestRecords(noRecords: "Only its Kafka Connect workers can read them.") }
-        guard view.showsRecords else { return LatestRecords() }
+        guard view.showsRecords else { return nil }
         // The leader of an impaired partition may keep the page waiting.
         let isImpaired = (try? service.environment(topic.environment).health.impairment(of: topic.name)) != nil
         let records =
@@ -172,8 +173,8 @@ extension Fact {
 
     fileprivate init(readersOf activity: TopicActivity?) {
         self =
-            activity.map { Fact(fact: "Applications", figure: "\($0.readerCount)", meaning: "have read it in 7 days") }
-            ?? Fact(unknown: "Applications")
+            activity.map { Fact(fact: "Consumers", figure: "\($0.readerCount)", meaning: "in the last 7 days") }
+            ?? Fact(unknown: "Consumers")
     }
 }
 

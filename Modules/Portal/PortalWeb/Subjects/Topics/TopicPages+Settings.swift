@@ -270,12 +270,11 @@ extension LiveTopic {
     /// The settings that the topic overrides come first.
     fileprivate var settingsPanel: Panel {
         let names = ownSettings + settings.keys.filter { !ownSettings.contains($0) }.sorted()
-        let rows: [[TableView.Cell]] = names.compactMap { name in
-            let tags = ownSettings.contains(name) ? [Tag("set on this topic", .good)] : []
-            return settings[name].map { [.init(name, isCode: true, tags: tags), .init($0, isCode: true)] }
+        let pairs: [(String, TableView.Cell)] = names.compactMap { name in
+            let tags = ownSettings.contains(name) ? [Tag("override", .good)] : []
+            return settings[name].map { (name, .init($0, isCode: true, tags: tags)) }
         }
-        var panel = Panel(
-            title: "Kafka settings", table: TableView(columns: [.text("Setting"), .text("Value")], rows: rows))
+        var panel = Panel("Kafka settings", [Properties(pairs)])
         panel.note = "\(Words.count(Int64(partitionCount), "partition")), replication factor \(replicationFactor)"
         return panel
     }
