@@ -338,6 +338,9 @@ def test_find_a_record_by_key_or_time(shop, browse):
     for key in ("j", "ArrowDown", "k", "Enter"):
         browser.press(key)
     assert "trace t257" in browser.wait_for("#record", '"id": 257')
+    browser.run("navigator.clipboard.writeText = text => { window.copied = text }; null")
+    browser.click("=Copy JSON", loads=False)
+    assert json.loads(browser.run("copied")) == {"id": 257, "customer": {"city": "Rome"}}
     browser.press("j")
     browser.wait_for("#record", '"id": 7,')
     browser.click("#record [data-step='-1']", loads=False)
@@ -369,7 +372,7 @@ def test_the_histogram_counts_what_was_read_or_the_offsets_and_marks_the_rest(po
         return pages.text(f"/topics/{shop.topic}/records{query}")
 
     def bars(text: str) -> list[str]:
-        return re.findall(r'aria-label="[\d:]+ UTC, (\d+|unknown)', text)
+        return re.findall(r'aria-label="[\d:]+ UTC, (\d+|no data)', text)
 
     def link(text: str, pattern: str) -> str:
         return html.unescape(re.search(pattern.replace("QUERY", r'/topics/[^"?]+(\?[^"]+)'), text)[1])
@@ -380,8 +383,8 @@ def test_the_histogram_counts_what_was_read_or_the_offsets_and_marks_the_rest(po
     assert ">15 records<" in narrowed and bars(narrowed) == 15 * ["1"] and "12:01:00 to 12:01:14.999" in narrowed
 
     first = page("?field=id>=100")
-    assert "50 matches so far" in first and "Not searched yet" in first and bars(first)[0] == "unknown"
-    assert sum(int(bar) for bar in bars(first) if bar != "unknown") == 50
+    assert "50 matches so far" in first and "Not searched yet" in first and bars(first)[0] == "no data"
+    assert sum(int(bar) for bar in bars(first) if bar != "no data") == 50
     assert "100 matches so far" in page(link(first, 'rel="next" href="QUERY"'))
     counted = page(link(first, 'id="count" href="QUERY"'))
     assert ">400 matches<" in counted and "Not searched yet" not in counted and sum(map(int, bars(counted))) == 400
