@@ -30,9 +30,13 @@ from harness.waiting import PATIENCE, until
 from manual.demo_tour import API, Guest, archive_usage, queries, registered
 
 # The pages that can only refuse in the demo, with the reason.
-CLOSED = {
-    "/topics/{topic}/promotion": "The demo has one environment.", "/costs/value": "It leads to Adoption.",
-    "/products/{product}/table": "It leads to the table of the product's only topic."}
+CLOSED = {"/topics/{topic}/promotion": "The demo has one environment."}
+# The addresses that lead on to another page. The demo's product has one topic.
+REDIRECTS = {
+    "/admin": "/cluster", "/costs/value": "/adoption", "/products/{product}/table": "/topics/tills.sales/table",
+    "/products/{product}/records": "/topics/tills.sales/records", "/products/{product}/schemas": "/topics/tills.sales/schemas/value",
+    "/products/{product}/consumers": "/topics/tills.sales/groups", "/products/{product}/lineage": "/topics/tills.sales/lineage",
+    "/products/{product}/partitions": "/topics/tills.sales/partitions"}
 # The demo and its tour need more of the day than other files.
 FILE_TIME = timedelta(minutes=12)
 
@@ -370,7 +374,8 @@ def test_every_page_and_route_opens_in_every_role(addresses: dict[str, str], gue
     assert len(statuses) > 150
     assert not {pattern: found for pattern, found in statuses.items() if max(found.values()) >= 500}
     unreached = {pattern: set(found.values()) for pattern, found in statuses.items() if 200 not in found.values()}
-    assert unreached.keys() == CLOSED.keys(), str(unreached)
+    assert unreached.keys() == CLOSED.keys() | REDIRECTS.keys(), str(unreached)
+    assert {each: guests["platform administrator"].open(addresses[each]).headers["location"] for each in REDIRECTS} == REDIRECTS
 
 
 @pytest.mark.long

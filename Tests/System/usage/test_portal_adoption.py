@@ -237,7 +237,7 @@ def test_outsiders_see_no_costs_no_readers_of_topics_and_no_drafts(company, brow
     browser.sign_in(legal.account)
     for path in ("adoption", f"use-cases/{company.cards}"):
         browser.visit(path)
-        assert "cost a year" not in browser.text().lower() and draft not in browser.text()
+        assert "annual cost" not in browser.text().lower() and draft not in browser.text()
     browser.visit("adoption/checks/product-reads")
     assert "Not listed: 3 facts" in browser.text()
     company.shows({})

@@ -32,7 +32,7 @@ struct ValueFacts {
         guard !priced.isEmpty else { return nil }
         let youngCount = Int64(priced.count(where: \.period.isTooEarly))
         return Fact(
-            priced.count == portfolio.running.count ? "Cost a year" : "Your teams’ cost a year",
+            priced.count == portfolio.running.count ? "Annual cost" : "Your teams’ annual cost",
             priced.costPerYear.map(portfolio.currency.roundWords), during: priced.period,
             remark: youngCount > 0 ? "too early for \(Words.count(youngCount, "use case"))" : nil,
             href: UseCasePath.list)
