@@ -53,7 +53,7 @@ def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_brows
         assert done.returncode == 0, done.stderr
         ann.wait_for("#arrival", 'Your record has arrived: {"store"')
     ann.click("=Go to shop.orders")
-    assert ann.text(".glimpse").count("Rome") == 3
+    assert ann.text(".latest-records").count("Rome") == 3
     ann.click("=Home")
     assert "Nothing waits for you" in ann.text()
 
