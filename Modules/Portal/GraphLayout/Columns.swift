@@ -180,7 +180,7 @@ struct Columns {
         let room = max(0, room(of: slot, isDownward: drop > 0) - (drop > 0 ? port : -port))
         guard gap > 0 else { return 0 }
         guard room < abs(drop) else { return .infinity }
-        // At parameter t, a bend has fallen by less than 3t² of its drop, and has covered at least this share of its way.
+        // At parameter t, a bend has fallen by less than 3t² of its drop, and has come at least this share of its way.
         let t = (room / (3 * abs(drop))).squareRoot()
         let share = 1.5 * t * (1 - t) + t * t * t
         return gap * share / (1 - share)
