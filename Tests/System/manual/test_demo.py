@@ -215,7 +215,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Records")
         browser.fill("#filter", "cents > 2500")
         browser.press("Enter", loads=True)
-        shows("5-records", "loyaltyCard", "••• masked", "kettle")
+        shows("5-records", "loyaltyCard", "••••••••", "kettle")
         assert "milk" not in browser.text()
         assert not re.search(r"card-\d", browser.run("document.body.textContent"))
         browser.click("=Overview")
@@ -271,7 +271,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Products")
         browser.click("=fulfilment.customers")
         browser.click("=Records")
-        shows("11-changes", "update", "••• masked")
+        shows("11-changes", "update", "••••••••")
         assert not re.search(r"customer\d+@", browser.run("document.body.textContent"))
         until(lambda: len(sara.post("sql", {"query": customers}).json().get("rows", [])) == 30, "the current state has each customer")
         assert answered(sara.post("sql", {"query": customers}))["columns"] == ["id", "store", "orders"]
