@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from Driver import clients, orders, pairs, power_cut, production
-from Driver.programs import Server, Target, anonymous_bytes
+from Driver import clients, orders, pairs, power_cut, production, tools
+from Driver.programs import Server, anonymous_bytes
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 
@@ -244,14 +244,21 @@ def validation_cases():
 
 # MARK: Real clients
 
-def client_throughput(name: str, produce: Callable[[Target], dict[str, float]], brokers: int) -> Case:
+def tool_case(row: tools.Row) -> Case:
+    def measure(make_server: MakeServer) -> dict[str, float]:
+        # Preparing memory can stall the disk, and single records need none.
+        with make_server(partitions=row.partitions, prepares="rate" in row.units) as target:
+            return row.measure(target)
+
+    return Case(f"tools/{row.name}", row.units, measure, rivals=("kafka",), needs_kafka=True)
+
+
+def client_throughput(brokers: int) -> Case:
     def measure(make_server: MakeServer) -> dict[str, float]:
         with make_server(partitions=clients.PARTITIONS) as target:
-            return cost(produce(target))
+            return cost(clients.librdkafka_producer(target))
 
-    return Case(
-        f"clients/{name}/rf{brokers}", COST_UNITS, measure, rivals=("kafka",), brokers=brokers,
-        needs_kafka=produce is clients.java_producer)
+    return Case(f"clients/librdkafka/rf{brokers}", COST_UNITS, measure, rivals=("kafka",), brokers=brokers)
 
 
 def client_tail(brokers: int) -> Case:
@@ -268,11 +275,7 @@ def client_tail(brokers: int) -> Case:
 
 def client_cases() -> list[Case]:
     """Those with one broker come first: Kafka starts anew when the number of brokers changes."""
-    return [
-        client_throughput("java", clients.java_producer, 1),
-        client_throughput("librdkafka", clients.librdkafka_producer, 1), client_tail(1),
-        client_throughput("librdkafka", clients.librdkafka_producer, 3), client_tail(3),
-    ]
+    return [*map(tool_case, tools.ROWS), client_throughput(1), client_tail(1), client_throughput(3), client_tail(3)]
 
 
 # MARK: Production

@@ -10,7 +10,7 @@ from Driver.report import Figure, number
 
 # What the manual shows unless the command names other benchmarks.
 NAMES = [
-    "pairs/*/burst/write-tls", "pairs/defaults/sustained/write-tls", "pairs/defaults/burst/java-plaintext",
+    "tools", "pairs/*/burst/write-tls", "pairs/defaults/sustained/write-tls", "pairs/defaults/burst/java-plaintext",
     "pairs/memory/burst/java-plaintext", "pairs/defaults/burst/small-batches", "pairs/memory/burst/follow-tls"]
 
 
