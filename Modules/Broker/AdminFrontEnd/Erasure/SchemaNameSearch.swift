@@ -46,7 +46,10 @@ struct SchemaNameSearch: Sendable {
     }
 
     private func namesSubject(_ field: FieldTree) -> Bool {
-        hashes.contains(SubjectHash.hash(of: SharedBytes(field.name), under: key))
+        // A derived topic appends `__2` to the second of two keys that differ only in letter case.
+        let stem = field.name.prefix(upTo: field.name.ranges(of: "__").last?.lowerBound ?? field.name.endIndex)
+        let names = [field.name, String(stem)]
+        return names.contains { hashes.contains(SubjectHash.hash(of: SharedBytes($0), under: key)) }
             || field.children.contains(where: namesSubject)
     }
 }

@@ -58,7 +58,7 @@ struct ShardErasure: ErasureHost {
     func topicsWithSchemasThatNameSubjects(of order: ErasureOrder) async throws -> [String]? {
         let (image, slot) = try await ask { $1(($0.image, $0.node.registry)) }
         guard let subjects = order.subjects, let port = slot.port else { return [] }
-        guard let registry = (try? await port.latestImage()) ?? port.image else { return nil }
+        guard let registry = try? await port.latestImage() else { return nil }
         let search = SchemaNameSearch(for: subjects, in: registry)
         return try? await search.matches(among: order.scopes.map { SchemaScope($0.name, in: image) })
     }
