@@ -128,16 +128,16 @@ struct HomeFigures: SubjectPages {
             for (time, lag) in history.samples { sums[time, default: 0] += Double(lag) }
         }
         let worst = known.map(\.lagMilliseconds).max()
+        let all = Words.count(Int64(groups.count), "consumer group")
+        let gap = known.count < groups.count ? "in \(known.count) of \(all)" : nil
         return [
             Fact(
                 fact: "Lag", figure: known.isEmpty ? "–" : Words.grouped(known.clampedSum(\.lag)),
-                isWarning: isTroubled,
-                detailsHref: path, unit: "records",
+                meaning: gap ?? "", isWarning: isTroubled, detailsHref: path, unit: "records",
                 drawing: trend(sums.sorted { $0.key < $1.key }.map(\.value))),
             Fact(
                 fact: "Worst lag", figure: worst.map { Words.briefDuration(milliseconds: $0) } ?? "–",
-                meaning: "of \(Words.count(Int64(groups.count), "consumer group"))", isWarning: isTroubled,
-                detailsHref: path),
+                meaning: gap ?? "of \(all)", isWarning: isTroubled, detailsHref: path),
         ]
     }
 

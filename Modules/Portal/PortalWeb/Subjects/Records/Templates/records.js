@@ -22,7 +22,8 @@ if (recordList) {
     url.searchParams.set("only", part)
     requests[part]?.abort()
     const mine = requests[part] = new AbortController()
-    const page = await read(url, { signal: mine.signal }).catch(() => null)
+    const signal = AbortSignal.any([mine.signal, AbortSignal.timeout(1000 * answerSecondsMax)])
+    const page = await read(url, { signal }).catch(() => null)
     return mine.signal.aborted ? undefined : page
   }
 
@@ -206,10 +207,10 @@ if (recordList) {
   })
   fillPage()
 
-  const takeNewer = address => setTimeout(async () => {
+  const takeNewer = (address, seconds = 1) => setTimeout(async () => {
     const fresh = document.hidden ? null : await load(address, true)
     for (const row of [...rows.rows].slice(liveRowCountMax)) if (!row.matches("[aria-current], :focus-within")) row.remove()
-    takeNewer(fresh?.dataset.newer ?? address)
-  }, 1000)
+    takeNewer(fresh?.dataset.newer ?? address, fresh || document.hidden ? 1 : Math.min(2 * seconds, backOffSecondsMax))
+  }, 1000 * seconds)
   if (recordList.dataset.newer) takeNewer(recordList.dataset.newer)
 }

@@ -90,7 +90,7 @@ class Catalog {
     if (!this.#answers.has(address.href)) {
       if (this.#answers.size >= 100) this.#answers.clear()
       const forget = () => void this.#answers.delete(address.href)
-      this.#answers.set(address.href, read(address, { headers: { "Refresh-Part": id } }).then(page => page?.getElementById(id), forget))
+      this.#answers.set(address.href, read(address, { headers: { "Refresh-Part": id } }).then(page => page ? page.getElementById(id) : forget(), forget))
     }
     return this.#answers.get(address.href)
   }
