@@ -50,6 +50,8 @@ def live_through(node: Standalone, company: Company) -> None:
             partitions = node.partitions()
             if days_ago < DAYS_AGO[0]:
                 await_adoption(node, moment)
+        # The seconds of this start would be a lone point on the Cluster page.
+        (node.data / "portal" / "history-production.bin").unlink(missing_ok=True)
         now = int(time.time())
         start = int(moment.timestamp() + time.monotonic() - began) + 1
         end = int((morning - timedelta(days=following)).timestamp()) - 1 if following else now
