@@ -121,7 +121,7 @@ package struct MapService: SubjectService {
                 lags[group.name, default: [:]][topic.name] = CompanyGraph.Lag(
                     group: group.name, team: holdsName[group.claimant] == true ? group.claimant : "",
                     milliseconds: topic.lagMilliseconds, recordCount: topic.lag,
-                    trouble: cause.needsAttention ? cause.label : nil)
+                    trouble: cause.needsAttention && !group.isOfDerivedTopic ? cause.label : nil)
             }
         }
         return lags
@@ -142,4 +142,9 @@ package struct MapService: SubjectService {
         }
         return failures
     }
+}
+
+extension GroupStatus {
+    /// Such a group never has members, so it would seem to have stopped. Its derived topic has a health of its own.
+    package var isOfDerivedTopic: Bool { members.isEmpty && name.hasSuffix(DerivedTopic.groupSuffix) }
 }

@@ -121,7 +121,7 @@ struct HomeFigures: SubjectPages {
         guard !groups.isEmpty else { return [] }
         let known = groups.filter { !$0.isStale && $0.cause != .unknown }
         let path = GroupPath.list.inEnvironment(of: visit)
-        let isTroubled = known.contains(where: \.cause.needsAttention)
+        let isTroubled = known.contains { $0.cause.needsAttention && !$0.isOfDerivedTopic }
         var sums: [Timestamp: Double] = [:]
         for topic in groups.flatMap(\.topics) {
             let history = period == .hour ? topic.hour : period == .day ? topic.day : topic.hours
