@@ -163,6 +163,8 @@ if (recordList) {
     const page = await readPart(address, "rows"), fresh = page?.getElementById("records")
     if (page === undefined) return null
     recordList.classList.toggle("stale", !fresh)
+    // The portal has redirected the request to the sign-in page.
+    if (page && !fresh) showStaleness("Your session has ended, so this page is no longer updated.", "Sign in")
     if (!fresh) return null
     addRows(fresh.querySelector("table"), isNewer)
     addColumnOptions(fresh)
