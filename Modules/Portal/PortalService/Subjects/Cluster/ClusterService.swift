@@ -44,7 +44,7 @@ package struct ClusterService: SubjectService {
         return brokers(of: environment.health, in: environment)
     }
 
-    /// The findings of the last minute, without any wait. If they are missing or getting old, the doctor starts.
+    /// The findings of the last minutes, without any wait. If they are missing or getting old, the doctor starts.
     package func recentFindings(in name: String?, for account: Account) async throws -> Surveyed<[FindingView]>? {
         let environment = try environment(name, for: account)
         let examination = try await environment.surveys.findings.remembered(by: clock) {

@@ -51,8 +51,8 @@ actor GroupMemory {
 
     func findWorstLag(at now: Timestamp) {
         let active = groups.values.lazy.filter { !$0.members.isEmpty }
-        worstLag =
-            active.contains { $0.isStale } ? nil : Surveyed(value: active.map(\.lagMilliseconds).max() ?? 0, at: now)
+        let isUnknown = active.contains { $0.isStale || $0.cause == .unknown }
+        worstLag = isUnknown ? nil : Surveyed(value: active.map(\.lagMilliseconds).max() ?? 0, at: now)
     }
 
     func noteSilence(of names: [String]) { for name in names { groups[name]?.isStale = true } }

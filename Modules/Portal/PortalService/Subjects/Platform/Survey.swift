@@ -85,13 +85,13 @@ package actor Survey<Value: Sendable> {
         return try last.map { Surveyed(value: try $0.value.get(), at: $0.at) }
     }
 
-    /// The recent result without any wait. The work begins again only after half of that result's time.
+    /// The last result without any wait. It outlasts the slowest refresh of a page, which starts the next work.
     package func remembered(by clock: PortalClock, _ work: @escaping @Sendable () async throws -> Value) throws
         -> Surveyed<Value>?
     {
         let age = last.map { clock.now.rawValue - $0.at.rawValue } ?? .max
         if running == nil, age >= Self.recentMilliseconds / 2 { running = Task { await run(work, by: clock) } }
-        guard let last, age < Self.recentMilliseconds else { return nil }
+        guard let last, age < 3 * Self.recentMilliseconds else { return nil }
         return Surveyed(value: try last.value.get(), at: last.at)
     }
 

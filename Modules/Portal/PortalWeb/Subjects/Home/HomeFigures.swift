@@ -36,6 +36,7 @@ struct HomeFigures: SubjectPages {
         }
         var lag = fact("Worst lag", \.worstLagMilliseconds) { Words.briefDuration(milliseconds: Int64(min($0, 1e18))) }
         lag.detailsHref = GroupPath.list.inEnvironment(of: visit)
+        lag.unit = figures.latest.worstLagMilliseconds.map { _ in "running groups" }
         lag.isWarning = figures.latest.worstLagMilliseconds ?? 0 >= 60_000
         var partitions = fact("Partitions in sync", \.inSyncPartitionCount) { Words.grouped(Int64($0)) }
         if let inSync = figures.latest.inSyncPartitionCount, let all = figures.latest.partitionCount {
