@@ -67,7 +67,7 @@ extension AuditRecordView {
     fileprivate func row(_ visit: Visit) -> [TableView.Cell] {
         // The link names the account, so that it leaves out other accounts that had the address.
         let own = PlatformPath.auditLog.inEnvironment(of: visit).with("user", accountID ?? user)
-        let account = accountCreatedAt.map { "account made \($0.text.dropLast().replacing("T", with: " "))" }
+        let account = accountCreatedAt.map { "account created \($0.text.dropLast().replacing("T", with: " "))" }
         let origin = [account, host.isEmpty ? nil : "from \(host)"].compactMap(\.self).joined(separator: ", ")
         let repeats = count > 1 ? [Tag("\(count) times")] : []
         return [
