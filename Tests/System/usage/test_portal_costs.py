@@ -80,7 +80,7 @@ def test_a_team_sees_its_costs_and_sets_a_budget(company, browser):
     browser.fill("#amount", "1,50 usd")
     browser.fill("#rate", "2.5")
     browser.click("=Save")
-    assert "exceeded by" in browser.text(".facts") and "throttled to 2.5 MB/s" in browser.text(".warning")
+    assert "exceeded by" in browser.text(".facts") and "throttled to 2.5 MB/s" in browser.text(".callout[data-tone=warning]")
 
     # The form takes what it shows.
     browser.click("=Edit budget")
