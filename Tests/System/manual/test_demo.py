@@ -334,7 +334,11 @@ def addresses(demo: Demo) -> dict[str, str]:
         demo.administrator.post("accounts/lena@fernhill.example/password-link"),
         ann.post("tenants/tills/members/tom@fernhill.example/invitation")]
     special = {link.path: f"{link.path}?{link.query}" for link in (urlsplit(answered(each, 201)["url"]) for each in links)}
+    # A schema is inferred only from JSON, which the demo has in its dead letters.
+    inferred = "topics/tills.sales-rejected/inferred-schema"
+    until(lambda: ann.get(inferred).ok)
     special |= {
+        f"{API}/topics/{{topic}}/inferred-schema": f"{API}/{inferred}",
         "/completeness": pipeline, f"{API}/completeness": API + pipeline,
         "/applications/{application}/program": "/applications/tills.connect/program",
         f"{API}/deleted-tenants/{{name}}": f"{API}/deleted-tenants/gone"}
