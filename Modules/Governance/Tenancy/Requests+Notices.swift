@@ -37,7 +37,7 @@ extension Requests<Draft> {
 
     /// What a request is for. A read is called full only if there is something to mask.
     private func wish(of request: ApprovalRequest) throws -> String {
-        guard let access = request.access, access.operation == .read, access.person == nil else { return request.wish }
+        guard let access = request.access, access.operation == .read else { return request.wish }
         if access.isMasked { return "\(request.wish) (masked)" }
         let hasMasks = try rows.grants.topics(of: access).contains { !$0.maskedFields.isEmpty }
         return hasMasks ? "\(request.wish) (in full)" : request.wish

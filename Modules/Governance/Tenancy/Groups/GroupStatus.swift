@@ -30,6 +30,8 @@ package struct GroupStatus: Sendable {
     /// A group counts as moving for this long after a commit. It is well below `stallMilliseconds`, so that two portals
     /// never find a group stalled and moving at the same time.
     static let movingMilliseconds: Int64 = 120_000
+    /// A stopped group counts as abandoned after this long, so that a nightly job does not.
+    private static let abandonedMilliseconds: Int64 = 86_400_000
 
     package let environment, name: String
     /// The tenant that the name points to, whether it exists or not; empty if it points to none.
@@ -49,6 +51,8 @@ package struct GroupStatus: Sendable {
     package var isStale = false
     /// When the group last advanced without having members, as consumers do that assign partitions to themselves.
     private(set) var advancedAloneAt: Timestamp?
+    /// When the portal last saw the group advance or have members.
+    private var activeAt: Timestamp?
 
     /// A first reading.
     package init(
@@ -67,6 +71,7 @@ package struct GroupStatus: Sendable {
             guard let topic = known[topics[index].name] else { continue }
             if topics[index].follow(topic, from: earlier.seenAt, to: seenAt) { hasAdvanced = true }
         }
+        activeAt = hasAdvanced || !earlier.members.isEmpty ? seenAt : earlier.activeAt
         guard members.isEmpty, earlier.members.isEmpty else { return }
         advancedAloneAt = hasAdvanced ? seenAt : earlier.advancedAloneAt
     }
@@ -94,6 +99,13 @@ package struct GroupStatus: Sendable {
     }
     /// The age of the oldest unread record; 0 if there is none.
     package var lagMilliseconds: Int64 { topics.map(\.lagMilliseconds).max() ?? 0 }
+
+    /// Whether the group has shown no sign of life for a day, while records have waited. Home leaves out its lag, which
+    /// would hide that of all other groups.
+    package var isAbandoned: Bool {
+        guard members.isEmpty, lagMilliseconds >= Self.abandonedMilliseconds else { return false }
+        return activeAt.map { seenAt.rawValue - $0.rawValue >= Self.abandonedMilliseconds } ?? true
+    }
 
     /// Whether records wait in a partition in which the group has committed nothing for five minutes.
     package var isStalled: Bool { partitions.contains { $0.waitMilliseconds(at: seenAt) >= Self.stallMilliseconds } }

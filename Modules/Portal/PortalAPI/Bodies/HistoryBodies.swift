@@ -43,7 +43,7 @@ package struct ClusterSample: APIBody {
     package var storedBytes: Double?
     /// That of the fullest broker.
     package var diskUsedPercent: Double?
-    /// The longest lag of a consumer group with members.
+    /// The longest lag of a consumer group that is not abandoned.
     package var worstLagMilliseconds: Double?
 
     package init(time: Moment) { self.time = time }

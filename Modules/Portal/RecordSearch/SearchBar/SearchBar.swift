@@ -62,6 +62,7 @@ package struct SearchBar {
     private func item(_ scanner: inout SearchScanner) throws(Refusal) -> Item {
         if Self.joints[scanner.nextWord.lowercased()] != nil { return .joint(scanner.takeWord()) }
         if let period = period(&scanner) { return .filters(period) }
+        if let comparison = try negation(&scanner) { return .comparison(comparison) }
         var ahead = scanner
         if let name = ahead.takeName(), let item = try condition(on: name, &ahead) {
             scanner = ahead
@@ -72,7 +73,21 @@ package struct SearchBar {
         }
         let value = try scanner.takeValue()
         guard !value.text.allSatisfy(\.isWhitespace) else { throw Refusal("The quotation marks have no text in them.") }
+        try ForeignSyntax.check(value)
         return .text(value.text)
+    }
+
+    /// Reads `NOT store:Rome` or `-store:Rome`. Nil for the words of a sentence, such as `not found`.
+    private func negation(_ scanner: inout SearchScanner) throws(Refusal) -> String? {
+        var ahead = scanner
+        guard let word = ahead.takeNegation() else { return nil }
+        guard let name = ahead.takeName(), let item = try condition(on: name, &ahead) else {
+            if word == "NOT" || word == "-" { throw ForeignSyntax.negation }
+            return nil
+        }
+        guard case .comparison(let comparison) = item else { throw ForeignSyntax.negation }
+        scanner = ahead
+        return try ForeignSyntax.opposite(of: comparison)
     }
 
     /// Nil if the name is only a word of a text.
@@ -90,7 +105,12 @@ package struct SearchBar {
             guard name.isQuoted || name.isIdentifier && (!isText || startsTime(scanner)) else { return nil }
             sign = "="
         }
-        guard let sign else { return scanner.takeNullTest().map { .comparison("\(name.typed) \($0)") } }
+        guard let sign else {
+            if let test = scanner.takeNullTest() { return .comparison("\(name.typed) \(test)") }
+            guard let range = try ForeignSyntax.comparison(on: name, &scanner, isTime: isTime) else { return nil }
+            guard let keyword, [.key, .partition, .offset].contains(keyword) else { return .comparison(range) }
+            throw Refusal("'\(name.text)' takes no range. Write \(keyword):VALUE.")
+        }
         guard name.isQuoted || !name.text.hasPrefix("(") else {
             throw Refusal("A search has no parentheses. 'and' binds more tightly than 'or'.")
         }
@@ -103,7 +123,9 @@ package struct SearchBar {
             return try filter(keyword, typedAs: name.text, &scanner)
         }
         if let time = scanner.takeWords(where: isTime) { return .comparison("\(name.typed) \(sign) \(time)") }
-        var value = try scanner.takeValue(after: "\(name.typed) \(sign)").typed
+        let operand = try scanner.takeValue(after: "\(name.typed) \(sign)")
+        try ForeignSyntax.check(operand)
+        var value = operand.typed
         if name.isQuoted, hasColon {
             // A line that was copied from JSON ends in a comma.
             if value.hasSuffix(",") { value.removeLast() }
@@ -119,7 +141,9 @@ package struct SearchBar {
             return .filters([name: dated(time)])
         }
         if name == .header, let header = try Self.header(&scanner) { return .filters([.header: header]) }
-        let value = try scanner.takeValue(after: "\(keyword):").text
+        let operand = try scanner.takeValue(after: "\(keyword):")
+        try ForeignSyntax.check(operand)
+        let value = operand.text
         guard name == .key || !value.allSatisfy(\.isWhitespace) else { throw Refusal("'\(keyword):' has no value.") }
         return name == .field ? .comparison(value) : .filters([name: name == .key ? SearchTerms.exact(value) : value])
     }
@@ -132,6 +156,7 @@ package struct SearchBar {
             throw Refusal("A header cannot be compared with '\(sign)'. Write header:NAME or header:NAME=VALUE.")
         }
         let value = try ahead.takeValue(after: "header:\(name.typed)=")
+        try ForeignSyntax.check(value)
         scanner = ahead
         return "\(name.text)=\(SearchTerms.exact(value.text))"
     }
@@ -206,6 +231,7 @@ package struct SearchBar {
                 phrase.append(word)
                 continue
             case (.joint(let word), .text) where !phrase.isEmpty:
+                guard word != word.uppercased() else { throw ForeignSyntax.joinedWords }
                 phrase.append(word)
                 continue
             case (.joint(let word), _) where joints[word.lowercased()] == "or":

@@ -30,6 +30,15 @@ struct SearchScanner {
 
     mutating func takeWord() -> String { take(rest.prefix { !$0.isWhitespace }) }
 
+    mutating func takeRest() -> String { take(rest) }
+
+    /// Takes `not`, or a `-` or `!` that stands right before a name.
+    mutating func takeNegation() -> String? {
+        if nextWord.lowercased() == "not" { return takeWord() }
+        guard rest.first == "-" || rest.first == "!", let next = rest.dropFirst().first else { return nil }
+        return next.isLetter || next == "_" || QuotedText.opens(next) ? take(rest.prefix(1)) : nil
+    }
+
     /// Takes the longest run of words that `accepts` takes, with one space between them.
     mutating func takeWords(where accepts: (String) -> Bool) -> String? {
         var ahead = self

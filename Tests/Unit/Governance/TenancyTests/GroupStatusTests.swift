@@ -64,6 +64,21 @@ import Testing
         #expect(Self.reading(at: 0, [(4, 5)]).cause == .behind)
     }
 
+    @Test("a stopped group is abandoned once it has shown no sign of life for a day")
+    func abandoned() {
+        func stopped(at seconds: Int64, after earlier: GroupStatus) -> GroupStatus {
+            var status = Self.reading(at: seconds, [(4, 5)], members: 0, age: 100_000)
+            status.follow(earlier)
+            return status
+        }
+        #expect(!Self.reading(at: 0, [(4, 5)], members: 0, age: 245).isAbandoned)
+        #expect(Self.reading(at: 0, [(4, 5)], members: 0, age: 100_000).isAbandoned)
+        let running = Self.reading(at: 0, [(4, 5)], age: 100_000)
+        let recent = stopped(at: 10, after: running)
+        #expect(!running.isAbandoned && !recent.isAbandoned)
+        #expect(stopped(at: 86_410, after: recent).isAbandoned)
+    }
+
     @Test("moving partitions are the cause only once records wait long, since the other members read on")
     func reconciling() {
         #expect(Self.reading(at: 0, [(4, 5)], state: "Reconciling", age: 3).cause == .upToDate)

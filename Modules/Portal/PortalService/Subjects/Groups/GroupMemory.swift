@@ -13,7 +13,7 @@ actor GroupMemory {
     private var claimed: [String: Set<String>] = [:]
     /// The number of groups that the brokers left out of the last listing as less active.
     private(set) var leftOutCount: Int64 = 0
-    /// The longest lag in milliseconds of a group with members; nil if that of one is unknown.
+    /// The longest lag in milliseconds of a group that is not abandoned; nil if that of a running one is unknown.
     private(set) var worstLag: Surveyed<Int64>?
 
     var names: [String] { Array(groups.keys) }
@@ -50,9 +50,9 @@ actor GroupMemory {
     }
 
     func findWorstLag(at now: Timestamp) {
-        let active = groups.values.lazy.filter { !$0.members.isEmpty }
-        let isUnknown = active.contains { $0.isStale || $0.cause == .unknown }
-        worstLag = isUnknown ? nil : Surveyed(value: active.map(\.lagMilliseconds).max() ?? 0, at: now)
+        let counted = groups.values.filter { !$0.isAbandoned }
+        let isUnknown = counted.contains { !$0.members.isEmpty && ($0.isStale || $0.cause == .unknown) }
+        worstLag = isUnknown ? nil : Surveyed(value: counted.map(\.lagMilliseconds).max() ?? 0, at: now)
     }
 
     func noteSilence(of names: [String]) { for name in names { groups[name]?.isStale = true } }

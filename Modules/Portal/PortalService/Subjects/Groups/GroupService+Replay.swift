@@ -96,12 +96,16 @@ extension GroupService {
             let owner = group.tenant.map { "the role 'developer' in tenant '\($0)'" }
             throw TenancyRefusal.forbidden(needs: owner ?? "a platform administrator, since nobody owns the group")
         }
-        let place = group.status.environment
-        if let derived = try await store.read({ try $0.derived.owner(ofGroup: name, in: place) }) {
+        if let derived = try await derivedTopic(of: group) {
             throw TenancyRefusal.conflict(
                 .inUse, "the group '\(name)' belongs to the derived topic '\(derived.name)': replay or delete that")
         }
         return group.status
+    }
+
+    /// The derived topic that reads with the group. Only that topic may move or delete the group's offsets.
+    package func derivedTopic(of group: SeenGroup) async throws -> DerivedTopic? {
+        try await store.read { try $0.derived.owner(ofGroup: group.status.name, in: group.status.environment) }
     }
 }
 

@@ -113,7 +113,7 @@ package struct MapService: SubjectService {
     /// By group and then by topic. A lag that is not known is left out.
     private func lags(of groups: [GroupStatus], holdsName: [String: Bool]) -> [String: [String: CompanyGraph.Lag]] {
         var lags: [String: [String: CompanyGraph.Lag]] = [:]
-        for group in groups where !group.isStale {
+        for group in groups where !group.isStale && !group.isAbandoned {
             for topic in group.topics {
                 // The team of a topic may not learn how the group fares in other topics.
                 let cause = group.limited(to: [topic.name]).cause

@@ -59,7 +59,10 @@ struct DerivedPages: SubjectPages {
         }
         var list = ListView(
             query,
-            columns: [.text("Derived topic"), .text("Input"), .text("State"), .figure("Lag"), .figure("Records/s")],
+            columns: [
+                .text("Derived topic"), .text("Input"), .text("State"), .figure("Lag"),
+                .figure(TopicActivity.rateCaption),
+            ],
             rows: rows,
             hasMore: found.count > query.count,
             filters: isEmpty ? [] : [.text("search", "Name or input", visit.values)],

@@ -20,7 +20,11 @@ extension GroupPages {
             tags: (group.kind == .share ? [Tag("Share group")] : []) + environmentTags(environment),
             note: seen.tenant.map { "Team \($0)" } ?? "No team",
             intro: seen.role == nil ? "You see only its lag in the topics of your teams." : "")
-        if seen.mayEdit {
+        let derived = seen.role == nil ? nil : try await service.groups.derivedTopic(of: seen)
+        if let derived {
+            let path = DerivedPath.page(derived.name, of: derived.tenant)
+            head.mainAction = PageLink("Open derived topic", href(path, in: environment))
+        } else if seen.mayEdit {
             head.mainAction = PageLink("Replay", href(GroupPath.replay(of: group.name), in: environment))
         }
         let present = Stack([
@@ -37,7 +41,7 @@ extension GroupPages {
             Panel(lagOf: group.topics.map { ($0.name, $0) }, at: path, visit),
             Refreshing(id: "partitions", from: path, everySeconds: 10, details),
             seen.role == nil ? nil : settingsPanel(of: group), letters,
-            seen.mayEdit && group.members.isEmpty ? deletion(of: group, visit) : nil,
+            seen.mayEdit && derived == nil && group.members.isEmpty ? deletion(of: group, visit) : nil,
         ]
         return .page(PageView(head, at: .groups, parts))
     }

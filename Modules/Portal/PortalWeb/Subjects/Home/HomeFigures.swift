@@ -36,7 +36,6 @@ struct HomeFigures: SubjectPages {
         }
         var lag = fact("Worst lag", \.worstLagMilliseconds) { Words.briefDuration(milliseconds: Int64(min($0, 1e18))) }
         lag.detailsHref = GroupPath.list.inEnvironment(of: visit)
-        lag.unit = figures.latest.worstLagMilliseconds.map { _ in "running groups" }
         lag.isWarning = figures.latest.worstLagMilliseconds ?? 0 >= 60_000
         var partitions = fact("Partitions in sync", \.inSyncPartitionCount) { Words.grouped(Int64($0)) }
         if let inSync = figures.latest.inSyncPartitionCount, let all = figures.latest.partitionCount {
@@ -71,7 +70,7 @@ struct HomeFigures: SubjectPages {
     {
         let environment = try service.environment(visit.environment).name
         let topics = figures.topics.map(\.topic).filter { $0.environment == environment }
-        let groups = figures.groups.filter { $0.environment == environment }
+        let groups = figures.groups.filter { $0.environment == environment && !$0.isAbandoned }
         let teams = map.map { map in map.viewer.teams.compactMap { map.graph.teams[$0]?.sum } } ?? []
         func rate(_ name: String, _ rates: [Double?], _ path: PagePath, meaning: String = "") -> Fact {
             let total = map?.isLive == true ? Throughput(perSecond: rates.compactMap(\.self).reduce(0, +)) : nil

@@ -116,7 +116,7 @@ package struct MapCard {
             : "The rates are not known yet"
         map.views = views(current: view)
         let notes = [
-            view == .table ? nil : "Line width shows records/s",
+            view == .table ? nil : "Line width shows records/s in the last reported minute",
             isLive && !viewer.isPlatformAdmin && visible.flows.contains { $0.rate == nil }
                 ? "rates between other teams are hidden" : nil,
             visible.idleTopicCount > 0 && choice.focus == nil

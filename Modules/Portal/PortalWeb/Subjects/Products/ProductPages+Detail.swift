@@ -58,8 +58,9 @@ extension ProductPages {
             topics.append(await view(of: entry, withFields: showsFields, for: visit.account))
         }
         let activity = TopicActivity(sumOf: details.topics.compactMap(\.activity))
+        let rate = Fact(rateOf: service.topics.recentActivity(of: details.topics.map(\.topic)) ?? activity)
         let parts: [(any PageContent)?] = [
-            summary.alert, Tiles([Fact(rateOf: activity), Fact(freshnessOf: activity)] + summary.facts),
+            summary.alert, Tiles([rate, Fact(freshnessOf: activity)] + summary.facts),
             Stack.row(await traffic, AboutCard(topic: nil, product: details, in: self)), summary.moves, summary.quality,
             topics.isEmpty ? Panel(title: "Topics", text: "It has no topics.") : Stack(topics),
         ]
@@ -84,9 +85,9 @@ extension ProductPages {
                 tags: TopicPages(self).tags(topic, isRetiring: entry.isRetiring) + (isOffered ? [] : [Tag("No access")])
             )
             let partitions = TableView.Cell(activity?.partitionCount.map { "\($0)" } ?? "–")
-            rows.append([name, partitions, .init(rateOf: activity), .init(time: activity?.writtenAt)])
+            rows.append([name, partitions, .init(rateOf: activity), .init(lastWriteOf: activity)])
         }
-        let table = TableView(["Topic", "Partitions", "Records/s", "Last record"], rows: rows)
+        let table = TableView(["Topic", "Partitions", TopicActivity.rateCaption, "Last record"], rows: rows)
         let title = "Choose a topic to see its \(tab.rawValue.lowercased())"
         return productPage(tab, of: details, Panel(title, table, empty: "The product has no topics."))
     }

@@ -23,7 +23,7 @@ extension ProductPages {
         var table = ListView(
             list,
             columns: [
-                .text("Product"), .text("Domain"), .text("Team"), .figure("Topics"), .figure("Records/s"),
+                .text("Product"), .text("Domain"), .text("Team"), .figure("Topics"), .figure(TopicActivity.rateCaption),
                 .figure("Last record"), .text("Quality checks"),
             ], rows: found.items.map(cells), total: total, filters: isEmpty ? [] : try await filters(query, visit),
             empty: "No product matches. The search finds words of names, descriptions, domains and tags.")
@@ -91,7 +91,7 @@ extension ProductPages {
         return [
             .init(product.name, note: description, href: ProductPath.page(product.name), tags: tags),
             .init(product.domain.isEmpty ? "–" : product.domain), .init(product.tenant),
-            .init("\(product.topics.count)"), .init(rateOf: activity), .init(time: activity?.writtenAt),
+            .init("\(product.topics.count)"), .init(rateOf: activity), .init(lastWriteOf: activity),
             isRetired ? .init("–") : checksCell(entry),
         ]
     }

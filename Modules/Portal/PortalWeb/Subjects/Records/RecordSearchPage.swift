@@ -191,9 +191,19 @@ struct RecordSearchPage: Sendable {
         case .some(nil): return RecordSummary(heading: "Records", note: "Choose a partition to see a histogram.")
         case .some(let estimate?):
             let isCompacted = topic.settings["cleanup.policy"]?.contains("compact") == true
-            let note = "in this period, counted by offsets\(isCompacted ? ", so compacted records count too" : "")"
+            let method = "counted by offsets\(isCompacted ? ", so compacted records count too" : "")"
+            let note = "\(scope(of: estimate, offsetCount: offsetCount)), \(method)"
             return RecordSummary(records: estimate, approximation: note, of: query, at: address)
         }
+    }
+
+    /// Names the period of an estimate, unless the viewer has chosen it.
+    private func scope(of estimate: TimeHistogram, offsetCount: Int64) -> String {
+        guard query.from == nil, let start = estimate.steps.first?.lowerBound, let end = estimate.steps.last?.upperBound
+        else { return "in this period" }
+        guard estimate.total < offsetCount else { return "in all" }
+        let length = Words.duration(milliseconds: end.rawValue + 1 - start.rawValue)
+        return "in \(length) from \(TimeText(start).exact)"
     }
 
     /// - Parameter offsetCount: Of the whole query.
@@ -203,7 +213,16 @@ struct RecordSearchPage: Sendable {
                 period, of: topic.name, in: topic.environment, matching: query, for: visit.account)
         }
         let period = RecordSummary.period(of: query, around: shown, hasMore: true, minuteCountMin: 15)
-        guard let wide = try await estimate(period) else { return nil }
+        guard var wide = try await estimate(period) else { return nil }
+        if query.from == nil, query.isNewestFirst, wide.total < offsetCount {
+            // A young topic is shown whole. Two steps tell with few requests whether the topic can be one.
+            let day = RecordSummary.period(of: query, around: shown, hasMore: true, minuteCountMin: 24 * 60)
+            var probe = day
+            probe.limitSteps(to: 2)
+            if let rough = try await estimate(probe), rough.total >= offsetCount {
+                wide = try await estimate(day) ?? wide
+            }
+        }
         guard query.from == nil, wide.total >= offsetCount, let start = wide.trimmed.steps.first else { return wide }
         guard 2 * wide.trimmed.counts.count < wide.counts.count else { return wide.trimmed }
         // A young topic has few bars of this length, so it gets shorter ones.

@@ -9,7 +9,7 @@ extension ApprovalRequest {
         switch subject {
         case .access(let access):
             "\(access.application.readerName) asks to \(access.operation.rawValue) \(access.target)"
-                + (access.isMasked && access.person == nil ? " (masked)" : "")
+                + (access.isMasked ? " (masked)" : "")
         case .topic(let topic, _): "\(tenant) asks for the topic \(topic.name)"
         case .copy(let copy): "\(tenant) asks for a copy of \(copy.topic) in \(copy.route.place)"
         case .weakening(let weakening): "\(tenant) asks for less protection of \(weakening.topic)"

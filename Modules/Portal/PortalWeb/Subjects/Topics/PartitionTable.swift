@@ -13,6 +13,7 @@ package struct PartitionTable {
     private let partitions: [PartitionsBody.Partition]
     private let showsBrokers: Bool
     private let recordsHref: PagePath?
+    private let tieredByteCount: Int64?
     /// Of the partitions whose leaders have answered.
     private let logs: [PartitionsBody.Log]
     private let meanCount: Double
@@ -21,7 +22,12 @@ package struct PartitionTable {
     /// - Parameters:
     ///   - showsBrokers: If false, the table has only the numbers of replicas.
     ///   - recordsHref: Nil if the viewer may not read the records.
-    package init(_ partitions: [PartitionsBody.Partition], showsBrokers: Bool, recordsHref: PagePath?) {
+    ///   - tieredByteCount: The size in the object store; nil unless the topic is tiered.
+    package init(
+        _ partitions: [PartitionsBody.Partition], showsBrokers: Bool, recordsHref: PagePath?,
+        tieredByteCount: Int64? = nil
+    ) {
+        self.tieredByteCount = tieredByteCount
         self.partitions = partitions
         self.showsBrokers = showsBrokers
         self.recordsHref = recordsHref
@@ -34,6 +40,7 @@ package struct PartitionTable {
         let troubled = partitions.count { $0.trouble != nil }
         let gap = logs.count < partitions.count ? "in \(logs.count) of \(partitions.count) partitions" : nil
         let factors = Set(partitions.map(\.replicas.count)).sorted().map { "\($0)" }.joined(separator: " to ")
+        let tiered = tieredByteCount.map { "the object store has \(Words.size($0))" }
         return [
             Fact(
                 fact: "Partitions", figure: Words.grouped(Int64(partitions.count)),
@@ -42,11 +49,11 @@ package struct PartitionTable {
                 fact: "Healthy", figure: "\(partitions.count - troubled) of \(partitions.count)",
                 meaning: troubled == 0 ? "all replicas in sync" : "\(troubled) with a problem", isWarning: troubled > 0),
             Fact(
-                fact: "Records", figure: logs.isEmpty ? "–" : Words.grouped(logs.clampedSum(\.recordCount)),
-                meaning: gap ?? "counted by their offsets"),
+                fact: "Offsets", figure: logs.isEmpty ? "–" : Words.grouped(logs.clampedSum(\.recordCount)),
+                meaning: gap ?? "with aborted records and markers"),
             Fact(
-                fact: "Size", figure: logs.isEmpty ? "–" : Words.size(logs.clampedSum(\.sizeBytes)),
-                meaning: gap ?? "on the leaders’ disks"),
+                fact: "Size on disk", figure: logs.isEmpty ? "–" : Words.size(logs.clampedSum(\.sizeBytes)),
+                meaning: gap ?? tiered ?? "of the leaders"),
             Fact(
                 fact: "Skew", figure: skew(of: largestCount), meaning: "largest partition over the mean",
                 isWarning: isSkewed(largestCount)),
@@ -68,8 +75,8 @@ package struct PartitionTable {
         var columns: [TableView.Column] = [.text("Partition", sortKey: "partition"), .text("Status")]
         columns += showsBrokers ? [.text("Leader"), .text("Replicas"), .text("In-sync replicas")] : [.text("In sync")]
         columns += [
-            .figure("First offset"), .figure("Last offset"), .figure("Records", sortKey: "records"),
-            .figure("Size", sortKey: "size"), .text("Skew"),
+            .figure("First offset"), .figure("Last offset"), .figure("Offsets", sortKey: "records"),
+            .figure("Size on disk", sortKey: "size"), .text("Skew"),
         ]
         var list = ListView(
             query, columns: columns, rows: query.page(of: sorted).map { row(of: $0.partition) },

@@ -101,7 +101,7 @@ struct TopicFrame {
         return tags
     }
 
-    /// `Team tills · 3,712 records/s`
+    /// `Team tills · 3,712 records/s on average`
     private var note: String {
         let team = view?.topic.tenant ?? details?.product.tenant ?? ""
         let topics = view.map { [$0.topic] } ?? details?.topics.map(\.topic) ?? []
@@ -109,7 +109,7 @@ struct TopicFrame {
         if view == nil, !topics.isEmpty { parts.append(Words.count(Int64(topics.count), "topic")) }
         if let topic = view?.topic.name, topic != name { parts.append("Topic \(topic)") }
         if let activity = service.topics.recentActivity(of: topics) {
-            parts.append(Throughput(activity).text(of: "records"))
+            parts.append("\(Throughput(activity).text(of: "records")) on average")
         }
         return parts.joined(separator: " · ")
     }

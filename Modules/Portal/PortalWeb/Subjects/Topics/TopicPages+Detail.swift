@@ -48,9 +48,11 @@ extension TopicPages {
         let product = try await ProductPages(self).summary(ofProductWith: view, known, visit)
 
         let activity = await measured
+        let latest = await records
         let partitions = TopicTab.partitions.isOffered(in: view, of: service) ? TopicPath.partitions(of: name) : nil
         let facts = await [
-            Fact(rateOf: activity), Fact(freshnessOf: activity),
+            Fact(rateOf: service.topics.recentActivity(of: [topic]) ?? activity),
+            Fact(freshnessOf: activity, newestRecordAt: latest?.newestAt),
             view.live?.sizeFact(detailsHref: partitions.map { href($0, in: topic.environment) }),
             view.live?.retentionFact, completeness ?? Fact(readersOf: activity), cost?.fact,
         ]
@@ -64,7 +66,7 @@ extension TopicPages {
             Tiles(facts.compactMap(\.self)),
         ]
         parts += [Stack.row(await chart, about), product?.moves]
-        parts += [Stack.row(await records, await schemas), Stack.row(product?.quality, try await consumers)]
+        parts += [Stack.row(latest?.card, await schemas), Stack.row(product?.quality, try await consumers)]
         parts += [await storage, Stack.row(await savings, await cost?.panel)]
         parts += [try await RegionPages(self).copiesPanel(of: view, for: account), await places]
         return topicPage(.overview, of: view, visit, Stack(parts + (product?.additions ?? []) + added.panels))
@@ -80,9 +82,13 @@ extension TopicPages {
     }
 
     /// Nil if the viewer may not read the records.
-    private func latestRecords(of view: TopicView, for account: Account) async -> LatestRecords? {
+    private func latestRecords(of view: TopicView, for account: Account) async -> (
+        card: LatestRecords, newestAt: Timestamp?
+    )? {
         let topic = view.topic
-        if view.storage != nil { return LatestRecords(noRecords: "Only its Kafka Connect workers can read them.") }
+        if view.storage != nil {
+            return (LatestRecords(noRecords: "Only its Kafka Connect workers can read them."), nil)
+        }
         guard view.showsRecords else { return nil }
         // The leader of an impaired partition may keep the page waiting.
         let isImpaired = (try? service.environment(topic.environment).health.impairment(of: topic.name)) != nil
@@ -91,10 +97,13 @@ extension TopicPages {
             ? nil
             : try? await service.records.records(
                 of: topic.name, in: topic.environment, for: account, atMost: Self.latestRecordCount)
-        return LatestRecords(
+        let card = LatestRecords(
             table: LatestRecords.table(of: records ?? []),
             noRecords: records == nil ? "They are left out while the cluster has trouble." : "There are none yet.",
             recordsHref: href(TopicTab.records.path(of: topic.name), in: topic.environment))
+        // Producers set the timestamps, so one may lie in the future.
+        let now = service.clock.now
+        return (card, records?.map(\.timestamp).filter { $0 != .none && $0 <= now }.max())
     }
 
     private func completenessFact(_ view: TopicView, for account: Account) async -> Fact {
@@ -163,12 +172,18 @@ extension Fact {
             ?? Fact(unknown: "Throughput")
     }
 
-    init(freshnessOf activity: TopicActivity?) {
-        let time = activity?.writtenAt.map { TimeText($0) }
-        self =
-            activity == nil
-            ? Fact(unknown: "Last record")
-            : Fact(fact: "Last record", figure: time?.ago ?? "None yet", meaning: time?.exact ?? "counted every minute")
+    /// - Parameter newestRecordAt: The timestamp of a record that the page has read, which no report may have yet.
+    init(freshnessOf activity: TopicActivity?, newestRecordAt: Timestamp? = nil) {
+        if let newestRecordAt, newestRecordAt > activity?.writtenAt ?? .none {
+            let time = TimeText(newestRecordAt)
+            self.init(fact: "Last record", figure: time.ago, meaning: time.exact)
+        } else if let activity {
+            let exact = activity.writtenAt.map { TimeText($0).exact }
+            self.init(
+                fact: "Last record", figure: activity.lastWrite ?? "None yet", meaning: exact ?? "counted every minute")
+        } else {
+            self.init(unknown: "Last record")
+        }
     }
 
     fileprivate init(readersOf activity: TopicActivity?) {

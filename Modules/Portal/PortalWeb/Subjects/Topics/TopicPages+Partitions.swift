@@ -18,7 +18,9 @@ extension TopicPages {
             return topicPage(.partitions, of: view, visit, Callout(Words.sentence(problem.details.detail), .warning))
         }
         let records = view.showsRecords ? href(TopicTab.records.path(of: topic.name), in: topic.environment) : nil
-        let table = PartitionTable(partitions, showsBrokers: visit.account.isPlatformAdmin, recordsHref: records)
+        let table = PartitionTable(
+            partitions, showsBrokers: visit.account.isPlatformAdmin, recordsHref: records,
+            tieredByteCount: view.live?.tier?.sizeBytes)
         return topicPage(.partitions, of: view, visit, Stack([Tiles(table.facts), table.list(ListQuery(visit))]))
     }
 }

@@ -26,6 +26,9 @@ extension TopicPages {
             let series = Chart.Series("Written", rates.map(\.perSecond))
             panel = Panel(
                 "Traffic", chart: Chart(.lines, over: .times(rates.map(\.start)), [series], unit: .recordsPerSecond))
+            if periods.chosen.milliseconds <= WriteMinute.keptMilliseconds {
+                panel.text = "Records count when their broker reports them, up to a minute after they were written."
+            }
         } else if rates != nil {
             panel.text = "No record was counted in \(periods.chosen.words). A new one can take a minute to appear."
         }

@@ -53,7 +53,8 @@ struct TopicPages: SubjectPages {
             list,
             columns: [
                 .text("Topic", sortKey: "name"), .text("Team"), .figure("Partitions"),
-                .figure("Records/s", sortKey: "rate"), .figure("Size", sortKey: "size"), .figure("Consumers"),
+                .figure(TopicActivity.rateCaption, sortKey: "rate"), .figure("Size", sortKey: "size"),
+                .figure("Consumers"),
                 .figure("Last record", sortKey: "written"),
             ], rows: found.items.map(cells), total: total,
             filters: total == 0 && !isFiltered ? [] : topicFilters(values),
@@ -100,13 +101,29 @@ struct TopicPages: SubjectPages {
             .init(topic.tenant.isEmpty ? "No owner" : topic.tenant),
             .init(activity?.partitionCount.map { "\($0)" } ?? "–"), .init(rateOf: activity),
             .init(activity?.size.map(Words.size) ?? "–", tags: activity?.tieredByteCount == nil ? [] : [Tag("Tiered")]),
-            .init(activity.map { "\($0.readerCount)" } ?? "–"), .init(time: activity?.writtenAt),
+            .init(activity.map { "\($0.readerCount)" } ?? "–"), .init(lastWriteOf: activity),
         ]
     }
 }
 
+extension TopicActivity {
+    /// Names the period of `recordsPerHour`, since the map and the charts show the rates of single minutes.
+    static let rateCaption = "Records/s, last 1–2 h"
+
+    /// How long ago the last record was written. Brokers report once a minute, so seconds would mislead.
+    var lastWrite: String? {
+        guard let writtenAt else { return nil }
+        // The next report takes a few seconds to arrive.
+        return Timestamp.now < writtenAt.advanced(byMilliseconds: 65_000) ? "< 1 minute ago" : TimeText(writtenAt).ago
+    }
+}
+
 extension TableView.Cell {
-    /// For a column "Records/s".
+    init(lastWriteOf activity: TopicActivity?) {
+        self.init(activity?.lastWrite.map { String($0.trimmingPrefix("on ")) } ?? "–")
+    }
+
+    /// For a column with the caption `TopicActivity.rateCaption`.
     init(rateOf activity: TopicActivity?) { self.init(activity.map { Throughput($0).figure } ?? "–") }
 
     /// `3 hours ago`, or a date without "on".

@@ -45,6 +45,12 @@ struct PartitionTableTests {
         #expect(facts[2].meaning == "in 2 of 4 partitions")
     }
 
+    @Test("a tiered topic names what the object store has")
+    func tiered() {
+        let facts = PartitionTable([partition(0)], showsBrokers: true, recordsHref: nil, tieredByteCount: 500).facts
+        #expect(facts[3].meaning == "the object store has 500 B")
+    }
+
     @Test("only an administrator learns the brokers")
     func brokers() {
         let row = rows([partition(0, inSync: [702])], showsBrokers: false)[0]

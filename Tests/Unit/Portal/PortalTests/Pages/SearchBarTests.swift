@@ -21,6 +21,9 @@ struct SearchBarTests {
         ("at > 2027-01-31 14:30", "at > 2027-01-31 14:30"), ("at < 2 hours ago", "at < 2 hours ago"),
         (#"to={"city": "a b"}"#, #"to = {"city": "a b"}"#), (#""key" = 5"#, #""key" = 5"#),
         ("items[0].sku=7", "items[0].sku = 7"), ("from = Rome", "from = Rome"), ("field:refund", "refund"),
+        ("NOT store:Rome", "store != Rome"), ("-store:“New York”", "store != “New York”"), ("!a!=1", "a = 1"),
+        ("a=1 and not has:tip", "a = 1 and tip = null"), ("not tip is null", "tip is not null"),
+        ("cents between 10 and 50", "cents >= 10 and cents <= 50"), (#"store:"Ro*""#, #"store = "Ro*""#),
     ]
 
     @Test("a comparison becomes a condition that the search understands", arguments: comparisons)
@@ -43,6 +46,10 @@ struct SearchBarTests {
         ("since:2027-01-31 14:30 until:now", [.from: "2027-01-31 14:30", .to: "now"]),
         ("war and peace", [.contains: "war and peace"]), ("last order", [.contains: "last order"]),
         ("“key:a”", [.contains: "key:a"]), ("it's 20270131", [.contains: "it's 20270131"]),
+        ("not found", [.contains: "not found"]), ("-1000", [.contains: "-1000"]),
+        ("“NOT store:Rome”", [.contains: "NOT store:Rome"]), ("“a OR b*”", [.contains: "a OR b*"]),
+        ("we like tea in Rome", [.contains: "we like tea in Rome"]),
+        ("torn between tea and coffee", [.contains: "torn between tea and coffee"]),
         ("4711", [.contains: "4711"]), ("4711d", [.contains: "4711d"]), ("sorry!", [.contains: "sorry!"]),
         ("https://example.com/a", [.contains: "https://example.com/a"]), ("Error: no", [.contains: "Error: no"]),
         (#"{"id": 42, "a"#, [.contains: #"{"id": 42, "a"#]),
@@ -66,6 +73,11 @@ struct SearchBarTests {
             ("cents >", "'cents >' has no value"), ("key:", "'key:' has no value"), ("> 5", "no field"),
             ("“kettle", "not closed"), (#""""#, "no text"), ("key:a key:b", "one key"), ("a key:b c", "one text"),
             ("key:a or key:b", "only join two comparisons"), ("a=1 and", "Nothing follows"),
+            ("NOT Rome", "store != Rome"), ("-Rome", "negated"), ("not cents < 5", "negated"), ("-key:a", "negated"),
+            ("store:Ro*", "wildcards"), ("key:B*", "wildcards"), ("store like 'Ro%'", "wildcards"),
+            ("store in (Rome, Oslo)", "store = Rome or"), ("store NOT IN(Rome)", "no lists"),
+            ("Rome OR Oslo", "cannot join words"), ("cents:[10 TO 50]", "cents >= 10"),
+            ("offset between 1 and 5", "no range"), ("cents not between 1 and 5", "negated"),
             ("(a=1 or b=2)", "parentheses"), ("offset < 5", "cannot be compared with '<'"),
             ("header:tries>5", "A header cannot be compared"), (String(repeating: "a", count: 4_001), "4000 bytes"),
         ])
