@@ -24,9 +24,9 @@ const suggestionCountMax = 50
 // Reading the text
 
 const tokenPattern = new RegExp([
-  /(?<comment>--.*|\/\*[^]*?(?:\*\/|$))/, /(?<string>[eE]'(?:\\[^]|''|[^'])*'?|'(?:''|[^'])*'?|\$\$[^]*?(?:\$\$|$))/,
+  /(?<comment>--.*|\/\*[\s\S]*?(?:\*\/|$))/, /(?<string>[eE]'(?:\\[\s\S]|''|[^'])*'?|'(?:''|[^'])*'?|\$\$[\s\S]*?(?:\$\$|$))/,
   /(?<quoted>"(?:""|[^"\n])*"?)/, /(?<number>\d[\d_]*\.?\d*(?:[eE][+-]?\d+)?)/, /(?<word>[\p{L}_][\p{L}\p{N}_$]*)/u,
-  /(?<space>\s+)/, /(?<sign>::|[^])/,
+  /(?<space>\s+)/, /(?<sign>::|[\s\S])/,
 ].map(part => part.source).join("|"), "gu")
 
 // A word or a quoted name also has `name`, as DuckDB compares it.
