@@ -35,6 +35,7 @@ PROGRAMS = {
     "copy_count.so": ("Baselines/copy_count.c", ["-shared", "-fPIC", "-fno-builtin"]),
     "fleet": ("Baselines/fleet.c", ["-lisal", "-lssl", "-lcrypto", "-pthread"]),
     "load": ("Baselines/load.c", ["-lisal"]),
+    "loop_count.so": ("Baselines/loop_count.c", ["-shared", "-fPIC"]),
     "malloc_count.so": ("Baselines/malloc_count.c", ["-shared", "-fPIC"]),
     "producer": ("cluster/producer.c", ["-lrdkafka"]),
     "tail": ("Clients/tail.c", ["-lrdkafka", "-pthread"]),

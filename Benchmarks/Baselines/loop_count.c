@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Counts the system calls of event loops: LD_PRELOAD this and name a file in LOOP_COUNT_FILE, which is mapped.
+//
+//     0  uint64  calls of eventfd_write, by which one thread wakes the loop of another
+//     8  uint64  the other calls that /proc/PID/io leaves out: polls, timers, and submissions to io_uring
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <stdatomic.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/mman.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+struct counts {
+    _Atomic uint64_t hops, calls;
+};
+
+static struct counts private_counts;
+static struct counts *counts = &private_counts;
+
+__attribute__((constructor)) static void open_counts(void) {
+    const char *path = getenv("LOOP_COUNT_FILE");
+    if (path == NULL) return;
+    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    if (file < 0 || ftruncate(file, sizeof *counts) < 0) abort();
+    void *mapped = mmap(NULL, sizeof *counts, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (mapped == MAP_FAILED) abort();
+    close(file);
+    counts = mapped;
+}
+
+#define COUNTED(counter, name, parameters, arguments)                         \
+    int name parameters {                                                     \
+        static int(*_Atomic next) parameters;                                 \
+        if (next == NULL) next = dlsym(RTLD_NEXT, #name);                     \
+        atomic_fetch_add_explicit(&counts->counter, 1, memory_order_relaxed); \
+        return next arguments;                                                \
+    }
+
+COUNTED(hops, eventfd_write, (int file, eventfd_t value), (file, value))
+COUNTED(calls, epoll_wait, (int file, struct epoll_event *events, int count, int timeout), (file, events, count, timeout))
+COUNTED(calls, epoll_ctl, (int file, int operation, int target, struct epoll_event *event), (file, operation, target, event))
+COUNTED(calls, timerfd_settime, (int file, int flags, const struct itimerspec *new, struct itimerspec *old), (file, flags, new, old))
+COUNTED(calls, io_uring_submit, (void *ring), (ring))
