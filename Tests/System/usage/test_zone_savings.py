@@ -163,7 +163,7 @@ def test_the_form_sets_the_path_and_the_samples_follow(site: Site) -> None:
     pages.submit("/topics/new", "/topics/new", team=team.name, name="orders", **{VIA: "store"})
     site.cluster.until_known(topic)
     tuned = ['"socket.timeout.ms": "60000"', 'settings.put("batch.size", "262144")', "client.rack=ZONE"]
-    until(lambda: all(line in html.unescape(pages.text(f"/topics/{topic}")) for line in tuned))
+    until(lambda: all(line in html.unescape(pages.text(f"/topics/{topic}/connect")) for line in tuned))
 
     form = f"/topics/{topic}/edit"
     page = pages.text(form)
