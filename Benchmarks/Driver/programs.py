@@ -13,7 +13,7 @@ import struct
 import subprocess
 import time
 import urllib.request
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any, Self
 
@@ -52,9 +52,10 @@ def raise_descriptor_limit():
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
 
 
-def compile_all():
+def compile_all(names: Iterable[str] = PROGRAMS) -> None:
     BUILD.mkdir(exist_ok=True)
-    for program, (source, flags) in PROGRAMS.items():
+    for program in names:
+        source, flags = PROGRAMS[program]
         command = ["gcc", "-O2", "-std=gnu17", "-Wall", "-Wextra", "-Werror", "-o", str(BUILD / program)]
         subprocess.run([*command, str(BENCHMARKS / source), *flags], check=True)
 
