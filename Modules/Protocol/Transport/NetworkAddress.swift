@@ -12,7 +12,10 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether the address is reachable only from the same machine.
-    public var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" || host == "localhost" }
+    public var isLoopback: Bool {
+        // A name such as 127.example.com can lead anywhere.
+        host.hasPrefix("127.") && host.allSatisfy { $0.isNumber || $0 == "." } || host == "::1" || host == "localhost"
+    }
 
     public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }

@@ -235,6 +235,12 @@ struct RPCSocketTests {
             #expect(NetworkAddress(parsing: wrong) == nil, "\(wrong)")
         }
     }
+
+    @Test("a name that only begins like a loopback address is not one")
+    func loopback() {
+        #expect(NetworkAddress(host: "127.0.0.2", port: 1).isLoopback)
+        #expect(!NetworkAddress(host: "127.example.com", port: 1).isLoopback)
+    }
 }
 
 /// Takes frames and says nothing.
