@@ -6,7 +6,7 @@
 struct Columns {
     private struct Column {
         var left = 0.0
-        /// That of its widest node with its label.
+        /// The width of the column's widest node, with that node's label.
         var width = 0.0
         /// Whether a shape in it has a label at its right, so that the shapes line up at the left.
         var isFlush = false
@@ -108,7 +108,7 @@ struct Columns {
         while start < columns.count {
             let ends = (start + 1...columns.count).filter { columns[$0 - 1].links.count <= Self.wrappedLinkCountMax }
             let end = ends.last { width(of: start..<$0, gap: gap) <= style.length + 2 * Self.turnRadius }
-            // Without a thin place near the end of every line, the page rather scrolls one long line.
+            // If a line has no gap with few links near its end, the layout stays one line and the page scrolls.
             guard let end, end == columns.count || width(of: start..<end, gap: gap) > style.length / 2 else {
                 return [columns.indices]
             }

@@ -34,7 +34,7 @@ actor UsageCopy: TopicCopy {
     private var storedAt = ContinuousClock.now
     /// Whether the cluster has answered since the last failure, so that the index is being filled.
     private(set) var isReading = false
-    /// Those of the reader, which is away while it stores; nil after a failure.
+    /// A copy of the reader's recent reports, since the reader is unavailable while it stores; nil after a failure.
     private(set) var recent: RecentReports?
 
     init(path: String) { self.path = path }

@@ -41,7 +41,7 @@ package struct ClusterSample: APIBody {
     package var partitionCount, inSyncPartitionCount: Double?
     /// With all replicas.
     package var storedBytes: Double?
-    /// That of the fullest broker.
+    /// The disk usage of the fullest broker.
     package var diskUsedPercent: Double?
     /// The longest lag of a consumer group that is not abandoned.
     package var worstLagMilliseconds: Double?

@@ -65,7 +65,7 @@ struct Menu: Sendable {
         for entry in subjects.flatMap(\.menu) { add(entry) }
     }
 
-    /// With the account's, which the layout shows below the menu.
+    /// Includes the account's place, which the layout shows below the menu.
     var places: [Place] { groups.joined().flatMap(\.places) + [.account] }
 
     /// Each entry leads to the first tab that the viewer may open. A section without such a tab is left out.

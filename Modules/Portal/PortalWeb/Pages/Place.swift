@@ -37,7 +37,7 @@ extension PageView {
         package static let account = Place("Account", AccountPath.page)
         package static let none = Place()
 
-        /// Its first page.
+        /// The link to the place's first page.
         package let link: PageLink?
         private let viewers: Viewers
 
@@ -49,7 +49,7 @@ extension PageView {
 
         package static func == (first: Place, second: Place) -> Bool { first.link?.href == second.link?.href }
 
-        /// Its first page, with its name as the heading.
+        /// The place's first page, with the place's name as the heading.
         package func page(action: PageLink? = nil, _ parts: [(any PageContent)?]) -> PageView {
             PageView(PageHead(heading: link?.label ?? "", mainAction: action), at: self, parts)
         }

@@ -24,7 +24,7 @@ package struct AccountService: SubjectService {
     /// Nil unless the portal has no account yet, and the next one that registers becomes its administrator.
     package func firstAccount() async throws -> FirstAccount? {
         guard state.signInRules.admins.isEmpty, state.signInRules.adminGroups.isEmpty else { return nil }
-        // A node that has applied a declaration has an account of its own, as which no person can sign in.
+        // A node that has applied a declaration has an account of its own. No person can sign in to it.
         let accounts = try await store.read { try $0.page(Account.self, atMost: 2) }
         guard accounts.allSatisfy({ $0.email == Account.nodeAddress }) else { return nil }
         return switch state.registration {

@@ -12,7 +12,7 @@ package struct ClusterLinks: Sendable {
         package let source: String
         package let isPaused: Bool
         package let mirrorCount, stoppedCount: Int
-        /// That of the mirror that is furthest behind; nil if the lag of one is unknown.
+        /// The lag of the mirror that is furthest behind; nil if the lag of any mirror is unknown.
         package let lagMilliseconds: Int64?
         /// Why one of the stopped mirrors has stopped.
         package let trouble: String?

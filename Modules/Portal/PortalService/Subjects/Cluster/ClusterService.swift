@@ -38,7 +38,7 @@ package struct ClusterService: SubjectService {
         return view
     }
 
-    /// From memory.
+    /// Answers from memory, without asking the cluster.
     package func brokers(in name: String?, for account: Account) throws -> [BrokerView] {
         let environment = try environment(name, for: account)
         return brokers(of: environment.health, in: environment)
@@ -53,7 +53,7 @@ package struct ClusterService: SubjectService {
         return examination.map { Surveyed(value: $0.value.findings, at: $0.at) }
     }
 
-    /// From memory.
+    /// Answers from memory, without asking the cluster.
     package func figures(in name: String?, over period: HistoryPeriod, for account: Account) throws -> ClusterFigures {
         let environment = try environment(name, for: account)
         let now = clock.now
@@ -62,7 +62,7 @@ package struct ClusterService: SubjectService {
             samples: environment.memory.contents.history.samples(over: period, until: now))
     }
 
-    /// From memory.
+    /// Answers from memory, without asking the cluster.
     package func finestPeriod(showingAllOf period: HistoryPeriod, in name: String?, for account: Account) throws
         -> HistoryPeriod
     {
@@ -82,7 +82,7 @@ package struct ClusterService: SubjectService {
         try environment(name, for: account).memory.contents.reassignment
     }
 
-    /// From memory.
+    /// Answers from memory, without asking the cluster.
     package func links(in name: String?, for account: Account) throws -> ClusterLinks {
         ClusterLinks(try environment(name, for: account).regions.memory.sighting) { id in
             environments.first { $0.health.info.clusterID == id }?.name

@@ -21,7 +21,7 @@ package struct Reassignment: Sendable {
 
     /// Ascending by topic and partition.
     package let moves: [Move]
-    /// What the moves that have ended meanwhile had to copy. The brokers list those no more.
+    /// What the moves that have since ended had to copy. The brokers no longer list those moves.
     private let endedByteCount: Int64
     private let seenAt: Duration
     /// Nil until two listings can be compared.

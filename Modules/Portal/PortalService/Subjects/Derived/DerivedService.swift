@@ -26,7 +26,7 @@ package struct DerivedService: SubjectService {
         }
     }
 
-    /// A page of those of the account's tenants, by name; of all tenants for a platform administrator.
+    /// A page of the derived topics of the account's tenants, by name. A platform administrator gets all of them.
     ///
     /// - Parameter search: A part of the name or of the input's name.
     package func list(

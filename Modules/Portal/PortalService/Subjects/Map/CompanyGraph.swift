@@ -14,7 +14,7 @@ package struct CompanyGraph: Sendable {
         /// The team whose group it is; empty if it is nobody's.
         package var team: String
         package var milliseconds, recordCount: Int64
-        /// Nil unless somebody has to act.
+        /// Nil unless the lag needs attention.
         package var trouble: String?
 
         package init(group: String, team: String, milliseconds: Int64, recordCount: Int64, trouble: String? = nil) {
@@ -41,7 +41,7 @@ package struct CompanyGraph: Sendable {
         package var edge: LineageEdge
         /// Records per second; nil if unknown.
         package var rate: Double?
-        /// Nil unless a connector does it.
+        /// Nil unless the user is a connector.
         package var system: System?
         package var lags: [Lag] = []
 

@@ -10,11 +10,11 @@ package struct VisibleGraph: Hashable, Sendable {
 
     package struct Node: Hashable, Sendable {
         package var kind: Kind
-        /// Of the user, the topic or the table.
+        /// The name of the user, the topic or the table.
         package var name: String
         /// Empty if it belongs to no team.
         package var team: String
-        /// The topic that it is, or whose table it is; nil for a user.
+        /// The name of the topic, or of the table's topic; nil for a user.
         package var topic: String?
         /// The records per second that are written to a topic; nil if that is withheld or unknown.
         package var rate: Double?

@@ -19,7 +19,7 @@ package struct TopicActivity: Sendable {
     package var readerCount = 0
     /// The size of the leaders' logs; nil if a leader has not told it.
     package var byteCount: Int64?
-    /// Nil until the cluster has told it.
+    /// Nil until the cluster has reported the count.
     package var partitionCount: Int?
     /// The size in the object store; nil unless the topic is tiered.
     package var tieredByteCount: Int64?

@@ -3,7 +3,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 
-/// The made-up people of `make demo`, as whom a visitor signs in with one click.
+/// The made-up people of `make demo`. A visitor signs in as one of them with one click.
 ///
 /// The click is an ordinary sign-in with the password that the demo has handed over, so it opens no account that this
 /// password does not open. The addresses are in a reserved domain, and nothing of this is stored.

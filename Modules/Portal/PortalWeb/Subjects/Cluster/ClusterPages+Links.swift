@@ -38,7 +38,7 @@ extension ClusterPages {
                 } else {
                     Tag("Active", .good)
                 }
-            // A link that does not copy cannot see what the source has got since.
+            // A link that is not replicating cannot see the records that the source has received since.
             let lag = link.isPaused || link.stoppedCount > 0 ? nil : link.lagMilliseconds
             return [
                 Cell(link.name), Cell(link.source), Cell("", note: link.trouble, tags: [state]),

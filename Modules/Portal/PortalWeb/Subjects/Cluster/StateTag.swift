@@ -3,7 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 
-/// The worst that is wrong with a cluster, beside its name.
+/// The tag beside a cluster's name, which shows the cluster's worst problem.
 struct StateTag: PageContent {
     static let template = Template("cluster-state", PackageResources.cluster_state_mustache)
     static let examples = [StateTag(state: Tag("3 partitions under-replicated", .warning, icon: .warn))]

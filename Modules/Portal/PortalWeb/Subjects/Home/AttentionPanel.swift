@@ -8,7 +8,7 @@ internal import Tenancy
 /// Collects "Needs attention" on Home. Each row has one next action.
 struct AttentionPanel {
     private static let rowCountMax = 6
-    /// Of lagging groups, and of findings. One further row leads to the others.
+    /// The most rows for lagging groups, and the most for findings. One further row leads to the others.
     private static let kindCountMax = 2
     /// The default period of the page of idle resources.
     private static let idleDayCount: Int64 = 30

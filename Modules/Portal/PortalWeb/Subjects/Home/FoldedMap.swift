@@ -3,7 +3,7 @@
 package import PortalService
 
 /// A viewer's flows at the level that fits a drawing: resources, teams or domains.
-/// What is still too much merges into "12 more".
+/// Nodes that still do not fit merge into one, such as "12 more".
 package struct FoldedMap: Sendable {
     package enum Level: Sendable { case resources, teams, domains }
 

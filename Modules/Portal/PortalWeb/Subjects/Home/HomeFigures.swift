@@ -8,7 +8,7 @@ internal import Tenancy
 
 /// The figures above the map: those of the cluster for a platform administrator, and else those of the own teams.
 struct HomeFigures: SubjectPages {
-    /// The hours of more topics take too long to read for a sparkline.
+    /// With more topics, reading their hourly usage takes too long for a sparkline.
     private static let hourlyTopicCountMax = 100
 
     let frame: PageFrame

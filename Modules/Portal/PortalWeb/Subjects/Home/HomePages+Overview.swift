@@ -24,7 +24,7 @@ extension HomePages {
         let periods = PeriodSwitch(
             HomeFigures.periods(for: account), standard: .hour, at: withoutPeriod.path, visit.query)
 
-        // A beginner gets the first steps first, and then only the parts that have something to show.
+        // A new user sees the first steps at the top, and then only the parts that have something to show.
         let showsMap = steps == nil || map?.graph.nodes.isEmpty == false
         var parts: [(any PageContent)?] = [steps]
         if showsMap {
@@ -48,7 +48,7 @@ extension HomePages {
         return .page(PageView(head, at: .home, [content]))
     }
 
-    /// Home is there while the usage cannot be read, so that it can tell of the cause.
+    /// Home still loads while the usage cannot be read, so that it can show the cause.
     private func mapAndCard(_ choice: MapChoice, _ visit: Visit) async throws -> (SeenMap?, any PageContent) {
         do {
             guard let map = try await service.map.map(in: visit.environment, for: visit.account) else {

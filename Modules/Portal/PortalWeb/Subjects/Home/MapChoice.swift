@@ -18,7 +18,7 @@ package struct MapChoice: Sendable {
     package var focus: Focus?
     /// Nil for the first environment.
     var environment: String?
-    /// That of the figures, which the map's links keep.
+    /// The period of the figures above the map. The map's links keep it.
     var period: String?
 
     package init(view: View? = nil, focus: Focus? = nil) {

@@ -24,7 +24,7 @@ struct ProductTopicView: PageContent {
 /// What a product adds to an overview: to its own, or to that of its only topic.
 struct ProductSummary {
     let alert: Stack
-    /// Who reads it, and what that costs.
+    /// The figures about the product's readers and their costs.
     let facts: [Fact]
     let quality: FactorRow
     let moves: Panel?

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The tables at the left, and at the right the editor above what its query has led to.
+/// The SQL page: the tables at the left, and the editor above the query's result at the right.
 struct QueryPage: PageContent {
     static let template = Template("query-page", PackageResources.query_page_mustache)
 

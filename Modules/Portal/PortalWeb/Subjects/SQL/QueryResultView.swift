@@ -14,7 +14,7 @@ struct QueryResultView: PageContent {
 
     struct Cell: Sendable {
         let text: String
-        /// Its classes.
+        /// The CSS classes.
         let look: String
     }
 

@@ -8,7 +8,7 @@ internal import Tenancy
 internal import Text
 
 struct SQLPages: SubjectPages {
-    /// The columns of so many tables that the query names come with the page.
+    /// The page includes the columns of at most this many of the tables that the query names.
     private static let openTableCountMax = 4
     private static let candidateCountMax = 200
     /// Keep the page of a wide result small.

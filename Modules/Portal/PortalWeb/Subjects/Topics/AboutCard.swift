@@ -7,7 +7,7 @@ internal import Tenancy
 struct AboutCard: PageContent {
     static let template = Template("about", PackageResources.about_mustache)
 
-    /// That of the product comes before that of its topic.
+    /// The product's description comes before the topic's.
     var descriptions: [String] = []
     /// Nil if no team owns it.
     var team: PageLink?

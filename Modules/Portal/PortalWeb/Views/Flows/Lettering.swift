@@ -19,10 +19,10 @@ struct Lettering {
         return String(prefix(of: text, within: half)) + "…" + prefix(of: text.reversed(), within: half).reversed()
     }
 
-    /// Keeps the start, where a caption has its figure. It rather drops a whole part, such as ` · personal`.
+    /// Keeps the start, where a caption has its figure. It prefers to drop a whole part, such as ` · personal`.
     func cut(_ text: String, to room: Double) -> String {
         guard width(of: text) > room else { return text }
-        // No room has 200 letters, and a caption may quote a connector's settings.
+        // No label has room for 200 letters, but a caption that quotes a connector's settings may be longer.
         if let dot = text.prefix(200).lastIndex(of: "·") { return cut(String(text[..<dot].dropLast()), to: room) }
         return String(prefix(of: text, within: room - size)) + "…"
     }

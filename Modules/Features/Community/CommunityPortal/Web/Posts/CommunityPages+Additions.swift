@@ -39,7 +39,7 @@ extension CommunityPages {
             allHref: page.next == nil ? nil : CommunityPath.page.about(thing))
     }
 
-    /// The latest posts that the notices do not tell of already.
+    /// The latest posts, without those that a notice already mentions.
     private func latestPosts(beside notices: [Notice], for account: Account) async throws -> [Activity] {
         let told = notices.compactMap(\.source?.id)
         let page = try await service.community.posts(PostQuery(), atMost: Self.homePostCount + told.count, for: account)
