@@ -304,7 +304,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     told("was deleted")
     browser.become(owner.account)
     browser.visit("topics")
-    browser.click("=Idle and retired")
+    browser.click("=Idle resources")
     browser.examine("topics-idle")
     browser.click("=Restore")
     reaches("restored")

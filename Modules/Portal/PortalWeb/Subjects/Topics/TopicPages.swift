@@ -67,7 +67,7 @@ struct TopicPages: SubjectPages {
         let head = PageHead(
             heading: query.tenant.map { "Topics of \($0)" } ?? "Topics",
             note: Words.count(Int64(total), "topic") + (isFiltered ? " found" : ""),
-            buttons: [PageLink("Idle and retired", RetirementPath.idle), PageLink("Deleted", TierPath.deletedTopics)],
+            buttons: [PageLink("Idle resources", RetirementPath.idle), PageLink("Deleted", TierPath.deletedTopics)],
             mainAction: PageLink("Create topic", TopicPath.new, icon: .plus))
         return .page(PageView(head, at: .topics, [table]))
     }
