@@ -30,7 +30,7 @@ extension LatestRecords {
 }
 
 extension TopicPrograms {
-    static let examples = [TopicPrograms(programs: [.example(to: .read, password: nil)])]
+    static let examples = [TopicPrograms(programs: [.example(to: .read, password: nil)], isFolded: true)]
 }
 
 extension ArrivalView {

@@ -8,6 +8,7 @@ struct TopicPrograms: PageContent {
     static let template = Template("topic-programs", PackageResources.topic_programs_mustache)
 
     let programs: [Snippets]
+    var isFolded = false
 }
 
 // The page "Connect a client".
@@ -23,6 +24,12 @@ extension TopicPages {
         let programs = try await snippets(for: view, visit)
         let first: any PageContent = programs.isEmpty ? noClient(view) : TopicPrograms(programs: programs)
         return topicPage(.connect, of: view, visit, Stack([first, try await http]))
+    }
+
+    /// For the foot of the overview; nil if the account has no application that may use the topic.
+    func foldedPrograms(for view: TopicView, _ visit: Visit) async throws -> TopicPrograms? {
+        let programs = view.live == nil ? [] : try await snippets(for: view, visit)
+        return programs.isEmpty ? nil : TopicPrograms(programs: programs, isFolded: true)
     }
 
     private func noClient(_ view: TopicView) -> EmptyState {
