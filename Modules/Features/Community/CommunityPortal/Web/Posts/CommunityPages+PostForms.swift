@@ -88,7 +88,7 @@ extension CommunityPages {
             guard visit.isPreview else { return .seeOther(try await store()) }
             try service.community.check(body: visit.body)
             if visit.values.filled("body") != nil {
-                form.preview = Prose(visit.body, below: 2, keepsLineBreaks: true).html
+                form.preview = Prose(visit.body, below: 1, keepsLineBreaks: true).html
             }
             return .part(form)
         }
