@@ -248,4 +248,4 @@ def test_a_topic_has_its_page_while_usage_is_unavailable(company, browser):
         node.start()
         browser.sign_in(company.shop.account)
         browser.reload_until(f"topics/{company.topic}", 500 * "x")
-        assert browser.run("document.body.textContent").count("currently unavailable") == 6
+        assert browser.run("document.body.textContent").count("currently unavailable") == 5

@@ -12,7 +12,9 @@ from harness.waiting import PATIENCE
 
 def register(browser, portal, name):
     browser.open(portal.address)
-    browser.click("=Create an account")
+    # A portal without accounts opens with the registration.
+    if browser.run("location.pathname") == "/sign-in":
+        browser.click("=Create an account")
     browser.fill("#name", name)
     browser.fill("#email", f"{name.lower()}@example.com")
     browser.fill("#password", PASSWORD)
