@@ -21,8 +21,8 @@ from Driver.programs import BenchmarkFailed, Target, api_versions_answered
 
 CLUSTER_ID = "bXllbGluLWJlbmNobWFyaw"
 WAIT_SECONDS_MAX = 120
-# The only departures from Kafka's defaults. It would keep the files of a deleted topic for a minute, which fills the
-# disk, and then remove them during a later run.
+# By default Kafka would keep the files of a deleted topic for a minute, which fills the disk, and then remove them
+# during a later run.
 SETTINGS = {"log.segment.delete.delay.ms": 500, "log.initial.task.delay.ms": 1000}
 
 
@@ -86,6 +86,8 @@ class Kafka:
             "process.roles": "broker,controller", "node.id": index, "log.dirs": folder / "data",
             "listeners": f"{listener},CONTROLLER://127.0.0.1:{self.controller_ports[index]}",
             "advertised.listeners": listener,
+            # With its default of three replicas, a single broker has no consumer groups.
+            "offsets.topic.replication.factor": len(self.ports),
             "controller.listener.names": "CONTROLLER", "controller.quorum.voters": ",".join(voters)}
         file = folder / "server.properties"
         file.write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
