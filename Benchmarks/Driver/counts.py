@@ -15,7 +15,6 @@ LIBRARIES = {
     "copy_count.so": ("COPY_COUNT_FILE", ("copied bytes", "retains")),
     "loop_count.so": ("LOOP_COUNT_FILE", ("thread hops", "loop calls")),
 }
-RUNS = 5
 
 
 class CountedNode(programs.Node):
@@ -53,9 +52,9 @@ def during(work: Callable[[], object], folder: Path, pid: int, divisor: int) -> 
     return {name: (count - before[name]) / divisor for name, count in so_far(folder, pid).items()}
 
 
-def least(run: Callable[[], Counts]) -> Counts:
+def least(run: Callable[[], Counts], run_count: int) -> Counts:
     """Background work only ever adds to a count, so each figure is the least of several runs."""
-    runs = [run() for _ in range(RUNS)]
+    runs = [run() for _ in range(run_count)]
     return {name: min(counts[name] for counts in runs) for name in runs[0]}
 
 
