@@ -6,12 +6,11 @@
 //     8  uint64  calls of swift_retain and swift_unownedRetainStrong from outside Swift's runtime
 #define _GNU_SOURCE
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
-#include <sys/mman.h>
-#include <unistd.h>
+
+#include "count_file.h"
 
 // The C library's memmove under another name, so nothing has to be looked up.
 extern void *checked_move(void *, const void *, size_t, size_t) __asm__("__memmove_chk");
@@ -27,14 +26,7 @@ static void *(*retain)(void *), *(*retain_unowned)(void *);
 __attribute__((constructor)) static void open_counts(void) {
     retain = dlsym(RTLD_NEXT, "swift_retain");
     retain_unowned = dlsym(RTLD_NEXT, "swift_unownedRetainStrong");
-    const char *path = getenv("COPY_COUNT_FILE");
-    if (path == NULL) return;
-    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-    if (file < 0 || ftruncate(file, sizeof *counts) < 0) abort();
-    void *mapped = mmap(NULL, sizeof *counts, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (mapped == MAP_FAILED) abort();
-    close(file);
-    counts = mapped;
+    counts = map_counts("COPY_COUNT_FILE", &private_counts, sizeof *counts);
 }
 
 void *memmove(void *target, const void *source, size_t size) {

@@ -6,15 +6,14 @@
 //     8  uint64  the other calls that /proc/PID/io leaves out: polls, timers, and submissions to io_uring
 #define _GNU_SOURCE
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/mman.h>
 #include <sys/timerfd.h>
-#include <unistd.h>
+
+#include "count_file.h"
 
 struct counts {
     _Atomic uint64_t hops, calls;
@@ -24,14 +23,7 @@ static struct counts private_counts;
 static struct counts *counts = &private_counts;
 
 __attribute__((constructor)) static void open_counts(void) {
-    const char *path = getenv("LOOP_COUNT_FILE");
-    if (path == NULL) return;
-    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-    if (file < 0 || ftruncate(file, sizeof *counts) < 0) abort();
-    void *mapped = mmap(NULL, sizeof *counts, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (mapped == MAP_FAILED) abort();
-    close(file);
-    counts = mapped;
+    counts = map_counts("LOOP_COUNT_FILE", &private_counts, sizeof *counts);
 }
 
 #define COUNTED(counter, name, parameters, arguments)                         \

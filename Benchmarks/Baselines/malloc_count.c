@@ -12,13 +12,12 @@
 // allocation is made or missed while the process starts.
 #define _GNU_SOURCE
 #include <errno.h>
-#include <fcntl.h>
 #include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
-#include <sys/mman.h>
-#include <unistd.h>
+
+#include "count_file.h"
 
 extern void *__libc_malloc(size_t);
 extern void *__libc_calloc(size_t, size_t);
@@ -34,16 +33,9 @@ static struct counts private_counts;
 static struct counts *counts = &private_counts;
 
 __attribute__((constructor)) static void open_counts(void) {
-    const char *path = getenv("MALLOC_COUNT_FILE");
-    if (path == NULL) return;
-    int file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-    if (file < 0 || ftruncate(file, sizeof(struct counts)) < 0) abort();
-    void *mapped = mmap(NULL, sizeof(struct counts), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (mapped == MAP_FAILED) abort();
-    close(file);
-    counts = mapped;
+    counts = map_counts("MALLOC_COUNT_FILE", &private_counts, sizeof *counts);
     // A process started by this one would map the same file and count into it.
-    unsetenv("LD_PRELOAD");
+    if (counts != &private_counts) unsetenv("LD_PRELOAD");
 }
 
 static void count(_Atomic uint64_t *counter, uint64_t by) {
