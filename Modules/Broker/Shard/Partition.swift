@@ -325,11 +325,12 @@ extension Partition {
         highWatermark = reached
         traffic.meter?.committed(below: reached)
         if inspectLog({ $0.hasUndecidedTransactions }) { log.settleTransactions(below: reached) }
+        // This comes first, because an answer can let its connection go on to a fetch.
+        if isWatched { wakeWatchers() }
         answerWaiting()
         for waiter in pending.takeEndWaiters(where: { [highWatermark] in $0.end <= highWatermark }) {
             waiter.reply(true)
         }
-        if isWatched { wakeWatchers() }
         leadership?.replicator?.hasNews(self)
     }
 

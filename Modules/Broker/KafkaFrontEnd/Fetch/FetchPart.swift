@@ -121,7 +121,11 @@ final class FetchPart {
         }
         // A fetch that waits for many bytes gets the same partitions again and again.
         if reported.count > 2 * slots.count { reported = slots.compactMap(\.partition) }
-        guard let poll else { return demand.pause(after: report.number) }
+        guard let poll else {
+            // The demand may already be that of a later fetch, whose own report is still to come.
+            if self.poll == nil { demand.pause(after: report.number) }
+            return
+        }
         (lastReport, found) = (report.number, (report.byteCount, report.isFinal))
         poll.decide()
     }

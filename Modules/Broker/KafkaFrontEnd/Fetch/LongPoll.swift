@@ -42,7 +42,9 @@ final class LongPoll {
         return rack
     }
 
-    func begin() { read(mayResume: mayWait) }
+    /// A fetch that does not wait needs no message either if nothing has moved. Only if it asks for more than one byte
+    /// can a report with too few records be on its way, which it would miss.
+    func begin() { read(mayResume: mayWait || byteCountMin <= 1) }
 
     /// - Returns: Whether a partition is to be read in another way than before.
     @discardableResult

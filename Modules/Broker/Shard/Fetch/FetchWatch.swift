@@ -121,9 +121,11 @@ package final class FetchWatch {
     }
 
     /// Reads at the end of the round, when the other partitions that one durable write has moved are readable too.
+    /// The demand lapses at once, so that no fetch that begins after a producer's answer takes the watch for quiet.
     private func wake() {
         switch state {
         case .idle:
+            guard demand.take() else { return state = .lapsed }
             state = .woken
             current?.shard.wokenWatches.append(self)
         case .reading: state = .reading(isWoken: true)
@@ -133,7 +135,6 @@ package final class FetchWatch {
 
     func endRound() {
         guard case .woken = state else { return }
-        guard demand.take() else { return state = .lapsed }
         // A session resumes the demand only if its client has asked for the expected offsets.
         while let entry = advanced.popLast() { entry.confirmedOffset = nil }
         read()

@@ -92,6 +92,33 @@ final class IncrementalFetchTests {
         }
     }
 
+    @Test("gets a record that its connection has produced just before, without waiting", arguments: Int32(0)..<3)
+    func afterOwnRecord(index: Int32) throws {
+        try fetch()
+        consumer.send(broker.request(["orders": [index]]))
+        consumer.send(request())
+        broker.run(rounds: 10)
+        consumer.skipResponse()
+        #expect(try take(consumer.responses()).map(offsets) == [[0]])
+    }
+
+    @Test("is woken by a record although a report for the previous fetch has come late")
+    func lateReport() throws {
+        let owners = (Int32(0)..<3).map { broker.shards[0].shard(of: PartitionID(topic: topic, index: .init($0))) }
+        let (local, remote) = (try #require(owners.firstIndex(of: 0)), try #require(owners.firstIndex(of: 1)))
+        try fetch()
+        #expect(try consumer.ask(request(wait: 500)).isEmpty)
+        broker.delayedShard = 0
+        try write(to: Int32(remote))
+        try write(to: Int32(local))
+        try take(consumer.responses())
+        #expect(try consumer.ask(request(wait: 500, minBytes: 100)).isEmpty)
+        broker.delayedShard = nil
+        broker.run(rounds: 5)
+        try write(to: Int32(remote))
+        #expect(try take(consumer.responses()).map(offsets) == [[0, 1]])
+    }
+
     @Test("gets the latest append without a read of the disk, unless it comes late", arguments: [0, 1_100])
     func tail(pauseMilliseconds: Int) throws {
         // A log joins the journal with its first append.

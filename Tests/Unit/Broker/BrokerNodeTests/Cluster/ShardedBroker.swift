@@ -19,6 +19,8 @@ final class ShardedBroker {
     private(set) var shards: [BrokerShard] = []
     /// How many messages each shard has received from the others.
     var messageCounts = [0, 0, 0]
+    /// The shard whose messages wait.
+    var delayedShard: Int?
     private var mail: [(shard: Int, work: [ShardWork])] = []
     private var topicCount: UInt64 = 0
 
@@ -74,8 +76,8 @@ final class ShardedBroker {
     func run(rounds: Int) {
         for _ in 0..<rounds {
             now = now.advanced(byMilliseconds: 1)
-            let arrived = mail
-            mail = []
+            let arrived = mail.filter { $0.shard != delayedShard }
+            mail.removeAll { $0.shard != delayedShard }
             for (shard, work) in arrived {
                 messageCounts[shard] += work.count
                 shards[shard].receive(work)
@@ -137,12 +139,17 @@ final class ShardedBroker {
             connection.opened(on: client, by: identity)
         }
 
-        func send(_ request: Request) {
+        func send<Sent: ProtocolRequest>(_ request: Sent) {
             var writer = ByteWriter()
-            RequestHeader(apiKey: Request.apiKey.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
-                .encode(into: &writer, headerVersion: Request.apiKey.requestHeaderVersion(for: version))
+            RequestHeader(apiKey: Sent.apiKey.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
+                .encode(into: &writer, headerVersion: Sent.apiKey.requestHeaderVersion(for: version))
             request.encode(into: &writer, version: version)
             connection.received(writer.shared)
+        }
+
+        /// Passes over the response to a request of another kind.
+        func skipResponse() {
+            readByteCount += 4 + Int(SharedBytes(client.output).loadBigEndian(at: readByteCount, as: Int32.self))
         }
 
         /// The responses that have arrived since the last call.

@@ -67,6 +67,16 @@ struct WaitingConsumerTests {
         #expect(responses.first?.responses[0].partitions.map(\.highWatermark) == positions.map { 2 * $0 })
     }
 
+    @Test("polls without waiting and without a message, until a record is acknowledged", arguments: Int32(0)..<3)
+    func polls(index: Int32) throws {
+        let request = fetch(from: try catchUp(with: index), within: 0)
+        broker.messageCounts = [0, 0, 0]
+        for _ in 0..<3 { #expect(offsets(in: try consumer.ask(request)) == [[], [], []]) }
+        #expect(broker.messageCounts == [0, 0, 0])
+        try write(to: index)
+        #expect(offsets(in: try consumer.ask(request)) == (0..<3).map { $0 == index ? [1] : [] })
+    }
+
     @Test("may rotate its partitions from fetch to fetch")
     func rotation() throws {
         try broker.add(3..<9, to: topic)
