@@ -133,6 +133,7 @@ struct NodeStart: Sendable {
             // A third of the descriptors remains for connections and for the `DescriptorReserve`.
             let share = DescriptorLimit.current / group.loops.count
             disk.limitDescriptors(active: share * 5 / 8, closed: min(share / 32, 1_024))
+            disk.isWatched = true
             shards.addShard(of: identity, limits: limits, disk: disk, entropy: entropy.split(), logger: log)
         }
         try await shards.start()

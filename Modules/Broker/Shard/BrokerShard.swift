@@ -288,8 +288,10 @@ extension BrokerShard {
     /// then flushes each connection that has output, once.
     package func endRound() {
         duties?.turnController(on: self)
+        // The other shards can write their parts of a request while this one writes its own.
+        if !dirty.isEmpty { postOutboxes() }
         repeat {
-            writeDirtyPartitions()
+            if !dirty.isEmpty || !rolls.isEmpty { writeDirtyPartitions() }
             replicator.endRound()
             // A response may let its connection go on to a request that stages or wakes more.
             while let watch = wokenWatches.popLast() { watch.endRound() }

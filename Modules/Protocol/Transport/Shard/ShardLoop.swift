@@ -105,10 +105,13 @@ public final class ShardLoop: @unchecked Sendable {
         var items = drained
         drained = []
         mailbox.withLock { swap(&$0.items, &items) }
+        // The sockets that were ready have had their turn. If they brought nothing, the round can end without a task.
+        let endsRound = !exchange(&isRoundEndScheduled, with: true)
         for item in items { item.run() }
         items.removeAll(keepingCapacity: items.capacity <= 4096)
         drained = items
-        roundHasWork()
+        guard endsRound else { return roundHasWork() }
+        if mailbox.withLock({ $0.items.isEmpty }) { endRound() } else { eventLoop.execute { self.endRound() } }
     }
 
     // MARK: Rounds

@@ -19,6 +19,9 @@ public final class FileDisk: Disk {
     /// A directory outside the root, by its absolute path, that this disk shows under a name. `list("")` omits it.
     package var mount: (name: String, path: String)?
 
+    /// Whether the owner reads `completionDescriptor` before each `takeCompletions`, which then need not.
+    package var isWatched = false
+
     private let root: OpenFile
     private let engine: any SubmissionEngine
     /// Removes and trims files on its own thread, as io_uring would. Freeing blocks takes milliseconds.
@@ -366,7 +369,7 @@ public final class FileDisk: Disk {
 
     public func takeCompletions(into completions: inout [DiskCompletion]) {
         // Clear the signal first, so that any operation finishing from now on sets it again.
-        engine.signal.clear()
+        if !isWatched { engine.signal.clear() }
         engine.takeFinished(into: &finished)
         remover.takeFinished(into: &finished)
         pathWorkers.takeFinished(into: &finished)
