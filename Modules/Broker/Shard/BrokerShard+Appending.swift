@@ -69,7 +69,7 @@ extension BrokerShard {
         }
         // The partition exists, but this broker no longer has a replica of it.
         guard let partition = partitions[id] ?? updates.openEarly(id) else { return reply(.failure(.notLeader)) }
-        partition.preload()
+        partition.prefetch()
         guard var acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
         var timeout = records.terms.timeoutMilliseconds
         // Otherwise even a planned change of leader would lose the acknowledged records that wait for the store.

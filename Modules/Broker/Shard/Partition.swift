@@ -25,10 +25,10 @@ package final class Partition {
     package private(set) var highWatermark: Offset
     /// End of the log when this broker began to lead, or opened it. Clients may have been told any offset up to here.
     private var recoveredOffset: Offset
-    private var isSynchronizing = false
+    /// The operations in flight that make new records durable. Only writes of the journal can be two.
+    private var synchronizeCount = 0
     private var pending = PendingRequests()
     private var watchers: [Watcher] = []
-    private(set) var preloaded = Preload()
 
     package internal(set) var damage = ReplicaDamage()
     var recovery = ReplicaRecovery()
@@ -96,21 +96,14 @@ package final class Partition {
 
 extension Partition {
     /// Call this before the first look at the partition for an append.
-    @inline(never)
-    func preload() {
-        var reads = inspectLog { Preload(of: $0) }
-        pending.preload(&reads)
-        reads.add(settings.batchBytesMax &+ settings.inSyncReplicasMin)
-        reads.add(Int(truncatingIfNeeded: traffic.appendedByteCount))
-        reads.add(Int(tier.pointer?.start.rawValue ?? 0))
-        reads.add(scheduled.isFlushDue ? 1 : 0)
-        reads.add(schemaChecks == nil ? 0 : 1)
-        if let leadership {
-            reads.add(Int(leadership.replica.highWatermark.rawValue))
-            reads.add(leadership.replica.assignment.inSync.count &+ leadership.replica.assignment.replicas.count)
-        }
-        preloaded = reads
+    func prefetch() {
+        Prefetch.memory(at: UInt(bitPattern: ObjectIdentifier(self)), byteCount: Self.instanceByteCount)
+        Prefetch.forAppend(to: &log)
+        pending.prefetch()
     }
+
+    /// An estimate of the memory that a partition takes without its lists.
+    private static let instanceByteCount = MemoryLayout<PartitionLog>.size + 768
 
     /// Stages a validated batch. `reply` is called when the batch is as safe as `acks` requires.
     ///

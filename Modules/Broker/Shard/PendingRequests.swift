@@ -61,7 +61,10 @@ struct PendingRequests {
     /// Whether any request waits for records to become durable or committed.
     var hasWaiters: Bool { hasUnacknowledged || !endWaiters.isEmpty }
 
-    func preload(_ reads: inout Preload) { reads.add(staged.count &+ waiting.count) }
+    func prefetch() {
+        Prefetch.elements(of: staged)
+        Prefetch.elements(of: waiting)
+    }
 
     mutating func add(_ append: consuming Staged) {
         if append.terms.acks != .all { hasEarlyAnswers = true }

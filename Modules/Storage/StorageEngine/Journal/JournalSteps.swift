@@ -15,6 +15,8 @@ struct JournalSteps: Sendable {
     var firstJournalPosition: Int64? { steps.first?.journalPosition }
     var lastJournalPosition: Int64? { steps.last?.journalPosition }
 
+    func prefetch() { Prefetch.elements(of: steps) }
+
     mutating func removeAll() { steps.removeAll(keepingCapacity: true) }
 
     /// Notes that the record at `journalPosition` has the segment's bytes from `filePosition` on.

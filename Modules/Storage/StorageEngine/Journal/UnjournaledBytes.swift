@@ -11,7 +11,7 @@ struct UnjournaledBytes: Sendable {
     private var range: Range<Int64> = 0..<0
     private var pieces: [SharedBytes] = []
 
-    var pieceCount: Int { pieces.count }
+    func prefetch() { Prefetch.elements(of: pieces) }
 
     /// Notes a write. It keeps no more than one entry of the journal can hold.
     mutating func note(_ written: some Collection<SharedBytes>, at place: Range<Int64>, of segment: Offset) {

@@ -143,6 +143,7 @@ extension PartitionLog {
             staging.segment = segments[active].baseOffset
             staging.position = segments[active].byteCount
             staging.firstAppend = segments[active].firstAppend
+            Prefetch.forWrite(of: header.totalByteCount, to: &self)
         }
         var snapshot: SharedBytes?
         if mustRoll(before: header, at: now) {

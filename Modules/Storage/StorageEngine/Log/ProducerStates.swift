@@ -129,9 +129,9 @@ struct ProducerStates: Sendable {
         return slotOfProducer[producer]
     }
 
-    func preload(_ reads: inout Preload) {
-        guard slots.count <= Self.searchedCountMax else { return }
-        for slot in slots.indices { reads.add(slots[slot].older &+ Int(slots[slot].state.producerID.rawValue)) }
+    func prefetch() {
+        // An estimate, because the true count is in the memory that has to be fetched.
+        Prefetch.elements(of: slots, count: min(max(oldest, newest) + 2, Self.searchedCountMax))
     }
 
     /// Validates a batch's producer epoch and sequence without changing any state.

@@ -29,10 +29,7 @@ struct RecentPositions: Sendable {
         }
     }
 
-    func preload(_ reads: inout Preload) {
-        guard !appended.isEmpty else { return }
-        reads.add(Int(appended[appended.count < Self.appendedCountMax ? appended.count - 1 : appendedNext].position))
-    }
+    func prefetch() { Prefetch.elements(of: appended, from: appendedNext) }
 
     mutating func noteCursor(_ place: Place) {
         guard !cursors.contains(place) else { return }

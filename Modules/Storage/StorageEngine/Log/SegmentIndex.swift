@@ -32,6 +32,11 @@ struct SegmentIndex: Equatable, Sendable {
 
     init() {}
 
+    mutating func prefetch() {
+        Prefetch.elements(of: offsets)
+        Prefetch.elements(of: times)
+    }
+
     /// Accounts for the batch at `position`, adding entries if enough bytes have passed since the last ones.
     mutating func note(
         position: Int64, byteCount: Int64, lastOffsetDelta: Int32, largestTimestamp: TimeEntry,

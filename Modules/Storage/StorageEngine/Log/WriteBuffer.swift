@@ -24,6 +24,14 @@ package struct WriteBuffer: Sendable {
     var room: Int { isRefused ? 0 : memory.count - byteCount }
     var bytes: SharedBytes { memory.shared(count: byteCount) }
 
+    mutating func prefetchOwner() { Prefetch.memory(at: UInt(bitPattern: ObjectIdentifier(memory)), byteCount: 64) }
+
+    /// Fetches the memory that the next bytes go to, unless they are too many for the buffer.
+    mutating func prefetchRoom(byteCount count: Int) {
+        guard count <= Self.writeByteCountMax else { return }
+        unsafe Prefetch.memory(at: UInt(bitPattern: memory.base + byteCount), byteCount: min(count, room))
+    }
+
     /// Adds a batch whose bytes before `body` come from `header`.
     mutating func append(_ header: BatchHeader, _ stamp: Staging.Stamp, _ body: SharedBytes) {
         switch stamp {
