@@ -12,6 +12,9 @@ package struct JournalLimits: Sendable {
     package var stepByteCount: Int64 = 4 << 20
     /// A journal that writes less than this in one window of its `JournalLoad` leaves the disk time for the files.
     package var busyByteCount: Int64 = 2 << 20
+    /// Smaller writes wait for the disk's latency and not for its bandwidth. A growing ring would only slow them down,
+    /// because the first write of a block also changes the file system's metadata.
+    package var busyWriteByteCount: Int64 = 48 << 10
     /// How many journals share the free space.
     package var shardCount = 1
 

@@ -20,6 +20,7 @@ package struct JournalLoad: Sendable {
 
     package private(set) var level = Level.calm
     private let busyByteCount: Int64
+    private let busyWriteByteCount: Int64
     /// After this much, the ring needs room in any case.
     private let burstByteCountMax: Int64
     private var burstByteCount: Int64 = 0
@@ -30,9 +31,13 @@ package struct JournalLoad: Sendable {
     /// What was written in this window, and how long that took.
     private var byteCount: Int64 = 0
     private var nanoseconds: Int64 = 0
+    private var writeCount: Int64 = 0
+    private var lastEnd: Instant
 
     package init(_ limits: JournalLimits, at now: Instant) {
         busyByteCount = limits.busyByteCount
+        busyWriteByteCount = limits.busyWriteByteCount
+        lastEnd = now
         burstByteCountMax = max(limits.byteCount, limits.burstByteCount) / 4 * 3
         burstStart = now
         pauseEnd = now
@@ -46,7 +51,9 @@ package struct JournalLoad: Sendable {
         }
         byteCount += count
         burstByteCount += count
-        nanoseconds += now.nanoseconds - start.nanoseconds
+        writeCount += 1
+        // The time in which two writes overlap counts once.
+        nanoseconds += now.nanoseconds - max(start, exchange(&lastEnd, with: now)).nanoseconds
         guard level == .calm, isBusy(at: now) else { return false }
         if now >= pauseEnd {
             burstStart = now
@@ -73,14 +80,17 @@ package struct JournalLoad: Sendable {
         return hasLasted || burstByteCount > burstByteCountMax ? .sustained : .burst
     }
 
-    /// Small writes can fill the time of an idle disk, and many bytes may be little for a fast one, so both count.
+    /// Small writes can fill the time of an idle disk, and many bytes may be little for a fast one, so both count. So
+    /// does the size of the writes.
     private func isBusy(at now: Instant) -> Bool {
-        byteCount >= busyByteCount && 4 * nanoseconds >= now.nanoseconds - windowStart.nanoseconds
+        byteCount >= max(busyByteCount, writeCount * busyWriteByteCount)
+            && 4 * nanoseconds >= now.nanoseconds - windowStart.nanoseconds
     }
 
     private mutating func beginWindow(at now: Instant) {
         windowStart = now
         byteCount = 0
         nanoseconds = 0
+        writeCount = 0
     }
 }

@@ -88,6 +88,7 @@ final class SimulatedBroker {
             limits.journal.burstByteCount *= 8
             limits.journal.stepByteCount = 512
             limits.journal.busyByteCount = 256
+            limits.journal.busyWriteByteCount = 0
         }
         let kafka = KafkaService.Shared()
         lanes = shared.views.indices.map { ShardLane(self, index: $0) }

@@ -139,6 +139,15 @@ struct JournalBurstTests {
         #expect(load.level == .calm)
     }
 
+    @Test(
+        "is in no burst while its writes are small, however busy they keep the disk", arguments: [20, 100] as [Int64])
+    func smallWrites(kibibytes: Int64) {
+        func time(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
+        var load = JournalLoad(JournalLimits(byteCount: 1 << 30), at: time(0))
+        for start in Int64(0)..<200 { _ = load.noteWrite(of: kibibytes << 10, from: time(start), to: time(start + 1)) }
+        #expect(load.level == (kibibytes == 20 ? .calm : .burst))
+    }
+
     @Test("ends a burst that has filled the ring, and begins the next one only after a real pause")
     func pauses() {
         func time(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
