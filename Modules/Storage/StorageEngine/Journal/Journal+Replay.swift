@@ -34,7 +34,7 @@ extension Journal {
             guard journal.hasSuffix(currentSuffix) else { throw DiskFault(.open, target: journal, errno: 95) }
             try replay.restore(from: journal)
         }
-        try replay.finishFiles()
+        try replay.finish()
         return replay.restoredByteCount
     }
 }

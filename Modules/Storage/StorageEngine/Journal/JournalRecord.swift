@@ -9,9 +9,19 @@ struct JournalEntry: Equatable, Sendable {
     let key: UInt64
     let segment: Offset
     let position: Int64
-    let pieces: [SharedBytes]
+    var pieces: [SharedBytes]
+    /// An entry without one proves that the log was durable up to the entry's end.
+    var basis: Basis?
+
+    /// How far the log was durable. A power cut can keep the entry and lose the bytes between there and the entry.
+    struct Basis: Equatable, Sendable {
+        let offset: Offset
+        /// In the entry's segment.
+        let position: Int64
+    }
 
     var byteCount: Int { pieces.reduce(0) { $0 + $1.count } }
+    var end: Int64 { position &+ Int64(byteCount) }
 }
 
 /// The entries of one write of a journal.
@@ -20,7 +30,7 @@ struct JournalEntry: Equatable, Sendable {
 struct JournalRecord {
     static let headerByteCount = 12
     /// The most bytes that an entry takes besides its batches.
-    static let entryOverheadMax = Head.fixedByteCount + 255
+    static let entryOverheadMax = 2 * Head.fixedByteCount + 255
     /// "MYLJ" in ASCII.
     private static let magic: UInt32 = 0x4d59_4c4a
 
@@ -32,10 +42,20 @@ struct JournalRecord {
         let key: UInt64
         let segment: Offset
         let position: Int64
+        let basis: JournalEntry.Basis?
         /// The entry's part of `body`.
         let pieces: Range<Int>
 
+        var byteCount: Int { (basis == nil ? 1 : 2) * Self.fixedByteCount + folder.utf8.count }
+
+        /// A basis has the form of an entry without a folder, which the first releases skip.
         func store(at start: Int, before batchByteCount: Int, in buffer: ReadBuffer) {
+            var start = start
+            if let basis {
+                Head(folder: "", key: key, segment: basis.offset, position: basis.position, basis: nil, pieces: 0..<0)
+                    .store(at: start, before: 0, in: buffer)
+                start += Self.fixedByteCount
+            }
             buffer.storeBigEndian(key, at: start)
             buffer.storeBigEndian(segment.rawValue, at: start + 8)
             buffer.storeBigEndian(position, at: start + 16)
@@ -63,11 +83,11 @@ struct JournalRecord {
     }
 
     mutating func add(_ entry: JournalEntry) {
-        heads.append(
-            Head(
-                folder: entry.folder, key: entry.key, segment: entry.segment, position: entry.position,
-                pieces: body.count..<body.count + entry.pieces.count))
-        let start = byteCount + Head.fixedByteCount + entry.folder.utf8.count
+        let head = Head(
+            folder: entry.folder, key: entry.key, segment: entry.segment, position: entry.position,
+            basis: entry.basis, pieces: body.count..<body.count + entry.pieces.count)
+        let start = byteCount + head.byteCount
+        heads.append(head)
         byteCount = start
         for piece in entry.pieces {
             byteCount += piece.count
@@ -126,13 +146,21 @@ struct JournalRecord {
         guard CRC32C.checksum(of: body) == checksum else { return nil }
         var reader = ByteReader(body)
         var entries: [JournalEntry] = []
+        var basis: JournalEntry.Basis?
         while reader.position < body.count {
             let key: UInt64 = try reader.readInteger()
             let (segment, position) = (Offset(try reader.readInt64()), try reader.readInt64())
             let count: UInt32 = try reader.readInteger()
             let folder = try reader.readString(count: Int(try reader.readUInt8()))
             let pieces = [try reader.readBytes(count: Int(count))]
-            entries.append(JournalEntry(folder: folder, key: key, segment: segment, position: position, pieces: pieces))
+            guard !folder.isEmpty else {
+                basis = JournalEntry.Basis(offset: segment, position: position)
+                continue
+            }
+            entries.append(
+                JournalEntry(
+                    folder: folder, key: key, segment: segment, position: position, pieces: pieces,
+                    basis: basis.take()))
         }
         return entries
     }

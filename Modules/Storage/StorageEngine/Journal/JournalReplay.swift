@@ -17,6 +17,8 @@ struct JournalReplay {
         let endOfData: Int64
         /// Where the last restored batch ends, and the offset after it.
         var end: (position: Int64, offset: Offset)?
+        /// How far the restored entries prove the log to have been durable.
+        var durableOffset = Offset.zero
     }
 
     /// Large enough that a log among hundreds has several entries in it, which are then written together.
@@ -26,6 +28,9 @@ struct JournalReplay {
     private let folders: Set<String>
     /// A file stays open until it is durable, because the kernel may forget the failed write-back of a closed one.
     private var segments: [Target: OpenSegment] = [:]
+    private var unproven: [Target: UnprovenEntries] = [:]
+    /// The keys of `unproven`, in a repeatable order.
+    private var met: [Target] = []
     private(set) var restoredByteCount = 0
 
     init(into folders: [String], on disk: any Disk) {
@@ -49,8 +54,17 @@ struct JournalReplay {
         }
     }
 
+    /// Restores what had to wait for all journals, and makes all segments durable.
+    mutating func finish() throws(DiskFault) {
+        for target in met {
+            guard let held = unproven[target], !held.isEmpty, let file = try open(target)?.file else { continue }
+            try restore(held.contiguous(in: file, on: disk), to: target)
+        }
+        try finishFiles()
+    }
+
     /// Makes the open segments durable, and closes them.
-    mutating func finishFiles() throws(DiskFault) {
+    private mutating func finishFiles() throws(DiskFault) {
         let open = segments.values.sorted { $0.file < $1.file }
         for segment in open { try mark(segment) }
         try disk.synchronize(all: open.map(\.file))
@@ -71,15 +85,20 @@ struct JournalReplay {
             byTarget[target, default: []].append(entry)
         }
         for target in targets {
-            guard let own = byTarget[target], var segment = try open(target) else { continue }
-            var first = 0
-            for next in 1...own.count
-            where next == own.count || own[next].position != own[next - 1].position &+ Int64(own[next - 1].byteCount) {
-                try restore(own[first..<next].flatMap(\.pieces), at: own[first].position, in: &segment)
-                first = next
-            }
-            segments[target] = segment
+            guard let own = byTarget[target], try open(target) != nil else { continue }
+            if unproven[target] == nil { met.append(target) }
+            try restore(unproven[target, default: UnprovenEntries()].admit(own), to: target)
         }
+    }
+
+    private mutating func restore(_ entries: [JournalEntry], to target: Target) throws(DiskFault) {
+        guard !entries.isEmpty, var segment = segments[target] else { return }
+        var first = 0
+        for next in 1...entries.count where next == entries.count || entries[next].position != entries[next - 1].end {
+            try restore(entries[first..<next], in: &segment)
+            first = next
+        }
+        segments[target] = segment
     }
 
     /// Returns nil if the target's entries are void, or if retention has removed its segment.
@@ -100,9 +119,8 @@ struct JournalReplay {
     }
 
     /// Writes neighbouring entries with one call, from the first that the file lacks.
-    private mutating func restore(
-        _ pieces: [SharedBytes], at position: Int64, in segment: inout OpenSegment
-    ) throws(DiskFault) {
+    private mutating func restore(_ run: ArraySlice<JournalEntry>, in segment: inout OpenSegment) throws(DiskFault) {
+        let (pieces, position) = (run.flatMap(\.pieces), run[run.startIndex].position)
         let count = pieces.reduce(0) { $0 + $1.count }
         // Writing may mend what cannot be read.
         let stored = position < segment.endOfData ? try? disk.read(segment.file, at: position, count: count) : nil
@@ -118,6 +136,8 @@ struct JournalReplay {
         restoredByteCount += count - intactCount
         let end = position + Int64(count)
         if end > segment.end?.position ?? 0, let offset = Self.offset(after: last) { segment.end = (end, offset) }
+        let proven = run.last { $0.basis == nil }?.pieces.last.flatMap(Self.offset(after:))
+        segment.durableOffset = max(segment.durableOffset, proven ?? .zero, run.last?.basis?.offset ?? .zero)
     }
 
     private static func offset(after batches: SharedBytes) -> Offset? {
@@ -137,7 +157,7 @@ struct JournalReplay {
         guard (try? disk.read(segment.file, at: end.position, count: count)) == DiskBlock.zeros(count: count)
         else { return }
         var writer = ByteWriter(capacity: DurabilityMark.byteCount)
-        DurabilityMark(endOffset: end.offset, durableOffset: end.offset).write(to: &writer)
+        DurabilityMark(endOffset: end.offset, durableOffset: min(end.offset, segment.durableOffset)).write(to: &writer)
         try disk.write([writer.shared], to: segment.file, at: start)
     }
 }

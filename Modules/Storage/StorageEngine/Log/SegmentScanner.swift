@@ -43,6 +43,12 @@ struct SegmentScanner {
         return .batch(header)
     }
 
+    /// The header at `position`, if an intact batch with any offsets begins there.
+    mutating func intactBatch(at position: Int64, on disk: any Disk) throws(DiskFault) -> BatchHeader? {
+        guard let header = try plausibleHeader(at: position, on: disk) else { return nil }
+        return try checksumHolds(header, at: position, on: disk) ? header : nil
+    }
+
     /// The next intact batch after `position` that can follow `offset`; nil if nothing valid is left.
     ///
     /// A record's value may itself contain a whole batch. So if the bad batch still has a plausible header, a batch
