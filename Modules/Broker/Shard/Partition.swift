@@ -274,20 +274,22 @@ extension Partition {
 // MARK: Durability and visibility
 
 extension Partition {
-    /// Starts a synchronize or a write of the journal, unless one is in flight.
+    /// Starts a synchronize or a write of the journal, unless one is in flight that must end first.
     ///
     /// - Parameter begin: Returns whether it has started one.
     func beginSynchronize(_ begin: (inout PartitionLog) throws(LogFault) -> Bool) throws(LogFault) -> Bool {
-        guard !isSynchronizing else { return false }
-        isSynchronizing = try withLog(begin)
-        return isSynchronizing
+        guard synchronizeCount == 0 || mayOverlapJournalWrite, try withLog(begin) else { return false }
+        synchronizeCount += 1
+        return true
     }
 
     /// Whether some written records are not yet durable and no synchronize is in flight.
-    var needsSynchronize: Bool { !isSynchronizing && inspectLog { $0.needsSynchronize } }
+    var needsSynchronize: Bool { synchronizeCount == 0 && inspectLog { $0.needsSynchronize } }
+
+    var mayOverlapJournalWrite: Bool { synchronizeCount == 1 && inspectLog { $0.mayOverlapJournalWrite } }
 
     func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
-        isSynchronizing = false
+        synchronizeCount -= 1
         log.synchronizeCompleted(ticket, fault: fault)
         if case .failed(let fault) = log.state { failPending(.storage(.failed(fault))) } else { noteDurable() }
     }

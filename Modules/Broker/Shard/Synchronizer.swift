@@ -41,7 +41,7 @@ final class Synchronizer {
     /// Nil if `myelin.journal.bytes` is 0.
     private var journal: Journal?
     private var isJournalPaused = false
-    private var isJournalBusy = false
+    private var writes = JournalWrites()
     /// Whether the journal takes no more entries, because it is about to be replaced.
     private var isJournalEnding = false
     /// The partitions that wait for the next write of the journal.
@@ -90,7 +90,7 @@ final class Synchronizer {
 
     /// Has the end of the round look at `partition`, because it has written or a request has begun to wait on it.
     func consider(_ partition: Partition) {
-        if partition.needsSynchronize { due.append(partition) }
+        if partition.needsSynchronize || partition.mayOverlapJournalWrite { due.append(partition) }
     }
 
     /// Makes what `partition` has written durable now, although no request may wait for it.
@@ -109,7 +109,7 @@ final class Synchronizer {
             considered.removeAll(keepingCapacity: true)
         }
         if isBacklogDue || lacksDescriptors { beginCatchUps() }
-        guard !queued.isEmpty, !isJournalBusy else { return }
+        guard !queued.isEmpty, writes.isEmpty || mayOverlap() else { return }
         let mustWait = backlog.isCatchingUp && isJournalOpen && journal?.ring.isHeldBack == true
         if mustWait, !isHeldBack { shard.metrics.syncs.journalWaitCount += 1 }
         isHeldBack = mustWait
@@ -121,12 +121,13 @@ final class Synchronizer {
 
     /// Lets go of the partitions after the loop has ended.
     func abandon() {
-        (queued, due, sweeps) = ([], [], [:])
+        (queued, due, sweeps, writes) = ([], [], [:], JournalWrites())
         backlog.abandon()
     }
 
     private func begin(_ partition: Partition) {
-        guard partition.needsSynchronize, !partition.scheduled.isQueuedForJournal else { return }
+        guard !partition.scheduled.isQueuedForJournal, partition.needsSynchronize || partition.mayOverlapJournalWrite
+        else { return }
         let isCached = partition.settings.writeCaching
         guard isJournalOpen,
             partition.inspectLog({ journal?.suits($0, among: waitingCount, isCached: isCached) }) == true
@@ -162,6 +163,8 @@ final class Synchronizer {
     // MARK: Files
 
     private func synchronizeFile(of partition: Partition) {
+        // Otherwise the end of its write of the journal brings the partition here again.
+        guard partition.needsSynchronize else { return }
         let ticket = shard.nextTicket()
         let disk = shard.disk
         guard start(partition, { $0.beginSynchronize(on: disk, ticket: ticket) }) else { return }
@@ -247,9 +250,15 @@ final class Synchronizer {
 
     // MARK: The journal
 
+    private func mayOverlap() -> Bool {
+        isJournalOpen && !lacksDescriptors && writes.allowsOverlap(at: shard.now)
+            && journal?.prepareOverlap(on: shard.disk) == true
+    }
+
     private func writeJournal() {
         let ticket = shard.nextTicket()
         var members: [Partition] = []
+        members.reserveCapacity(queued.count)
         while journal?.hasRoom == true, let partition = queued.popFirst() {
             precondition(partition.scheduled.isQueuedForJournal, "\(partition.folder) is queued for the journal twice")
             partition.scheduled.isQueuedForJournal = false
@@ -260,25 +269,26 @@ final class Synchronizer {
                 sweepLater(partition)
             }
         }
+        guard !members.isEmpty else { return }
         // The file is still to be created only if `createJournal` has failed.
         let disk = journal?.hasFile == true ? shard.disk : shard.blockingDisk
         let byteCount = Int64(journal?.recordByteCount ?? 0)
+        let (overlaps, start) = (!writes.isEmpty, shard.now)
+        writes.began(ticket, for: members, at: start)
         do throws(DiskFault) {
-            if let memory = try journal?.submit(ticket: ticket, on: disk) {
+            if let memory = try journal?.submit(ticket: ticket, overlaps: overlaps, on: disk) {
                 shard.resources.tails.keep(memory, of: members)
             }
         } catch {
-            return journalWritten(members, ticket, error)
+            return journalCompleted(ticket, error)
         }
-        guard !members.isEmpty else { return }
-        isJournalBusy = true
-        let start = shard.now
-        if byteCount <= Self.timedByteCountMax { journalTimes.began(at: start) }
+        let isTimed = byteCount <= Self.timedByteCountMax && !journalTimes.isWriting
+        if isTimed { journalTimes.began(at: start) }
         awaitDisk(ticket) { [self] fault in
-            journalTimes.ended(at: shard.roundTime.now)
+            if isTimed { journalTimes.ended(at: shard.roundTime.now) }
             if load.noteWrite(of: byteCount, from: start, to: shard.roundTime.now) { followLoad() }
             backlog.pace.noteJournalWrite(of: byteCount)
-            journalWritten(members, ticket, fault)
+            journalCompleted(ticket, fault)
         }
     }
 
@@ -295,12 +305,17 @@ final class Synchronizer {
         return true
     }
 
-    private func journalWritten(_ members: [Partition], _ ticket: DiskTicket, _ fault: DiskFault?) {
-        isJournalBusy = false
-        if let fault { journalFailed(fault) } else { shard.metrics.syncs.journalWriteCount += 1 }
+    private func journalCompleted(_ ticket: DiskTicket, _ fault: DiskFault?) {
+        writes.completed(ticket, fault: fault)
+        while let write = writes.takeEnded() {
+            if let fault = write.fault, !write.isExcused { journalFailed(fault) }
+            if write.fault == nil { shard.metrics.syncs.journalWriteCount += 1 }
+            for partition in write.members {
+                finish(partition, write.ticket, write.fault)
+                review(partition)
+            }
+        }
         if journal?.isOnVolume == true { pulse.journalWritten() }
-        for partition in members { finish(partition, ticket, fault) }
-        for partition in members { review(partition) }
         releaseJournal()
     }
 
@@ -371,7 +386,7 @@ final class Synchronizer {
     /// - Parameter reply: Gets nil, or why the journal is still the old one.
     func renewJournal(checksLeft: Int = renewalCheckCountMax, reply: @escaping (String?) -> Void) {
         releaseJournal()
-        let isInUse = isJournalBusy || backlog.oldestPosition() != nil
+        let isInUse = !writes.isEmpty || backlog.oldestPosition() != nil
         isJournalEnding = isInUse && checksLeft > 0 && !shard.isDraining
         guard !isJournalEnding else {
             beginCatchUps()

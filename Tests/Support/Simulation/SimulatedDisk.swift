@@ -30,6 +30,8 @@ public final class SimulatedDisk: Disk {
     private var delivered: [DiskCompletion] = []
     /// From the submission until its owner has taken the outcome.
     private var synchronizing: [FileID: DiskTicket] = [:]
+    /// Linux reports the loss of a file's bytes to every descriptor, so one failure also ends the others in flight.
+    private var sharedFaults: [DiskTicket: DiskFault] = [:]
     public var delivery = Delivery.atOnce
     /// Whether a power cut may leave a sector half written. Devices promise that it does not; not all keep it.
     public var tearsSectors = true
@@ -385,6 +387,9 @@ public final class SimulatedDisk: Disk {
         }
     }
 
+    /// Finishes the operation that was flushed last, ahead of all others.
+    public func releaseLatestCompletion() { delivered.append(finish(flushed.removeLast())) }
+
     /// Finishes what was submitted last, ahead of all else, and delivers no completion for it.
     func finishLatestSubmission() -> DiskFault? {
         let completion = finish(submitted.removeLast())
@@ -396,7 +401,13 @@ public final class SimulatedDisk: Disk {
         switch submission {
         case .synchronize(let file, let path, let range, let through, let ticket):
             return complete(ticket) { () throws(DiskFault) in
-                try synchronize(file: file, path, range: range, through: through)
+                if let fault = sharedFaults.removeValue(forKey: ticket) { throw fault }
+                do throws(DiskFault) { try synchronize(file: file, path, range: range, through: through) } catch {
+                    for case .synchronize(file, _, _, _, let other) in submitted + flushed {
+                        sharedFaults[other] = error
+                    }
+                    throw error
+                }
                 return .synchronized
             }
         case .paths(let paths, let last, let ticket):
@@ -454,7 +465,7 @@ public final class SimulatedDisk: Disk {
     func dropSubmissions() {
         faults.lostSubmissions += submitted.count + flushed.count
         (submitted, flushed, delivered) = ([], [], [])
-        synchronizing = [:]
+        (synchronizing, sharedFaults) = ([:], [:])
         handles = [:]
         lastIDBeforeCrash = lastID
     }

@@ -216,7 +216,7 @@ extension Disk {
         _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
     ) throws(DiskFault) {
         try write(pieces, to: file, at: position)
-        submitSynchronize(file, ticket: ticket)
+        submitSynchronize(file, range: position..<pieces.reduce(position) { $0 + Int64($1.count) }, ticket: ticket)
     }
 }
 

@@ -32,6 +32,12 @@ package final class Journal {
     private let path: String
     private var entropy: Entropy
     private var file: FileID?
+    /// The same file, for a write beside one in flight. Linux reports a failed write-back once for each open file.
+    private var secondFile: FileID?
+    /// Cleared for the rest of a lap by an attempt, because each one costs a process without descriptors another file.
+    private var mayOpenSecondFile = true
+    /// Which of the two the latest write has used, and whether it has added zeros where the next record goes.
+    private var latestWrite = (usesSecondFile: false, isPadded: false)
     /// The size of the file, and how much of it has been written at least once.
     private var fileByteCount: Int64 = 0
     private var filledByteCount: Int64 = 0
@@ -94,12 +100,27 @@ package final class Journal {
         return true
     }
 
-    /// Writes the current record, unless it is empty. Only one write may be in flight.
+    /// Whether the next record can be written while the latest is in flight. It must not grow the file, because that
+    /// would block until the latest write has ended.
+    package func prepareOverlap(on disk: any Disk) -> Bool {
+        let room = (ring.load == .calm ? filledByteCount : fileByteCount) - ring.filePosition
+        guard file != nil, !latestWrite.isPadded, room >= recordLimit else { return false }
+        if secondFile == nil, exchange(&mayOpenSecondFile, with: false) {
+            secondFile = try? disk.open(path, .readWrite)
+        }
+        return secondFile != nil
+    }
+
+    /// Writes the current record, unless it is empty.
     ///
+    /// - Parameter overlaps: Whether the latest write is still in flight, which `prepareOverlap` must have allowed. No
+    ///   earlier one may be.
     /// - Throws: If the write was not submitted. Like a write that fails later, this damages no earlier record.
     /// - Returns: The record's memory, or nil if it is empty.
     @discardableResult
-    package func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) -> JournalMemory? {
+    package func submit(
+        ticket: DiskTicket, overlaps: Bool = false, on disk: any Disk
+    ) throws(DiskFault) -> JournalMemory? {
         defer { record.removeAll() }
         guard !record.isEmpty else { return nil }
         growingRecord = nil
@@ -112,8 +133,14 @@ package final class Journal {
         if ring.isAtEndOfLap {
             measureSpace(on: disk)
             ring.endLap()
+            mayOpenSecondFile = true
         }
-        try disk.submitDurableWrite([bytes], to: file, at: start, ticket: ticket)
+        latestWrite = (overlaps && !latestWrite.usesSecondFile, paddedEnd > end)
+        let target = latestWrite.usesSecondFile ? secondFile ?? file : file
+        do throws(DiskFault) { try disk.submitDurableWrite([bytes], to: target, at: start, ticket: ticket) } catch {
+            if target != file, error.isOutOfDescriptors, let unusable = secondFile.take() { disk.close(unusable) }
+            throw error
+        }
         return JournalMemory(bytes: bytes, entries: record.places)
     }
 
@@ -184,14 +211,19 @@ package final class Journal {
 
     /// Deletes the file. Call this only after all logs were closed without a fault.
     package func remove(on disk: any Disk) throws(DiskFault) {
-        guard let opened = file.take() else { return }
-        disk.close(opened)
+        guard hasFile else { return }
+        closeFile(on: disk)
         if !isOnVolume { try disk.remove(path) }
+    }
+
+    private func closeFile(on disk: any Disk) {
+        for case let opened? in [file.take(), secondFile.take()] { disk.close(opened) }
+        mayOpenSecondFile = true
     }
 
     /// Durably deletes the file, and begins an empty ring. No log may rely on the journal, and no write be in flight.
     package func renew(on disk: any Disk) throws(DiskFault) {
-        if let opened = file.take() { disk.close(opened) }
+        closeFile(on: disk)
         ring = JournalRing(ring.limits)
         fileByteCount = 0
         filledByteCount = 0

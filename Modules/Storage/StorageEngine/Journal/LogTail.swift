@@ -35,7 +35,7 @@ extension PartitionLog {
     ///   - entry: How many logs were added to the record before this one.
     ///   - record: A number for `dropTail`, which grows from record to record.
     package mutating func keepTail(_ entry: Int, of memory: JournalMemory, as record: Int) {
-        guard synchronizing?.offset == writtenOffset, journalKey != nil else { return }
+        guard (overlapping ?? synchronizing)?.offset == writtenOffset, journalKey != nil else { return }
         let bytes = memory.bytes.slice(from: memory.entries[entry].lowerBound, count: memory.entries[entry].count)
         keepTail(bytes, as: record)
     }

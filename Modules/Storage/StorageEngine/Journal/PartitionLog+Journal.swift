@@ -20,12 +20,26 @@ extension PartitionLog {
         return configuration.compaction == nil && unsynchronizedByteCount < room
     }
 
-    /// The bytes of the active segment that are durable neither in its file nor in the journal. Nil if the log needs
-    /// nothing, or if an older segment must become durable first.
+    /// The bytes of the active segment that are neither durable nor in a write of the journal. Nil if there are none,
+    /// or if an older segment or an operation in flight must come first.
     var unjournaledRange: Range<Int64>? {
         let active = segments.count - 1
-        guard needsSynchronize, firstUnsettled == active else { return nil }
-        return segments[active].safeByteCount..<segments[active].byteCount
+        guard case .open = state, overlapping == nil, firstUnsettled == active else { return nil }
+        var start = segments[active].safeByteCount
+        if let synchronizing {
+            guard synchronizing.isJournaled, synchronizing.segment == segments[active].baseOffset else { return nil }
+            start = max(start, synchronizing.byteCount)
+        }
+        return start < segments[active].byteCount ? start..<segments[active].byteCount : nil
+    }
+
+    /// Whether the log has written more since its write of the journal began, and a second write could take that.
+    package var mayOverlapJournalWrite: Bool { synchronizing != nil && unjournaledRange != nil }
+
+    /// The basis of an entry that follows bytes which are not durable yet.
+    var journalBasis: JournalEntry.Basis {
+        let active = segments.count - 1
+        return .init(offset: durableOffset, position: firstUnsettled == active ? segments[active].safeByteCount : 0)
     }
 
     /// Creates the key file, without which `Journal.replay` ignores the entries of this log. The next synchronize of
@@ -48,9 +62,12 @@ extension PartitionLog {
         else { return nil }
         if journalPosition == nil { journalSteps.removeAll() }
         journalSteps.note(range.lowerBound, at: ring.position, stepByteCount: ring.limits.stepByteCount)
-        synchronizing = Synchronizing(
+        let basis = synchronizing == nil ? nil : journalBasis
+        let write = Synchronizing(
             ticket: ticket, segment: segment, byteCount: range.upperBound, offset: writtenOffset, isJournaled: true)
-        return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, pieces: pieces)
+        if synchronizing == nil { synchronizing = write } else { overlapping = write }
+        return JournalEntry(
+            folder: folder, key: key, segment: segment, position: range.lowerBound, pieces: pieces, basis: basis)
     }
 
     private mutating func cached(_ range: Range<Int64>, of file: FileID, on disk: any Disk) -> [SharedBytes]? {
@@ -72,6 +89,7 @@ extension PartitionLog {
             let file = path(LogFiles.name(ofKey: key))
             if disk.exists(file) { try disk.remove(file) }
             journalKey = nil
+            journalSteps.removeAll()
             try synchronizeFolder(on: disk)
         } catch { throw fault(error) }
     }

@@ -29,7 +29,8 @@ extension PartitionLog {
         precondition(staged == end, "\(folder) is staged up to \(staged) and ends at \(end)")
         precondition(cleanedOffset <= written, "\(folder) is compacted up to \(cleanedOffset) of \(written)")
         precondition(committedOffset <= end, "\(folder) is committed up to \(committedOffset) of \(end)")
-        let covered = max(synchronizing?.offset ?? .zero, catchingUp?.offset ?? .zero)
+        let covered = max((overlapping ?? synchronizing)?.offset ?? .zero, catchingUp?.offset ?? .zero)
+        precondition(overlapping == nil || synchronizing?.isJournaled == true, "\(folder) overlaps no journal write")
         precondition(covered <= written, "\(folder) synchronizes up to \(covered) of \(written)")
     }
 

@@ -83,8 +83,10 @@ extension PartitionLog {
     ///
     /// A failed synchronize is never retried: the system forgets which bytes it lost, so a second call would succeed. A
     /// failed write of the journal or a lack of descriptors loses nothing, and the log then needs a synchronize again.
+    ///
+    /// - Precondition: Two overlapping writes of the journal are reported in the order in which they began.
     public mutating func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
-        guard let done = takeSynchronizing(ticket), case .open = state else { return }
+        guard let done = takeSynchronizing(ticket, hasFailed: fault != nil), case .open = state else { return }
         if let fault {
             if !done.isJournaled, !fault.isOutOfDescriptors { state = .failed(fault) }
             return
@@ -105,9 +107,13 @@ extension PartitionLog {
         durableOffset = max(durableOffset, done.offset)
     }
 
-    private mutating func takeSynchronizing(_ ticket: DiskTicket) -> Synchronizing? {
+    private mutating func takeSynchronizing(_ ticket: DiskTicket, hasFailed: Bool) -> Synchronizing? {
+        precondition(overlapping?.ticket != ticket, "\(folder): write \(ticket) ends before the one that it continues")
         if catchingUp?.ticket == ticket { return catchingUp.take() }
-        return synchronizing?.ticket == ticket ? synchronizing.take() : nil
+        guard synchronizing?.ticket == ticket else { return nil }
+        // After a failure, the second write lies behind a hole and proves nothing.
+        let next = overlapping.take()
+        return exchange(&synchronizing, with: hasFailed ? nil : next)
     }
 
     /// The index of the first of the trailing segments that are not yet durable; the last segment if all are durable.

@@ -122,7 +122,8 @@ extension PartitionLog {
             fresh.file = try disk.open(path(fresh, LogFiles.log), .createOrOpen)
         } catch { throw .disk(error) }
         (fresh.index, fresh.aborted) = (SegmentIndex(), [])
-        (segments, loadedIndexes, damages, synchronizing, catchingUp) = ([fresh], [], [], nil, nil)
+        (segments, loadedIndexes, damages) = ([fresh], [], [])
+        (synchronizing, overlapping, catchingUp) = (nil, nil, nil)
         recent.forgetAll()
         mustCut = false
         revision += 1
@@ -168,6 +169,7 @@ extension PartitionLog {
         logStartOffset = min(logStartOffset, kept.nextOffset)
         // A synchronize in flight must not count for bytes that are later written in place of the truncated ones.
         synchronizing = synchronizing?.covering(atMost: kept)
+        overlapping = overlapping?.covering(atMost: kept)
         catchingUp = catchingUp?.covering(atMost: kept)
     }
 

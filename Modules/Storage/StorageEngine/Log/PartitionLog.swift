@@ -64,6 +64,8 @@ public struct PartitionLog: Sendable {
     var recent = RecentPositions()
     /// The synchronize or write of the journal that makes new records durable.
     var synchronizing: Synchronizing?
+    /// A second write of the journal, which has the bytes after those of `synchronizing`. It takes that one's place.
+    var overlapping: Synchronizing?
     /// The synchronize that frees the log's part of the journal. Writes of the journal go on beside it.
     var catchingUp: Synchronizing?
     /// The number in the name of the folder's key file; nil while the journal has no valid entry of this log.

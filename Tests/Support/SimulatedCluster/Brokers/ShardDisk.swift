@@ -82,11 +82,11 @@ final class ShardDisk: Disk {
     func synchronize(_ file: FileID) throws(DiskFault) { try disk.synchronize(file) }
 
     func submitSynchronize(_ file: FileID, ticket: DiskTicket) {
-        let submit = { [disk, ticket = outer(ticket)] in disk.submitSynchronize(file, ticket: ticket) }
-        shared.journalVolumeFiles.contains(file) ? shared.submitToJournalVolume(submit) : submit()
+        disk.submitSynchronize(file, ticket: outer(ticket))
     }
     func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
-        disk.submitSynchronize(file, range: range, ticket: outer(ticket))
+        let submit = { [disk, ticket = outer(ticket)] in disk.submitSynchronize(file, range: range, ticket: ticket) }
+        shared.journalVolumeFiles.contains(file) ? shared.submitToJournalVolume(submit) : submit()
     }
 
     func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {

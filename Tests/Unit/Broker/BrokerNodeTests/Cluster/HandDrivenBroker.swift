@@ -59,7 +59,7 @@ final class HandDrivenBroker: ShardDriver {
     private func start() {
         let logger = EventLog { [lines] _, text, _ in lines.texts.withLock { $0.append(text) } }
         shard = BrokerShard(
-            index: 0, node: identity, limits: BrokerLimits(BrokerSettings()), disk: disk, driver: self,
+            index: 0, node: identity, limits: cluster.limits, disk: disk, driver: self,
             entropy: Entropy(seed: 1), logger: logger)
         KafkaService.serve(on: shard)
         shard.replicator.links = self

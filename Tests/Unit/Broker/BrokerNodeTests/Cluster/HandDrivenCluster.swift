@@ -9,6 +9,7 @@ import Metadata
 import Primitives
 import RecordBatch
 import Settings
+import Shard
 import Testing
 
 /// Brokers of one shard each, without controllers: the test writes the metadata and moves the clock.
@@ -18,10 +19,15 @@ final class HandDrivenCluster {
     private var records: [MetadataRecord] = []
     private var mail: [(recipient: NodeID, message: () -> Void)] = []
     let settings: BrokerSettings
+    let limits: BrokerLimits
     /// With a store, each broker also has a rack of its own and can call the others.
     let store: HandDrivenStore?
 
-    init(brokerCount: Int32 = 1, settings: BrokerSettings = BrokerSettings(), store: HandDrivenStore? = nil) {
+    init(
+        brokerCount: Int32 = 1, settings: BrokerSettings = BrokerSettings(),
+        limits: BrokerLimits = BrokerLimits(BrokerSettings()), store: HandDrivenStore? = nil
+    ) {
+        self.limits = limits
         self.store = store
         self.settings = settings
         brokers = (1...brokerCount).map { HandDrivenBroker(NodeID($0), in: self) }
@@ -108,11 +114,15 @@ final class HandDrivenCluster {
     ) throws -> Request.Response {
         let client = send(request, version: version, to: id, by: identity)
         for _ in 0..<10_000 where client.output.isEmpty { run(milliseconds: 1) }
-        try #require(client.output.count > 4, "\(Request.apiKey) is not answered")
+        return try response(of: client, version: version)
+    }
+
+    /// The first response that a client has got.
+    func response<Response: ProtocolResponse>(of client: HandDrivenClient, version: Int16) throws -> Response {
+        try #require(client.output.count > 4, "\(Response.apiKey) is not answered")
         var reader = ByteReader(SharedBytes(Array(client.output.dropFirst(4))))
-        _ = try ResponseHeader(
-            decoding: &reader, headerVersion: Request.Response.apiKey.responseHeaderVersion(for: version))
-        return try Request.Response(decoding: &reader, version: version)
+        _ = try ResponseHeader(decoding: &reader, headerVersion: Response.apiKey.responseHeaderVersion(for: version))
+        return try Response(decoding: &reader, version: version)
     }
 
     /// Puts a request to a broker over a connection of its own, and waits for nothing.
