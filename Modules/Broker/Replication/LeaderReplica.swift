@@ -87,7 +87,6 @@ extension LeaderReplica {
             followers[index].mark = (end, now)
         }
         logEnd = end
-        if settings.countsUnsynchronized { advanceHighWatermark() }
     }
 
     /// Records that the log is durable up to `end`.
@@ -159,8 +158,10 @@ extension LeaderReplica {
     }
 
     mutating func advanceHighWatermark() {
+        // Each append comes here before it is durable, and should not have to wait for the lists below to be loaded.
+        guard durableEnd > highWatermark else { return }
         guard !isUnderMinInSync else { return }
-        var committed = settings.countsUnsynchronized ? logEnd : durableEnd
+        var committed = durableEnd
         for member in mayBeInSync where member != node {
             let follower = followers.first { $0.node == member }
             committed = min(committed, follower.map(reached) ?? .zero)
@@ -168,9 +169,8 @@ extension LeaderReplica {
         highWatermark = max(highWatermark, committed)
     }
 
-    func reached(_ follower: FollowerProgress) -> Offset {
-        settings.countsUnsynchronized ? follower.logEnd : follower.durableEnd
-    }
+    /// With `write.caching`, a replica reports as durable what outlives its process.
+    func reached(_ follower: FollowerProgress) -> Offset { follower.durableEnd }
 
     func index(of node: NodeID) -> Int? { followers.firstIndex { $0.node == node } }
 }

@@ -8,8 +8,6 @@ public struct ReplicationSettings: Hashable, Sendable {
     public var inFlightByteCountMax: Int = 4 << 20
     /// The pause before retrying a follower that does not have the partition or could not write.
     public var retryMilliseconds: Int64 = 100
-    /// `write.caching`: what followers have in their files counts as replicated before it is on stable storage.
-    public var countsUnsynchronized = false
 
     /// The lag limit of a dispensable member. A transaction writes to several partitions in turn, and would otherwise
     /// wait the full time at each of them for one broker whose fault is known.

@@ -78,7 +78,6 @@ struct ReplicaRoles {
         } catch { shard.noteFault(error) }
         var replication = ReplicationSettings()
         replication.lagMillisecondsMax = shard.limits.replicaLagMilliseconds
-        replication.countsUnsynchronized = partition.settings.writeCaching
         let assignment = assignment(of: partition, image)
         partition.lead(in: image.leaderEpoch, assignment, replication, at: shard.now)
         shard.usage?.beginCounting(partition)
@@ -100,11 +99,7 @@ struct ReplicaRoles {
         let assignment = assignment(of: partition, image)
         let now = shard.now
         let before = partition.leadership?.replica.assignment.inSync.count ?? assignment.inSync.count
-        let caches = partition.settings.writeCaching
-        _ = partition.withLeader { leader in
-            leader.settings.countsUnsynchronized = caches
-            return leader.assignmentChanged(assignment, at: now)
-        }
+        _ = partition.withLeader { $0.assignmentChanged(assignment, at: now) }
         shard.replicator.metrics.inSyncChanged(from: before, to: assignment.inSync.count)
         shard.replicator.lead(partition)
         if assignment.awaitsConfirmation { shard.replicator.consider(partition) }

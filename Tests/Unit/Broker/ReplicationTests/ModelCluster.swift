@@ -42,6 +42,8 @@ struct ModelCluster {
     /// What some leader had below its high watermark, from offset 0.
     private(set) var committed: [ModelLog.Record] = []
     private var contentCount = 0
+    /// Whether leaders call durable what they have only written, as with `write.caching`.
+    var cachesWrites = false
     private let settings: ReplicationSettings
 
     init(replicaCount: Int, inSyncCountMin: Int, settings: ReplicationSettings = .init()) {
@@ -115,6 +117,7 @@ struct ModelCluster {
         brokers[index].log.append(.init(epoch: epoch, content: contentCount))
         let end = brokers[index].log.end
         brokers[index].leader?.appended(end, at: now)
+        if cachesWrites { brokers[index].leader?.synchronized(end) }
         return true
     }
 

@@ -11,12 +11,12 @@ private struct RandomRun {
     let replicaCount: Int
     private(set) var steps: [String] = []
 
-    init(seed: UInt64, settings: ReplicationSettings) {
+    init(seed: UInt64, cachesWrites: Bool = false) {
         entropy = Entropy(seed: seed)
         replicaCount = 3 + entropy.index(below: 3)
         cluster = ModelCluster(
-            replicaCount: replicaCount, inSyncCountMin: 1 + entropy.index(below: 2) + (replicaCount > 4 ? 1 : 0),
-            settings: settings)
+            replicaCount: replicaCount, inSyncCountMin: 1 + entropy.index(below: 2) + (replicaCount > 4 ? 1 : 0))
+        cluster.cachesWrites = cachesWrites
     }
 
     mutating func run(stepCount: Int) throws {
@@ -111,16 +111,14 @@ private struct RandomRun {
 struct RandomRunTests {
     @Test("nothing that was committed is ever lost, whatever fails, and logs become equal", arguments: UInt64(1)...300)
     func nothingIsLost(seed: UInt64) throws {
-        var run = RandomRun(seed: seed, settings: .init())
+        var run = RandomRun(seed: seed)
         try run.run(stepCount: 1500)
     }
 
     @Test("the run finds the loss that counting unsynchronized records allows")
     func findsLoss() {
-        var settings = ReplicationSettings()
-        settings.countsUnsynchronized = true
         let losses = (UInt64(1)...60).filter { seed in
-            var run = RandomRun(seed: seed, settings: settings)
+            var run = RandomRun(seed: seed, cachesWrites: true)
             do {
                 try run.run(stepCount: 1500)
                 return false
