@@ -21,6 +21,8 @@ package struct BrokerLimits: Sendable {
     var bufferedByteCountMax: Int { tailByteCountMax }
     /// A shard buffers small writes after this many without a pause. Fewer take too little time to be worth the memory.
     package var busyWriteCount = 2_000
+    /// With `write.caching`, only a round that writes this many partitions uses buffers. Fewer write their own files.
+    package var crowdedRoundCount = 4
     /// The longest that records produced with acks=0 or 1 stay unsynchronized while no request waits for them.
     var lazySynchronizeMilliseconds: Int64 = 20
     /// The same limit for topics with `write.caching`, where no request ever waits for the disk.

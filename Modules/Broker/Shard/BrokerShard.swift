@@ -93,7 +93,7 @@ package final class BrokerShard {
     package private(set) lazy var groups = Coordinators<GroupCoordinator>(shard: self)
     package private(set) lazy var transactions = Coordinators<TransactionCoordinator>(shard: self)
     package private(set) lazy var producerIDs = ProducerIDs(shard: self)
-    package private(set) lazy var resources = ShardResources(shard: self)
+    package private(set) lazy var resources = ShardResources(shard: self, secrets: bufferSecrets)
 
     // The parts without state of their own.
     var roles: ReplicaRoles { ReplicaRoles(shard: self) }
@@ -108,7 +108,9 @@ package final class BrokerShard {
     /// Nil in a broker of a cluster that has no `myelin.store.url`.
     package var store: ShardStore? { node.store.map { ShardStore(shard: self, node: $0) } }
 
+    /// The sources of keys for the journal and for the journal of buffers. Two that were equal would repeat a key.
     private let secrets: Entropy
+    private let bufferSecrets: Entropy
     private var timers = Timers()
     private var diskWaiters: [DiskTicket: (DiskCompletion.Outcome) -> Void] = [:]
     private var lastTicket: UInt64 = 0
@@ -147,7 +149,9 @@ package final class BrokerShard {
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
         authorizer = node.settings.accessPolicy.map { Authorizer($0) }
         outboxes = Array(repeating: Outbox(), count: node.shardCount)
-        self.secrets = secrets ?? entropy
+        var source = secrets ?? entropy
+        self.secrets = source
+        bufferSecrets = source.split()
         auditing = Auditing(shard: self)
     }
 
@@ -377,26 +381,27 @@ extension BrokerShard {
                     rolls.append(partition)
                 } else {
                     if !rolls.isEmpty { rolls.passed(by: partition, at: roundTime.now) }
-                    write(partition)
+                    write(partition, among: writing.count)
                 }
             }
             writing.removeAll(keepingCapacity: true)
             while !rolls.isEmpty, now >= resources.descriptors.pauseEnd(),
                 let partition = rolls.next(among: limits.rollCountMax, at: now)
             {
-                write(partition)
+                write(partition, among: 1)
                 rolls.written(at: now)
             }
+            resources.buffers.saveCached()
         } while !dirty.isEmpty
     }
 
-    private func write(_ partition: Partition) {
+    private func write(_ partition: Partition, among count: Int) {
         guard partition.hasStaged else { return }
         let now = roundTime.now
         let resources = resources
-        let mayBuffer = partition.acknowledgesFromDisk && resources.buffers.admit(partition, at: now)
+        let mayBuffer = resources.buffers.admit(partition, among: count, at: now)
         // An answer from memory goes out at once, and its latency includes the write.
-        if !mayBuffer { knownTime = nil }
+        if !mayBuffer, partition.settings.writeCaching || partition.hasEarlyAnswers { knownTime = nil }
         let fault = partition.writeStaged(on: disk(toWrite: partition), mayBuffer: mayBuffer, at: now)
         if mayBuffer { resources.buffers.written(partition, at: now) } else { resources.tails.written(partition) }
         partition.releaseAnswered()

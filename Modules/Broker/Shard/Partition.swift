@@ -71,7 +71,8 @@ package final class Partition {
 
     var folder: String { log.folder }
 
-    /// Reads the log in place. Through `log`, a computed property would first copy it and retain its arrays.
+    /// Uses the log in place, for work that needs none of the updates of `withLog`. Through `log`, a computed property
+    /// would first copy it and retain its arrays.
     @inline(__always)
     func inspectLog<Value>(_ read: (inout PartitionLog) -> Value) -> Value { read(&log) }
 
@@ -184,10 +185,10 @@ extension Partition {
     /// Whether the round has staged something that is not yet written.
     var hasStaged: Bool { pending.hasStaged }
 
-    /// Whether nothing that is staged will be acknowledged before it is durable.
-    var acknowledgesFromDisk: Bool { !settings.writeCaching && !pending.hasEarlyAnswers }
+    /// Whether a staged append is acknowledged as soon as it is written, without waiting for `safeOffset`.
+    var hasEarlyAnswers: Bool { pending.hasEarlyAnswers }
 
-    var hasBuffered: Bool { inspectLog { $0.flushedOffset < $0.writtenOffset } }
+    var hasBuffered: Bool { inspectLog { $0.hasBuffered } }
 
     /// Writes what the round staged, and answers the appends that do not wait for the high watermark.
     ///
@@ -294,13 +295,14 @@ extension Partition {
         if case .failed(let fault) = log.state { failPending(.storage(.failed(fault))) } else { noteDurable() }
     }
 
-    /// The end of the records that are as safe here as the topic requires: durable, or just in their file with
+    /// The end of the records that are as safe here as the topic requires: durable, or just in the page cache with
     /// `write.caching`.
     var safeOffset: Offset {
-        settings.writeCaching ? inspectLog { max($0.flushedOffset, $0.durableOffset) } : log.durableOffset
+        settings.writeCaching ? inspectLog { max($0.savedOffset, $0.durableOffset) } : log.durableOffset
     }
 
-    private func noteDurable() {
+    /// Answers the requests that wait for `safeOffset`.
+    func noteDurable() {
         if let leadership {
             leadership.replica.synchronized(safeOffset)
             raiseHighWatermark()

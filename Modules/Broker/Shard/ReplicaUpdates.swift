@@ -78,7 +78,7 @@ final class ReplicaUpdates {
         let settings = settings(of: partition.topic)
         shard.usage?.prepare(partition, for: settings)
         partition.settings = settings
-        // From now on, records are acknowledged as soon as they count as written.
+        // The requests that wait for the disk need not wait any longer.
         if settings.writeCaching { shard.resources.buffers.flush(partition) }
     }
 

@@ -117,7 +117,10 @@ final class Synchronizer {
     }
 
     /// Deletes the journal, after all logs were closed without a fault.
-    func close() throws(DiskFault) { try journal?.remove(on: shard.disk) }
+    func close() throws(DiskFault) {
+        try shard.resources.buffers.removeJournal()
+        try journal?.remove(on: shard.disk)
+    }
 
     /// Lets go of the partitions after the loop has ended.
     func abandon() {
@@ -373,8 +376,10 @@ final class Synchronizer {
         if let start = backlog.oldestPosition() ?? journal?.position { journal?.ring.release(before: start) }
     }
 
-    /// Replaces a journal that has grown, because the logs are short of space.
+    /// Deletes the journal of the buffers, and replaces a journal that has grown, because the logs are short of space.
     func releaseSpace() {
+        // A buffer whose flush fails is tried again by its own timer, which also reports the fault.
+        try? shard.resources.buffers.removeJournal()
         guard !isJournalEnding, journal?.hasSpareSpace == true else { return }
         renewJournal { [self] obstacle in
             if let obstacle { shard.logger.notice("no space was given back: \(obstacle)") }
@@ -398,10 +403,13 @@ final class Synchronizer {
         guard !isInUse else {
             return reply("the journal of shard \(shard.index) has records that their partitions cannot make durable")
         }
-        do throws(DiskFault) { try journal?.renew(on: shard.blockingDisk) } catch {
+        do throws(DiskFault) {
+            try journal?.renew(on: shard.blockingDisk)
+            createJournal()
+            try shard.resources.buffers.removeJournal()
+        } catch {
             return reply("the journal of shard \(shard.index) cannot be replaced (error \(error.errno))")
         }
-        createJournal()
         reply(nil)
     }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import StorageEngine
 
 /// Watches what the logs of a shard take besides their records. It has no periodic timer.
@@ -16,11 +17,11 @@ package final class ShardResources {
     /// A review measures the free space, so it cannot follow every write.
     private static let reviewMilliseconds: Int64 = 1_000
 
-    init(shard: BrokerShard) {
+    init(shard: BrokerShard, secrets: Entropy) {
         self.shard = shard
         producers = ProducerBudget(shard: shard)
         preallocation = Preallocation(shard: shard)
-        buffers = WriteBuffers(shard: shard)
+        buffers = WriteBuffers(shard: shard, secrets: secrets)
         tails = TailBudget(shard: shard)
         descriptors = DescriptorBudget(shard: shard)
     }

@@ -3,12 +3,14 @@
 package import Primitives
 internal import RecordBatch
 
-// Small writes that the journal makes durable can wait in a `WriteBuffer`, and count as written meanwhile. Whatever
+// Small writes that a journal protects can wait in a `WriteBuffer`, and count as written meanwhile. Whatever
 // reads, synchronizes, extends or closes the active segment's file calls `flushBuffer` first.
 
 extension PartitionLog {
     /// All records below this offset are in the files, where they outlive the process without the journal.
     package var flushedOffset: Offset { buffer?.start.offset ?? writtenOffset }
+
+    package var hasBuffered: Bool { flushedOffset < writtenOffset }
 
     /// Writes the buffered batches to their file, and frees the buffer.
     ///
@@ -34,14 +36,21 @@ extension PartitionLog {
         return buffer?.batches(from: start, below: bound, byteCountMax: byteCountMax, minOneBatch: minOneBatch)
     }
 
-    /// Moves all staged batches into the buffer, if they are small and the journal can take them.
+    /// Whether the staged batches are small enough for the buffer, and their space can be relied on.
+    package var hasBufferableStaged: Bool {
+        let byteCount = hasStaged ? staging.position - segments[segments.count - 1].byteCount : 0
+        // A file system that copies on write can refuse reserved space once it is full.
+        return byteCount <= WriteBuffer.writeByteCountMax && !savesSpace && !mustCut && !hasStagedRoll
+    }
+
+    /// Whether the `Journal` can take the log's next write.
+    package var usesJournal: Bool { journalKey != nil && journalKeyIsDurable }
+
+    /// Moves all staged batches into the buffer, if they are small and a journal can take them.
     mutating func maybeBufferStaged(on disk: any Disk) throws(DiskFault) -> Bool {
         let start = segments[segments.count - 1].byteCount
         let end = staging.position
-        // A file system that copies on write can refuse reserved space once it is full.
-        guard journalKey != nil, journalKeyIsDurable, !savesSpace, !mustCut, !hasStagedRoll,
-            end - start <= WriteBuffer.writeByteCountMax
-        else { return false }
+        guard journalKey != nil, hasBufferableStaged else { return false }
         try reserve(upTo: end, on: disk)
         if buffer?.room ?? 0 < Int(end - start) {
             try flushBuffer(on: disk)
@@ -68,5 +77,32 @@ extension PartitionLog {
             guard start < flushedOffset else { throw .disk(error) }
         }
         return min(end, flushedOffset)
+    }
+}
+
+// MARK: With write.caching
+
+extension PartitionLog {
+    /// All records below this offset outlive the process, because they are in the files or in the `BufferJournal`.
+    package var savedOffset: Offset { buffer?.saved.offset ?? writtenOffset }
+
+    /// The position of the oldest record of the `BufferJournal` that this log needs; nil if it needs none.
+    package var bufferJournalPosition: Int64? { buffer?.journalPosition }
+
+    /// What only the buffer has, as an entry for the `BufferJournal`.
+    var unsavedEntry: JournalEntry? {
+        guard let buffer, case let start = buffer.saved.byteCount, start < buffer.byteCount else { return nil }
+        guard let key = journalKey else { preconditionFailure("\(folder) buffers without a key") }
+        return JournalEntry(
+            folder: folder, key: key, segment: buffer.start.segment, position: buffer.start.position + Int64(start),
+            pieces: [buffer.bytes.slice(from: start, count: buffer.byteCount - start)], basis: journalBasis)
+    }
+
+    /// Notes that the record at `position` has the rest of the buffer.
+    package mutating func noteBufferSaved(at position: Int64) {
+        guard let byteCount = buffer?.byteCount else { return }
+        let end = writtenOffset
+        buffer?.saved = (byteCount, end)
+        if buffer?.journalPosition == nil { buffer?.journalPosition = position }
     }
 }

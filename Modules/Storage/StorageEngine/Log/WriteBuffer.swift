@@ -17,9 +17,16 @@ package struct WriteBuffer: Sendable {
     private(set) var byteCount = 0
     /// Whether the file has refused the batches. The log then accepts no others until the file has taken these.
     var isRefused = false
+    /// How much of the buffer the `BufferJournal` has, and the offset after that.
+    var saved: (byteCount: Int, offset: Offset)
+    /// The position of the first record of the `BufferJournal` that has a part of this buffer.
+    var journalPosition: Int64?
     private let memory = ReadBuffer(count: capacity)
 
-    init(at start: RecentPositions.Place) { self.start = start }
+    init(at start: RecentPositions.Place) {
+        self.start = start
+        saved = (0, start.offset)
+    }
 
     var room: Int { isRefused ? 0 : memory.count - byteCount }
     var bytes: SharedBytes { memory.shared(count: byteCount) }
