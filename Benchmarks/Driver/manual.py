@@ -10,8 +10,8 @@ from Driver.report import Figure, number
 
 # What the manual shows unless the command names other benchmarks.
 NAMES = [
-    "tools", "pairs/*/burst/write-tls", "pairs/defaults/sustained/write-tls", "pairs/defaults/burst/java-plaintext",
-    "pairs/memory/burst/java-plaintext", "pairs/defaults/burst/small-batches", "pairs/memory/burst/follow-tls"]
+    "tools", "pairs/memory/burst", "pairs/disk/burst/write-tls", "pairs/defaults/burst/write-tls",
+    "pairs/defaults/burst/java-plaintext", "pairs/defaults/burst/small-batches", "pairs/defaults/sustained/write-tls"]
 
 
 def row(figure: Figure) -> list[str]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The README's chart: Myelin's throughput and CPU time, divided by Kafka's, in each pair of durability settings."""
+"""The README's chart: Myelin's throughput and CPU time, divided by Kafka's, with Kafka's tools and our own load."""
 
 import math
 from collections.abc import Iterator
@@ -10,10 +10,17 @@ from itertools import product
 from .figures import COMPARISON
 from .markdown import DOCS, Pages
 
+TOOLS = {
+    "tools/producer/1KiB": "producer, records of 1 KiB",
+    "tools/producer/100B": "producer, records of 100 bytes",
+    "tools/producer/one-partition": "producer, one partition",
+    "tools/consumer": "consumer",
+    "tools/latency": "end-to-end round trips",
+}
 PAIRS = {
+    "defaults": "A light load generator, with the same defaults",
     "memory": "Both acknowledge from memory",
     "disk": "Both acknowledge from disk",
-    "defaults": "The defaults: Myelin from disk, Kafka from memory",
 }
 LOADS = {
     "write-tls": "1,000 partitions, TLS",
@@ -72,20 +79,35 @@ def legend(y: int) -> Iterator[str]:
         yield f'<text x="{x + 19}" y="{y}">{text}</text>'
 
 
-def pages() -> Pages:
+def groups() -> Iterator[tuple[str, dict[str, str]]]:
+    """Each heading, with the labels of the benchmarks that can stand below it."""
+    yield "Kafka's tools, with the defaults: Myelin from disk, Kafka from memory", TOOLS
+    for pair, heading in PAIRS.items():
+        yield heading, {
+            f"pairs/{pair}/{length}/{load}": LOADS[load] + LENGTHS[length] for length, load in product(LENGTHS, LOADS)}
+
+
+def measured_ratios() -> dict[str, float]:
     ratios = {row[0]: float(row[4]) for part in COMPARISON["parts"] for row in part["rows"] if row[4]}
+    # The tool makes one round trip at a time, so its rate is the inverse of its latency.
+    if latency := ratios.get("tools/latency/mean"):
+        ratios["tools/latency/rate"] = 1 / latency
+    return ratios
+
+
+def pages() -> Pages:
+    ratios = measured_ratios()
     y = LINE_HEIGHT
     shapes = [*legend(y), *(shape for column in COLUMNS for shape in column.title(y))]
     y += LINE_HEIGHT // 2
-    for pair, heading in PAIRS.items():
+    for heading, labels in groups():
         y += LINE_HEIGHT + 4
         shapes.append(f'<text x="12" y="{y}" font-weight="bold">{heading}</text>')
-        for length, load in product(LENGTHS, LOADS):
-            name = f"pairs/{pair}/{length}/{load}"
+        for name, label in labels.items():
             if f"{name}/rate" not in ratios:
                 continue
             y += LINE_HEIGHT
-            shapes.append(f'<text x="24" y="{y}">{LOADS[load]}{LENGTHS[length]}</text>')
+            shapes.append(f'<text x="24" y="{y}">{label}</text>')
             for column in COLUMNS:
                 shapes += column.bar(ratios[f"{name}/{column.figure}"], y)
     y += LINE_HEIGHT // 2
