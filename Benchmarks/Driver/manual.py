@@ -3,6 +3,7 @@
 
 import json
 import re
+import shlex
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +26,13 @@ def save(file: Path, results: dict[str, Any]) -> None:
     file.write_text(re.sub(r'\[\n(?: +".*\n)+ +\]', lambda cells: json.dumps(json.loads(cells[0]), ensure_ascii=False), text) + "\n")
 
 
-def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: str) -> None:
+def command(arguments: list[str]) -> str:
+    """Leaves out `--before`, whose build is not in the manual and whose path means nothing on another machine."""
+    kept = [word for previous, word in zip(["", *arguments], arguments) if previous != "--before" and not word.startswith("--before")]
+    return f'KAFKA_HOME=/opt/kafka make bench ARGS="{shlex.join(kept)}"'
+
+
+def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: list[str]) -> None:
     """Replaces the whole comparison, so that its figures are from one commit and one machine."""
     results = json.loads(file.read_text())
     results["comparison"] = {
@@ -35,6 +42,6 @@ def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: s
             f"Linux {about['kernel'].partition('-')[0]} and {about['fileSystem']}"),
         "method": "",
         "parts": [{
-            "command": f'KAFKA_HOME=/opt/kafka make bench ARGS="{arguments}"', "runs": about["repetitions"],
+            "command": command(arguments), "runs": about["repetitions"],
             "unsettled": about["unsettled"], "rows": [row(figure) for figure in figures if figure.runs]}]}
     save(file, results)
