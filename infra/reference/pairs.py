@@ -57,7 +57,7 @@ class Column:
         colour = BETTER if (ratio > 1) == self.higher_is_better else WORSE
         yield f'<rect x="{left}" y="{y - 11}" width="{right - left}" height="13" fill="{colour}"/>'
         yield f'<path d="M{self.axis} {y - 14}v{LINE_HEIGHT}" stroke="{MUTED}"/>'
-        yield f'<text x="{right + 5}" y="{y}">{ratio:.2f}×</text>'
+        yield f'<text x="{right + 5}" y="{y}">{ratio:.{1 if ratio >= 10 else 2}f}×</text>'
 
     def scale(self, y: int) -> Iterator[str]:
         yield f'<path d="M{self.position(self.ticks[0])} {y}H{self.position(self.ticks[-1])}" stroke="{MUTED}"/>'
