@@ -38,8 +38,11 @@ struct SleepTests {
         cluster.brokers[2].isPaused = true
         cluster.brokers[0].shard.replicator.happened(.lost(NodeID(3)))
         #expect(visitCount(of: cluster) { cluster.run(milliseconds: 1_000) } == 0)
+        // The other follower's answer would wake the partition too.
+        cluster.brokers[1].isPaused = true
         let client = cluster.send(cluster.record("waits", for: Self.topic), version: 11, to: 1)
         #expect((4...5).contains(visitCount(of: cluster) { cluster.run(milliseconds: 1_000) }))
+        cluster.brokers[1].isPaused = false
         cluster.publish(
             [cluster.brokers[2].fencing(true)]
                 + (0..<10).map {
