@@ -196,7 +196,7 @@ let coordinator: [Target] = [
         ]),
 
     tests("Consensus", ["Primitives", "Consensus"], exclude: ["Scenarios"]),
-    tests("Settings", ["Primitives", "Settings", "ServiceSettings"]),
+    tests("Settings", ["Primitives", "ClusterSecurity", "Settings", "ServiceSettings"]),
     tests(
         "Metadata",
         ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "ClusterControl"]),

@@ -77,6 +77,7 @@ public struct SecurityImage: Equatable, Sendable {
             if !hasRevoked(certificate.id) { revocations[certificate.id] = certificate }
         case .identityBound(let identity, let user): bind(identity, to: .user(user))
         case .identityUnbound(let identity): bind(identity, to: nil)
+        case .groupProviderSet(let provider, let prefix): ruledGroups.setProvider(provider, of: prefix)
         }
     }
 
@@ -241,6 +242,13 @@ public struct SecurityImage: Equatable, Sendable {
     /// The groups that rules or roles name, sorted.
     public var groups: [Principal] { ruledGroups.all.sorted() }
 
+    /// The `Principal.groupPrefix` of each of `groups`, sorted and without repetitions.
+    public var groupPrefixes: [String] { ruledGroups.counts.keys.sorted() }
+
+    /// The identity provider whose groups have had this prefix since rules or roles name them; nil if no broker has
+    /// reported one yet.
+    public func groupProvider(of prefix: String) -> String? { ruledGroups.providers[prefix] }
+
     /// The user's credentials for a mechanism, oldest first.
     public func credentials(of user: String, _ mechanism: SaslMechanism) -> [ScramCredential] {
         credentials[.user(user)]?[mechanism] ?? []
@@ -312,7 +320,7 @@ public struct SecurityImage: Equatable, Sendable {
     public func revokedCertificates() -> [RevokedCertificate] { revocations.values.sorted { $0.id < $1.id } }
 
     /// The records that rebuild this image from an empty one: decoy secret, credentials, roles, rules, floors,
-    /// revocations, identities.
+    /// revocations, identities, the providers of groups.
     public func records() -> [SecurityRecord] {
         let logins = users().flatMap { user in
             SaslMechanism.scram.flatMap { SecurityRecord.setting(credentials(of: user, $0), of: user, $0) }
@@ -329,6 +337,7 @@ public struct SecurityImage: Equatable, Sendable {
         }
         let revoked = revokedCertificates().map(SecurityRecord.certificateRevoked)
         let bound = identities.all().map { SecurityRecord.identityBound($0, user: $1.name) }
-        return Array([secret, logins, grants, rules, remembered, revoked, bound].joined())
+        let providers = ruledGroups.providers.sorted(by: <).map { SecurityRecord.groupProviderSet($1, prefix: $0) }
+        return Array([secret, logins, grants, rules, remembered, revoked, bound, providers].joined())
     }
 }

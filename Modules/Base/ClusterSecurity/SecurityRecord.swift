@@ -23,6 +23,8 @@ public enum SecurityRecord: Hashable, Sendable {
     /// Lets an external identity log in as the user. It replaces an earlier binding of the identity.
     case identityBound(ExternalIdentity, user: String)
     case identityUnbound(ExternalIdentity)
+    /// Says whose groups the rules and roles mean that have this `Principal.groupPrefix`. It lasts as long as they do.
+    case groupProviderSet(String, prefix: String)
 }
 
 extension SecurityRecord {
@@ -32,7 +34,7 @@ extension SecurityRecord {
         case .entryAdded(let entry), .entryRemoved(let entry), .entryBound(let entry, _): entry.principal
         case .roleGranted(_, let member), .roleRevoked(_, let member): member
         case .entriesUnbound, .scramCredentialChanged, .scramCredentialAdded, .decoySecretSet, .floorSet,
-            .certificateRevoked, .identityBound, .identityUnbound:
+            .certificateRevoked, .identityBound, .identityUnbound, .groupProviderSet:
             nil
         }
     }

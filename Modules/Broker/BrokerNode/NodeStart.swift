@@ -17,7 +17,7 @@ internal import Telemetry
 internal import Transport
 internal import WireProtocol
 
-/// The steps that bring a node up, in order; each throws a `StartFailure`, or an error of `SecurityMemory`.
+/// The steps that bring a node up, in order; each throws a `StartFailure`, or a refusal of the security settings.
 struct NodeStart: Sendable {
     let identity: BrokerIdentity
     let locks: [DirectoryLock]
@@ -199,7 +199,8 @@ struct NodeStart: Sendable {
         }
     }
 
-    /// Applies the cluster's revocations from now on, and refuses settings that lack one of its safeguards.
+    /// Applies the cluster's revocations from now on, and refuses settings that lack one of its safeguards or
+    /// that give its groups to another identity provider.
     func followSecurity(_ shards: ShardSet) async throws {
         try await shards.run(on: BrokerShard.controllerShard) { [memory, identity] shard in
             var security = SecurityImage()
@@ -211,6 +212,7 @@ struct NodeStart: Sendable {
             // Without a quorum the floor may have been lowered since, so the registration decides.
             guard controllerConnection?.client.followsQuorum ?? true else { return }
             if let refusal = memory.refusal(by: security) { throw refusal }
+            if let conflict = GroupProviders(identity.settings).conflict(in: security) { throw conflict }
         }
     }
 

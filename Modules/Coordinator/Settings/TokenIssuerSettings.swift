@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import ClusterSecurity
-
 /// Settings of the identity providers whose tokens log in, beyond Kafka's `sasl.oauthbearer.*`.
 let tokenIssuerSettings: [BrokerSetting] =
     [.firstIssuerName, .furtherIssuers, .issuersOmittingGroups] + ofFurtherIssuers + ofAnyIssuer
 
 /// Kafka's settings say this of the first issuer.
 private let ofFurtherIssuers: [BrokerKey<NamedTexts>] = [.issuerKeysURLs, .issuerAudiences, .issuerUserClaims]
-private let ofAnyIssuer: [BrokerKey<NamedTexts>] = [.issuerGroupsClaims, .issuerTrustPaths, .issuerBearerTokenPaths]
+private let ofAnyIssuer: [BrokerKey<NamedTexts>] = [
+    .issuerGroupsClaims, .issuerTrustPaths, .issuerBearerTokenPaths, .formerIssuers,
+]
 
 extension BrokerSetting {
     public static let firstIssuerName = BrokerKey<String>(
@@ -36,6 +36,10 @@ extension BrokerSetting {
         "myelin.oauth.groups.optional", .list, default: "",
         meaning: "Names of the issuers that omit the groups claim for a subject without groups. Another issuer's token "
             + "without that claim gets the deny ACLs of all the issuer's groups.")
+    public static let formerIssuers = BrokerKey<NamedTexts>(
+        "myelin.oauth.former.issuers", .list, default: "", .namedTexts,
+        meaning: "The iss that an issuer had before, as NAME=ISS. The ACLs and roles that were given to the groups of "
+            + "that iss then apply to the present one's.")
     public static let issuerTrustPaths = BrokerKey<NamedTexts>(
         "myelin.oauth.jwks.truststores", .list, default: "", .namedTexts,
         meaning: "PEM file with the authorities that are trusted for the server of an issuer's keys, as NAME=PATH. "
@@ -57,6 +61,8 @@ public struct TokenIssuer: Hashable, Sendable {
     public let isFirst: Bool
     /// The `iss` claim of its tokens; nil if the first issuer's keys may sign any.
     public let issuer: String?
+    /// The `iss` or the keys' URL of the provider whose groups it has taken over.
+    public let formerIssuer: String?
     public let keysURL: String
     public let audiences: [String]
     public let userClaim: String
@@ -73,6 +79,7 @@ public struct TokenIssuer: Hashable, Sendable {
         self.isFirst = isFirst
         keysURL = keys
         issuer = isFirst ? settings[.tokenIssuer] : own(.furtherIssuers).first
+        formerIssuer = own(.formerIssuers).first
         audiences = isFirst ? settings[.tokenAudiences] : own(.issuerAudiences)
         userClaim = isFirst ? settings[.tokenUserClaim] : own(.issuerUserClaims).first ?? "sub"
         groupsClaim = own(.issuerGroupsClaims).first ?? "groups"
@@ -87,12 +94,6 @@ extension BrokerSettings {
     public var tokenIssuers: [TokenIssuer] {
         let further = self[.furtherIssuers].trimmed.names.map { TokenIssuer($0, isFirst: false, in: self) }
         return ([TokenIssuer(self[.firstIssuerName], isFirst: true, in: self)] + further).compactMap { $0 }
-    }
-
-    /// The groups that no token of these issuers can name, so that their deny rules restrict nobody.
-    public func groupsWithoutIssuer(in security: SecurityImage) -> [Principal] {
-        let issuers = tokenIssuers
-        return security.groups.filter { group in !issuers.contains { group.isGroup(of: $0.name, isFirst: $0.isFirst) } }
     }
 
     var issuerContradictions: [String] { issuerNameFaults + issuerListFaults + tokenIssuers.flatMap(faults) }

@@ -26,15 +26,13 @@ extension Principal {
 
     /// Whether it is one of `unknownGroups`, which no rule or role can name.
     public var isUnknownGroups: Bool {
-        kind == .group && name.utf8.last == UInt8(ascii: "*")
-            && name == (issuerOfGroup.map { $0 + Self.issuerSeparator } ?? "") + "*"
+        kind == .group && name.utf8.last == UInt8(ascii: "*") && name == groupPrefix + "*"
     }
 
     /// Whether a token of this issuer can name the group.
     public func isGroup(of issuer: String, isFirst: Bool) -> Bool {
-        let prefixCount = issuerOfGroup.map { $0.utf8.count + Self.issuerSeparator.utf8.count } ?? 0
-        return self
-            == .group(String(decoding: name.utf8.dropFirst(prefixCount), as: UTF8.self), of: issuer, isFirst: isFirst)
+        let own = String(decoding: name.utf8.dropFirst(groupPrefix.utf8.count), as: UTF8.self)
+        return self == .group(own, of: issuer, isFirst: isFirst)
     }
 
     /// The issuer that a group's name begins with; nil for a plain name, which is the first issuer's.
@@ -43,6 +41,9 @@ extension Principal {
             String(decoding: name.utf8.prefix($0.lowerBound), as: UTF8.self)
         }
     }
+
+    /// `issuerOfGroup` with its separator; empty for a plain name.
+    public var groupPrefix: String { issuerOfGroup.map { $0 + Self.issuerSeparator } ?? "" }
 }
 
 /// The groups that have rules or roles.
@@ -50,6 +51,10 @@ struct RuledGroups: Equatable, Sendable {
     private var members: PersistentDictionary<Principal, Bool> = [:]
     /// Tells this set from any other within the process, also after a snapshot has replaced the image.
     private(set) var fingerprint = 0
+    /// The number of groups with each `Principal.groupPrefix`. None is 0.
+    private(set) var counts: [String: Int] = [:]
+    /// Only for the prefixes in `counts`.
+    private(set) var providers: [String: String] = [:]
 
     var all: [Principal] { Array(members.keys) }
     var isEmpty: Bool { members.isEmpty }
@@ -60,6 +65,13 @@ struct RuledGroups: Equatable, Sendable {
         guard contains(group) != isMember else { return }
         members[group] = isMember ? true : nil
         fingerprint ^= group.hashValue
+        let prefix = group.groupPrefix
+        counts[prefix, default: 0] += isMember ? 1 : -1
+        if counts[prefix] == 0 { (counts[prefix], providers[prefix]) = (nil, nil) }
+    }
+
+    mutating func setProvider(_ provider: String, of prefix: String) {
+        if counts[prefix] != nil { providers[prefix] = provider }
     }
 }
 

@@ -50,9 +50,9 @@ extension Doctor {
         ]
     }
 
-    /// Such groups remain after an issuer has been renamed or removed.
+    /// Such groups remain after an issuer has been renamed, replaced or removed.
     func groupsWithoutIssuer() -> [Admin.Finding] {
-        let orphans = facts.view.configs.settings.groupsWithoutIssuer(in: facts.view.image.security)
+        let orphans = GroupProviders(facts.view.configs.settings).foreignGroups(in: facts.view.image.security)
         guard let first = orphans.first else { return [] }
         let rest = orphans.count > 1 ? " and \(orphans.count - 1) more" : ""
         return [

@@ -39,8 +39,7 @@ final class IssuerLogins: Sendable {
     private static let waitingCountMax = 500
 
     private let issuer: TokenIssuer
-    /// What `Principal.issuerOfGroup` gives for the groups of the broker's issuers.
-    private let issuersOfGroups: Set<String?>
+    private let providers: GroupProviders
     private let checker: TokenChecker
     private let log: EventLog
     private let waitingCount = Atomic(0)
@@ -48,7 +47,7 @@ final class IssuerLogins: Sendable {
     fileprivate init(_ issuer: TokenIssuer, _ settings: BrokerSettings, log: EventLog) {
         self.issuer = issuer
         self.log = log
-        issuersOfGroups = Set(settings.tokenIssuers.flatMap { $0.isFirst ? [$0.name, nil] : [$0.name] })
+        providers = GroupProviders(settings)
         let rules = TokenRules(
             issuer: issuer.issuer, audiences: issuer.audiences, userClaim: issuer.userClaim,
             clockSkewSeconds: settings[.tokenClockSkewSeconds])
@@ -95,7 +94,7 @@ final class IssuerLogins: Sendable {
                 step: .authenticated(.user(user.name), message: []), expiresAt: user.expiresAt)
             answer.external = ExternalLogin(
                 ExternalIdentity(.token, issuer: user.issuer ?? "", subject: user.name),
-                groups: groups(of: user, knowing: directory) + groupsOfMissingIssuers(in: directory))
+                groups: groups(of: user, knowing: directory))
             answer.needsBinding = !issuer.isFirst
             return answer
         } catch {
@@ -108,15 +107,14 @@ final class IssuerLogins: Sendable {
         }
     }
 
-    /// An issuer that rules name and the broker lacks may be this one under its former name. Its denies therefore
-    /// apply.
-    private func groupsOfMissingIssuers(in directory: SecurityImage) -> [Principal] {
-        Set(directory.groups.map(\.issuerOfGroup)).subtracting(issuersOfGroups)
-            .flatMap { Principal.unknownGroups(of: $0 ?? issuer.name, isFirst: $0 == nil).prefix(1) }
-            .sorted()
+    /// A provider that rules name and the broker lacks may be this one in its former shape. Its denies therefore apply.
+    private func groups(of user: TokenUser, knowing directory: SecurityImage) -> [Principal] {
+        let foreign = providers.foreignPrefixes(in: directory)
+        return claimedGroups(of: user, knowing: directory).filter { !foreign.contains($0.groupPrefix) }
+            + foreign.map { .group($0 + "*") }
     }
 
-    private func groups(of user: TokenUser, knowing directory: SecurityImage) -> [Principal] {
+    private func claimedGroups(of user: TokenUser, knowing directory: SecurityImage) -> [Principal] {
         switch user.claims.groups(at: issuer.groupsClaim, isOptional: issuer.omitsEmptyGroups) {
         case .listed(let names):
             return Set(names.map { Principal.group($0, of: issuer.name, isFirst: issuer.isFirst) }).sorted()

@@ -32,6 +32,7 @@ package final class Membership {
     unowned let shard: BrokerShard
     private let base: RegisterBroker
     private let proposals: [String: String]?
+    private let groupProviders: GroupProviders
     private let health: DiskHealth
     let fitness: FitnessMonitor
     private var rpc: RPCEndpoint?
@@ -67,6 +68,7 @@ package final class Membership {
         self.shard = shard
         base = registration
         proposals = shard.duties?.controller == nil ? shard.node.settings.proposals : nil
+        groupProviders = GroupProviders(shard.node.settings)
         health = DiskHealth(shard: shard)
         fitness = FitnessMonitor(shard: shard, health: health)
         rateSharing = RateSharing(shard: shard)
@@ -211,6 +213,7 @@ package final class Membership {
         heartbeat.systemTime = shard.systemTime
         heartbeat.symptoms = fitness.symptoms
         heartbeat.proposals = proposals
+        heartbeat.groupProviders = groupProviders.unrecorded(in: shard.image.security)
         latestHeartbeat = heartbeat
         heartbeatSent(heartbeat)
         shard.duties?.controllerPort?.submit(heartbeat) { [weak self] result in

@@ -55,6 +55,7 @@ private enum RecordType: UInt32 {
     case brokerFitnessChanged = 52
     case identityBound = 53
     case identityUnbound = 54
+    case groupProviderSet = 55
     case lifeSet = 60
 }
 
@@ -121,6 +122,7 @@ extension MetadataRecord {
         case .security(.certificateRevoked): .certificateRevoked
         case .security(.identityBound): .identityBound
         case .security(.identityUnbound): .identityUnbound
+        case .security(.groupProviderSet): .groupProviderSet
         case .policySet: .policySet
         case .policyRemoved: .policyRemoved
         case .tierSet: .tierSet
@@ -256,6 +258,7 @@ extension MetadataRecord {
         case .certificateRevoked: .security(.certificateRevoked(try RevokedCertificate(reading: fields)))
         case .identityBound: .security(.identityBound(try ExternalIdentity(reading: fields), user: try fields.text(4)))
         case .identityUnbound: .security(.identityUnbound(try ExternalIdentity(reading: fields)))
+        case .groupProviderSet: .security(.groupProviderSet(try fields.text(2), prefix: try fields.text(1)))
         case .policySet: .policySet(try TopicPolicy(reading: fields))
         case .policyRemoved: .policyRemoved(try fields.text(1))
         case .tierSet:

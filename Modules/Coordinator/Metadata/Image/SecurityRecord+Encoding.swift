@@ -36,6 +36,9 @@ extension SecurityRecord {
             identity.write(into: &fields)
             fields.text(4, user)
         case .identityUnbound(let identity): identity.write(into: &fields)
+        case .groupProviderSet(let provider, let prefix):
+            fields.text(1, prefix)
+            fields.text(2, provider)
         }
     }
 }

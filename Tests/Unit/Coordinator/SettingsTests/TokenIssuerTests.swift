@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import Settings
 import Testing
 
@@ -22,6 +23,26 @@ struct TokenIssuerTests {
         #expect(issuers.map(\.issuer) == ["https://first", "https://k8s"])
         #expect(issuers.map(\.groupsClaim) == ["roles", "groups"])
         #expect(issuers[1].keysURL == "https://k8s/keys?a=b" && issuers[1].audiences == ["kafka", "myelin"])
+    }
+
+    @Test("groups stay with their provider for as long as they have roles")
+    func groupProviders() throws {
+        let (groups, own) = ([Principal.group("staff"), .group("k8s::shop")], GroupProviders(try settings()))
+        var security = SecurityImage()
+        for group in groups { security.replay(.roleGranted("readers", to: group)) }
+        let providers = try #require(own.unrecorded(in: security))
+        #expect(providers == ["": "https://first", "k8s::": "https://k8s"])
+        for (prefix, provider) in providers { security.replay(.groupProviderSet(provider, prefix: prefix)) }
+        #expect(own.unrecorded(in: security) == nil && own.conflict(in: security) == nil)
+
+        var moved = ["myelin.oauth.issuers": "k8s=https://other"]
+        let other = GroupProviders(try settings(moved))
+        #expect(other.foreignGroups(in: security) == [groups[1]] && other.conflict(in: security) != nil)
+        moved["myelin.oauth.former.issuers"] = "k8s=https://k8s"
+        #expect(try GroupProviders(settings(moved)).foreignGroups(in: security).isEmpty)
+        security.replay(.roleRevoked("readers", from: groups[1]))
+        security.replay(.roleGranted("writers", to: groups[1]))
+        #expect(other.unrecorded(in: security) == ["k8s::": "https://other"])
     }
 
     @Test(

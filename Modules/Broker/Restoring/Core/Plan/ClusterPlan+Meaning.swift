@@ -80,7 +80,7 @@ extension ClusterPlan {
                 "users", of: .credentials, [security.userCount.of("user")], count: security.userCount, flaws: flaws))
     }
 
-    /// A snapshot has no issuers, because they are in the brokers' settings.
+    /// A restore cannot bring the issuers back, because they are in the brokers' settings.
     private mutating func missingIssuers() -> [Admin.Flaw] {
         let (settings, security) = (inventory.broker.settings, lost.image.security)
         let remedy = "Restart the brokers with the lost cluster's issuers of tokens, under the same names."
@@ -90,7 +90,7 @@ extension ClusterPlan {
         var flaws = refused.map {
             Admin.Flaw("issuer:\($0)", "the bound tokens of \($0) cannot log in here", remedy: remedy)
         }
-        if let group = settings.groupsWithoutIssuer(in: security).first {
+        if let group = GroupProviders(settings).foreignGroups(in: security).first {
             let problem =
                 "ACLs or roles name groups that no issuer here has, such as \(group), so their denies apply to every token"
             flaws.append(consent.require(Admin.Flaw("issuers", problem, remedy: remedy)))
