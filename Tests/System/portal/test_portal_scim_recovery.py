@@ -12,7 +12,7 @@ import pytest
 
 from harness import links
 from harness.clocks import shift_clock
-from harness.portal.api import PASSWORD, Account
+from harness.portal.api import PASSWORD, Account, Pages
 from harness.portal.directory import Directory, members
 from harness.restoring import QUICK, Platform
 from harness.waiting import until
@@ -105,19 +105,20 @@ def test_a_restore_of_all_folders_from_a_recent_backup(tmp_path: Path) -> None:
         company.check(site.start(), "was restored from a copy")
 
 
-def test_a_restart_pauses_accounts_only_if_the_portal_knows_nothing_of_it(tmp_path: Path) -> None:
+def test_a_rollback_of_all_disks_pauses_accounts_as_a_restart_does(tmp_path: Path) -> None:
+    """A rollback leaves the same files as a restart, so the test needs none."""
     directory = Directory(tmp_path)
     with closing(Platform(settings=QUICK | directory.settings)) as site:
-        company, witness = Company(site.start(), directory), site.data / "portal" / "directory.json"
-        until(witness.exists)
-        site.kill()
-        site.start()
-        assert company.stayer.get("me").json()["tenants"]
+        company = Company(site.start(), directory)
+        until((site.data / "portal" / "directory.json").exists)
+        site.restart()
+        until(lambda: is_paused(company.leaver) and is_paused(company.stayer), "the accounts are paused")
+        assert "rollback of all disks" in company.administrator.get("notices").text
+        directory.set_active(company.users[1], True)
+        assert company.stayer.get("me").json()["tenants"] and is_paused(company.leaver)
+        assert "are paused" not in Pages(directory.address, company.administrator).submit("/directory", "/directory/resume")
+        assert company.leaver.get("me").json()["tenants"]
+
         site.stop()
         shift_clock(site, datetime.now(UTC) + timedelta(hours=5), tmp_path)
-        site.start()
-        assert company.stayer.get("me").json()["tenants"]
-        site.stop()
-        # A change of the inode makes the file look like a copy.
-        witness.with_suffix(".anchor").touch()
         company.check(site.start(), "may come from a snapshot")

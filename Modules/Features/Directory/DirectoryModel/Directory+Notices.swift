@@ -11,6 +11,11 @@ extension NoticeType {
 }
 
 extension DirectoryState {
+    package static let pauseWarning =
+        "The portal was out of service, and cannot tell that from a rollback of all disks, which would lose "
+        + "deactivations. Managed accounts are therefore paused until their holders sign in through the identity "
+        + "provider. After a rollback, restart provisioning there. Otherwise, resume the accounts on the page Directory."
+
     /// What an administrator has to know in the first month of a new epoch.
     package func warning(at time: Timestamp) -> String? {
         guard let doubtedAt, time < doubtedAt.advanced(byMilliseconds: 30 * 86_400_000) else { return nil }
@@ -91,6 +96,8 @@ extension Directory<Draft> {
     mutating func tellOfDoubt(in state: DirectoryState) throws {
         try announce(.directoryDoubted, "doubt", "SCIM", state.warning(at: now) ?? "")
     }
+
+    mutating func tellOfPause() throws { try announce(.directoryDoubted, "pause", "SCIM", DirectoryState.pauseWarning) }
 
     mutating func tellThatSCIMIsOff(by rules: SignInRules) throws {
         let text =

@@ -49,7 +49,7 @@ extension Directory<Draft> {
             throw Self.refusal(Self.unsent)
         }
         if let known, linked == nil { try move(&user, to: known, by: rules) }
-        user.epoch = try epoch()
+        try confirm(&user)
         try confirmMemberships(of: user, named: person.groups)
         try tellOfTeamsWithoutAdministrator(among: updateAccount(of: &user, by: rules))
         if matched?.id == user.id { (person.email, person.isProved) = (user.account, true) }

@@ -8,7 +8,8 @@ extension Directory<Draft> {
     package mutating func createUser(id: String, _ operations: [PatchOperation], by rules: SignInRules) throws
         -> DirectoryUser
     {
-        let user = DirectoryUser(id: id, profile: UserProfile(), epoch: try epoch(), createdAt: now, modifiedAt: now)
+        var user = DirectoryUser(id: id, profile: UserProfile(), createdAt: now, modifiedAt: now)
+        try confirm(&user)
         return try update(user, to: user.profile, applying: operations, by: rules)
     }
 
@@ -18,7 +19,7 @@ extension Directory<Draft> {
         throws -> DirectoryUser
     {
         var user = try user(id)
-        if operations.contains(where: { $0.path.name == "active" }) { user.epoch = try epoch() }
+        if operations.contains(where: { $0.path.name == "active" }) { try confirm(&user) }
         let profile = isWhole ? UserProfile(active: user.profile.active) : user.profile
         return try update(user, to: profile, applying: operations, by: rules)
     }

@@ -8,6 +8,9 @@ package import Tenancy
 ///
 /// Each such doubt begins a new *epoch*. A managed account cannot act until its holder has signed in at the provider,
 /// or the directory has sent `active`, in the present epoch. Memberships of earlier epochs do not count.
+///
+/// A short outage that no portal has seen is most likely a restart, but a rollback of all disks looks the same. It
+/// begins a *pause*, which holds accounts back in the same way, and leaves the memberships.
 package struct DirectoryState: Row {
     package static let kind = "directory-state"
     package static let onlyID = "directory"
@@ -21,11 +24,11 @@ package struct DirectoryState: Row {
         var revocationCount = 0
     }
 
-    /// A portal's own knowledge of the rows, from its memory or from a file that is not a copy.
-    package struct Witness: Codable, Equatable, Sendable {
+    /// A portal's own knowledge of the rows, from its memory or from its file.
+    package struct Witness: Sendable {
         package let mark: Mark
-        /// Whether the portal has run ever since, or has stopped gracefully. A snapshot of a running one has neither.
-        package var isUnbroken: Bool
+        /// Whether the portal has run ever since. Its file may have been rolled back together with the rows.
+        package let isUnbroken: Bool
 
         package init(mark: Mark, isUnbroken: Bool) { (self.mark, self.isUnbroken) = (mark, isUnbroken) }
     }
@@ -42,6 +45,8 @@ package struct DirectoryState: Row {
     /// Why and when the present epoch began; nil in the first.
     var doubt: String?
     var doubtedAt: Timestamp?
+    /// When the present pause began; nil if there is none.
+    package internal(set) var pausedAt: Timestamp?
 
     /// Why the rows are no longer where they were written; nil if they are.
     func move(to present: RowHome?) -> String? {
@@ -86,7 +91,9 @@ extension Directory {
 
     /// This does not wait for a job to store the new epoch, so it holds from the first request after a failover.
     package func isConfirmed(_ user: DirectoryUser) throws -> Bool {
-        try state().map { $0.move(to: rows.home) == nil && $0.mark.epoch == user.epoch } ?? true
+        guard let state = try state() else { return true }
+        return state.move(to: rows.home) == nil && state.mark.epoch == user.epoch
+            && (state.pausedAt == nil || state.pausedAt == user.pause)
     }
 
     /// The epoch whose memberships count.
@@ -101,6 +108,20 @@ extension Directory<Draft> {
     /// The present epoch. It begins one if the rows have moved.
     mutating func epoch() throws -> Int { try presentState().mark.epoch }
 
+    /// Notes that the provider has just said whether the person is active.
+    mutating func confirm(_ user: inout DirectoryUser) throws {
+        let state = try presentState()
+        (user.epoch, user.pause) = (state.mark.epoch, state.pausedAt)
+    }
+
+    /// Takes an administrator's word that no disk was rolled back.
+    package mutating func endPause(by admin: Account) throws {
+        try admin.checkIsPlatformAdmin()
+        guard var state = try state(), state.pausedAt != nil else { return }
+        state.pausedAt = nil
+        put(state)
+    }
+
     mutating func noteRevocation() throws {
         var state = try presentState()
         // A witness has yet to compare the count, and a new revocation must not make up for a lost one.
@@ -111,12 +132,16 @@ extension Directory<Draft> {
 
     /// Looks for signs that the rows have missed something. Every portal does so all the time.
     ///
-    /// A restart of all brokers counts as a restore, unless the witness shows that it was none.
+    /// A restart of all brokers counts as a restore, unless the portal has run all along. If the witness and the
+    /// heartbeat are recent, it only begins a pause.
     package mutating func watch(by witness: DirectoryState.Witness?, under rules: SignInRules) throws {
         guard let stored = try state() else { return }
         var state = try presentState()
         let hasGap = now > state.servedAt.advanced(byMilliseconds: Self.gapMillisecondsMax)
         let (mark, witness) = (stored.mark, witness?.mark.createdAt == stored.mark.createdAt ? witness : nil)
+        // A snapshot with the machines' memory restarts nothing. Only the clock tells of it.
+        let hasMissedHeartbeats = now > state.servedAt.advanced(byMilliseconds: 2 * Self.heartbeatMilliseconds)
+        var mayBeRolledBack = rules.servesSCIM && hasMissedHeartbeats
         if let seen = witness?.mark, (mark.epoch, mark.revocationCount) < (seen.epoch, seen.revocationCount) {
             state.mark.epoch = max(mark.epoch, seen.epoch)
             try beginEpoch(of: &state, because: "was restored")
@@ -124,10 +149,16 @@ extension Directory<Draft> {
             if let witness, witness.isUnbroken || !hasGap {
                 state.note(home)
                 put(state)
+                if !witness.isUnbroken { mayBeRolledBack = true }
             } else {
                 try beginEpoch(
                     of: &state, because: "may come from a snapshot, because no portal has seen the brokers stop")
             }
+        }
+        if mayBeRolledBack, state.mark.epoch == mark.epoch {
+            state.pausedAt = now
+            put(state)
+            try tellOfPause()
         }
         if rules.servesSCIM, now > state.servedAt.advanced(byMilliseconds: Self.heartbeatMilliseconds) {
             (state.servedAt, state.offSince) = (now, nil)
@@ -150,7 +181,7 @@ extension Directory<Draft> {
 
     private mutating func beginEpoch(of state: inout DirectoryState, because cause: String) throws {
         state.mark.epoch += 1
-        state.doubtedAt = now
+        (state.doubtedAt, state.pausedAt) = (now, nil)
         (state.doubt, state.home) = ("The portal’s data \(cause)", rows.home ?? state.home)
         put(state)
         try tellOfDoubt(in: state)

@@ -60,20 +60,46 @@ struct RestoreTests {
     }
 
     @Test(
-        "a restart of all brokers pauses nobody if a portal has stopped gracefully, or has crashed a short time ago",
-        arguments: [(true, 72, true), (false, 0, true), (false, 2, false), (nil, 0, false)] as [(Bool?, Int64, Bool)])
-    mutating func restart(isUnbroken: Bool?, hours: Int64, mayAct: Bool) throws {
+        "a restart of all brokers counts as a restore, unless a portal has run all along or has a recent file",
+        arguments: [
+            (true, 0, true, true), (false, 0, false, true), (false, 2, false, false), (nil, 0, false, false),
+        ] as [(Bool?, Int64, Bool, Bool)])
+    mutating func restart(isUnbroken: Bool?, hours: Int64, mayAct: Bool, keepsRole: Bool) throws {
         let witness = try isUnbroken.map { try self.witness(isUnbroken: $0) }
         world.now += hours * 3_600_000
         restartAllBrokers()
         #expect(try !world.mayAct("ann"))
         try world.watch(by: witness)
-        #expect(try world.mayAct("ann") == mayAct)
+        #expect(try world.mayAct("ann") == mayAct && world.notices("doubted").isEmpty == mayAct)
+        try world.signIn("ann")
+        #expect(try world.mayAct("ann") && (world.role(of: "ann") != nil) == keepsRole)
     }
 
-    @Test("days without a portal and a rolling restart pause nobody, even in the older view of another portal")
+    @Test("a leaver stays out after a rollback of all disks", arguments: [true, false])
+    mutating func rollbackOfAllDisks(hasMemory: Bool) throws {
+        let (snapshot, witness) = (world.rows, try witness(isUnbroken: hasMemory))
+        try world.setActive("ann", false)
+        world.rows = snapshot
+        if hasMemory { world.now += 11 * 60_000 } else { restartAllBrokers() }
+        try world.watch(by: witness)
+        #expect(try !world.mayAct("ann"))
+    }
+
+    @Test("only an administrator ends a pause, and that does not confirm the accounts of an earlier epoch")
+    mutating func endOfPause() throws {
+        try world.addUser("bob")
+        world.home.life = "second"
+        let ann = try world.signIn("ann")
+        restartAllBrokers()
+        try world.watch(by: try witness(isUnbroken: false))
+        #expect(throws: TenancyRefusal.self) { try world.decide { draft, _ in try draft.directory.endPause(by: ann) } }
+        #expect(try !world.mayAct("ann"))
+        try world.decide { [root = world.root] draft, _ in try draft.directory.endPause(by: root) }
+        #expect(try world.mayAct("ann") && !world.mayAct("bob"))
+    }
+
+    @Test("a rolling restart pauses nobody, even in the older view of another portal")
     mutating func rollingRestart() throws {
-        world.now += 3 * 86_400_000
         for index in 0..<2 {
             world.home.brokers[index] = .run(Int32(index + 1), at: 2, files: 8)
             try world.watch()

@@ -34,15 +34,11 @@ private final class DirectoryWatch {
     private let service: DirectoryService
     private let file: WitnessFile
     private var witness: DirectoryState.Witness?
-    /// Whether the file is of this run.
-    private var isSaved = false
+    private var saved: DirectoryState.Mark?
 
     init(_ service: DirectoryService, file: WitnessFile) {
         (self.service, self.file, witness) = (service, file, file.read())
     }
-
-    /// Notes a graceful stop. If that fails, the next start takes it for a crash, which is safe.
-    deinit { if isSaved, let witness { try? file.write(witness) } }
 
     func round() async throws {
         let (store, rules) = (service.store, service.rules)
@@ -55,11 +51,10 @@ private final class DirectoryWatch {
         if state.mark.epoch != witness?.mark.epoch, let warning = state.warning(at: service.clock.now) {
             service.logger.warning("the directory's deactivations may be missing: \(warning)")
         }
-        if state.mark != witness?.mark { isSaved = false }
         witness = DirectoryState.Witness(mark: state.mark, isUnbroken: true)
-        if !isSaved {
-            try file.write(DirectoryState.Witness(mark: state.mark, isUnbroken: false))
-            isSaved = true
+        if saved != state.mark {
+            try file.write(state.mark)
+            saved = state.mark
         }
         guard !rules.servesSCIM, state.isAbandoned(at: service.clock.expiryTime, by: rules) else { return }
         let (users, groups) = try await store.read {

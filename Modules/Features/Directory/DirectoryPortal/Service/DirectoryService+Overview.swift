@@ -16,6 +16,7 @@ struct DirectoryOverview: Sendable {
     var unmanagedCount = 0
     /// Nil unless the rows may have missed a deactivation.
     var warning: String?
+    var isPaused = false
 }
 
 extension DirectoryService {
@@ -34,10 +35,11 @@ extension DirectoryService {
                     try stored.rows.ids(GroupRole.kind, where: "group", is: $0.alias).count
                 )
             }
+            let state = try stored.directory.state()
             return DirectoryOverview(
                 userCount: managed.count, groupCount: try stored.rows.count(DirectoryGroup.kind), groups: groups,
                 unmanaged: Array(unmanaged.prefix(Self.unmanagedCountMax)), unmanagedCount: unmanaged.count,
-                warning: try stored.directory.state()?.warning(at: stored.now))
+                warning: state?.warning(at: stored.now), isPaused: state?.pausedAt != nil)
         }
     }
 }

@@ -13,10 +13,19 @@ extension PageView.Place {
 /// Shows the platform's administrators what SCIM has provisioned.
 struct DirectoryPages: SubjectPages {
     static let path = PagePath("directory")
+    private static let resumePath = PagePath("directory", "resume")
 
     let frame: PageFrame
 
-    var routes: [PageRoute] { [.get(Self.path, show)] }
+    var routes: [PageRoute] {
+        [
+            .get(Self.path, show),
+            .post(Self.resumePath) { visit in
+                try await service.directory.endPause(by: visit.account)
+                return .seeOther(Self.path, .saved)
+            },
+        ]
+    }
 
     @Sendable private func show(_ visit: Visit) async throws -> PageAnswer {
         let query = ListQuery(visit)
@@ -36,7 +45,17 @@ struct DirectoryPages: SubjectPages {
             Fact(fact: "Other enabled accounts", figure: "\(overview.unmanagedCount)"),
         ])
         let warning = overview.warning.map { Callout($0, .bad) }
-        return .page(Place.directory.page([warning, setup, tiles, groups(overview, query), unmanaged(overview)]))
+        let pause = overview.isPaused ? pausePanel(csrf: visit.session.csrfToken) : nil
+        return .page(
+            Place.directory.page([warning, pause, setup, tiles, groups(overview, query), unmanaged(overview)]))
+    }
+
+    private func pausePanel(csrf: String) -> Panel {
+        let action = ActionView(
+            csrf: csrf, does: "Confirm that no disk was rolled back",
+            consequence: "The sessions and tokens of all managed accounts then work again.",
+            button: "Resume accounts", href: Self.resumePath, isDanger: true)
+        return Panel("Managed accounts are paused", text: DirectoryState.pauseWarning, [action])
     }
 
     private func groups(_ overview: DirectoryOverview, _ query: ListQuery) -> Panel {
