@@ -36,6 +36,8 @@ package final class NetworkMirrorSource: MirrorSource, @unchecked Sendable {
         }
     }
 
+    package func copiedKeyNeeds(of link: Link) -> [Int32]? { keyBarrier.copiedKeyNeeds(of: link) }
+
     package func needsKeys(for mirror: Mirror, in image: MetadataImage) -> Bool {
         keyBarrier.needsKeys(for: mirror, in: image)
     }

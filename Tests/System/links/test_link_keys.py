@@ -32,6 +32,7 @@ class OtherRegistry(ThreadingHTTPServer):
     def __init__(self, site: Site) -> None:
         super().__init__(("127.0.0.1", 0), Relay)
         self.site, self.url, self.denies_keys = site, f"http://127.0.0.1:{self.server_port}", False
+        self.hides_schemas = False
         # While it is clear, a request for the latest DEK gets no answer.
         self.answers = threading.Event()
         self.answers.set()
@@ -49,6 +50,8 @@ class Relay(BaseHTTPRequestHandler):
         status, body = answer.status, answer.json
         if self.server.denies_keys and self.path.startswith(KEKS):
             status, body = 403, {"error_code": 40301, "message": "denied"}
+        elif self.server.hides_schemas and not self.path.startswith(KEKS):
+            status, body = 503, {"error_code": 50001, "message": "not now"}
         elif "kmsType" in body:
             body |= {"shared": True, "kmsProps": {"token.id": "CREDENTIAL"}}
         elif "encryptedKeyMaterial" in body:
@@ -157,6 +160,24 @@ def test_only_encrypted_records_wait_for_a_registry(source: Site, target: Site, 
     other_registry.denies_keys = False
     links.until_mirrored(source, target, "calls", "slow.calls")
     assert Codec(target.registry).read(target, "slow.calls") == cards
+
+
+def test_records_do_not_arrive_before_their_encrypting_schema(source: Site, target: Site, other_registry: OtherRegistry) -> None:
+    for topic in ("bills", "notes"):
+        links.create(source, topic)
+    properties = source.properties(more={"schema.registry.url": other_registry.url})
+    links.link(target, source, "late", "bills,notes", "--prefix", "late.", "--source-config", str(properties))
+    other_registry.hides_schemas = True
+    register(source, "bills", "payers")
+    cards = Codec(source.registry).write(source, "bills")
+    links.produce(source, "notes", [b"plain"])
+    links.until_mirrored(source, target, "notes", "late.notes")
+    links.until_trouble(target, "late", "late.bills", "schema-pending")
+    assert links.values(target, "late.bills") == []
+    other_registry.hides_schemas = False
+    links.until_mirrored(source, target, "bills", "late.bills")
+    assert Codec(f"{target.registry}/contexts/.late").read(target, "late.bills") == cards
+    assert "'myelin schema import'" in str(tool(target, "link", "failover", "late", "--dry-run")["warnings"])
 
 
 def error_of_an_earlier_release(source: Site, topic: str, wait: int = 0) -> int:

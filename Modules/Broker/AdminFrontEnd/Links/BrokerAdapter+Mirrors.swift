@@ -107,6 +107,8 @@ extension MirrorFault.Cause {
         case .forbidden: "Let the link's user read the topic at the source, and check the topic's myelin.residency."
         case .unprotected:
             "The link gives it the settings within seconds. If not, 'myelin link status \(link)' tells what is in the way."
+        case .schemaPending:
+            "The link copies them within seconds. If not, 'myelin link status \(link)' tells what is in the way."
         case .otherCluster: "Give the link its source's addresses with 'myelin link alter \(link) --source'."
         case .deleted:
             "The mirror keeps its records. Delete it, or make it writable with 'myelin link failover \(link) --topics TOPIC'."

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import KafkaProtocol
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Shard
 
@@ -12,6 +13,7 @@ struct FetchAuthority: Equatable {
     let clientID: String?
     let version: Int16
     let clusterID: String?
+    let copiedKeyNeeds: [Int32]?
     let securityGeneration: UInt64
     /// Only for a client that copies records elsewhere, since any metadata can change what its mirrors have announced.
     let routeGeneration: UInt64?
@@ -26,6 +28,8 @@ struct FetchAccess {
     let context: RequestContext
     /// The cluster that the request names.
     let clusterID: String?
+    /// The encryption rules that a link has copied; nil if it copies no schemas, or is of an earlier release.
+    let copiedKeyNeeds: [Int32]?
 
     private var kafka: KafkaService { context.connection.kafka }
 
@@ -33,7 +37,7 @@ struct FetchAccess {
         let copies = kafka.fence.destination(of: context) != nil
         return FetchAuthority(
             client: context.connection.client, clientID: context.clientID, version: context.version,
-            clusterID: clusterID, securityGeneration: kafka.securityGeneration,
+            clusterID: clusterID, copiedKeyNeeds: copiedKeyNeeds, securityGeneration: kafka.securityGeneration,
             routeGeneration: copies ? kafka.routeGeneration : nil,
             schemaGeneration: copies ? context.connection.shard.node.registry.port?.generation : nil)
     }
@@ -60,14 +64,31 @@ struct FetchAccess {
         // A mirror fetches with version 12 or later. A drill uses an older one for its samples, and keeps none of them.
         let mirrored = context.version >= 12 ? topics : []
         let unprotected = destination.unprotected(mirrored, in: clusterID, on: shard)
-            .union(context.version < Link.keyCopyingFetchVersion ? destination.encrypted(mirrored, on: shard) : [])
+        let keyless = destination.link.map { keylessTopics(among: mirrored, of: $0) } ?? []
         return resolved.map { one in
-            guard let topic = one.address.id?.topic, barred.contains(topic) || unprotected.contains(topic) else {
-                return one
+            guard let topic = one.address.id?.topic else { return one }
+            guard barred.contains(topic) || unprotected.contains(topic) || keyless.contains(topic) else { return one }
+            if !barred.contains(topic), !unprotected.contains(topic), copiedKeyNeeds != nil {
+                return (.refused(.resourceNotFound), false)
             }
             // An earlier release would take another code for a lost source.
             let mayPass = !barred.contains(topic) && clusterID != nil
             return (.refused(mayPass ? .invalidConfig : destination.refusalCode), false)
         }
+    }
+
+    /// Those of the topics whose records would reach a link without their encryption keys.
+    private func keylessTopics(among topics: [TopicID], of link: String) -> Set<TopicID> {
+        let (connection, isEarlierRelease) = (context.connection, context.version < Link.keyCopyingFetchVersion)
+        guard let copied = copiedKeyNeeds ?? (isEarlierRelease ? [] : nil),
+            let fence = EncryptedTopicFence(forLink: connection.client, thatHas: copied, on: connection.shard)
+        else { return [] }
+        let withheld = fence.withheld(of: topics)
+        if copiedKeyNeeds == nil, let name = withheld.compactMap({ connection.shard.image.topic($0)?.name }).min() {
+            connection.shard.logger.warning(
+                "link '\(link)' gets no records of \(name), because its release does not copy their encryption keys",
+                limitedBy: "link without keys")
+        }
+        return withheld
     }
 }

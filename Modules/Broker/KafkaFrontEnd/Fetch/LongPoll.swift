@@ -50,7 +50,8 @@ final class LongPoll {
     @discardableResult
     private func authorize() -> Bool {
         securityGeneration = kafka.securityGeneration
-        return session.resolve(by: FetchAccess(context: context, clusterID: request.clusterID), on: shard)
+        let access = FetchAccess(context: context, clusterID: request.clusterID, copiedKeyNeeds: request.copiedKeyNeeds)
+        return session.resolve(by: access, on: shard)
     }
 
     /// Has each shard read what has moved.

@@ -121,20 +121,6 @@ extension ResidencyFence.Destination {
         }
     }
 
-    /// Those of the topics whose records a link must not get unless it copies this cluster's encryption keys.
-    func encrypted(_ topics: [TopicID], on shard: BrokerShard) -> Set<TopicID> {
-        guard let link, shard.image.topic(named: InternalTopic.encryptionKeys.name) != nil else { return [] }
-        let (isEncrypted, graph) = (shard.node.registry.encryptionTest(), CopyGraph(of: shard.image))
-        let known: [TopicImage] = Set(topics).sorted().compactMap { shard.image.topic($0) }
-        let encrypted = known.filter { isEncrypted([$0.name] + graph.recordOrigins(of: $0.name)) }
-        if let name = encrypted.first?.name {
-            shard.logger.warning(
-                "link '\(link)' gets no records of \(name), because its release does not copy their encryption keys",
-                limitedBy: "link without keys")
-        }
-        return Set(encrypted.map(\.id))
-    }
-
     /// A link tells a residency from a missing right by this code. Other clients know only the usual one.
     var refusalCode: ErrorCode { link == nil ? .topicAuthorizationFailed : .policyViolation }
 }

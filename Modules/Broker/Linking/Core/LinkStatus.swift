@@ -153,8 +153,8 @@ extension Admin.MirrorTrouble {
     /// The cause of a partition that no leader has reported.
     package static let leaderlessCause = "leaderless"
     package static let unreachableCause = "unreachable"
-    private static let unprotectedCause = "unprotected"
+    private static let causesUntilNextRound = ["unprotected", "schema-pending"]
 
     /// Whether the mirror goes on by itself after an election, when the source is back, or with the link's next round.
-    var mayPass: Bool { [Self.leaderlessCause, Self.unreachableCause, Self.unprotectedCause].contains(cause) }
+    var mayPass: Bool { ([Self.leaderlessCause, Self.unreachableCause] + Self.causesUntilNextRound).contains(cause) }
 }

@@ -16,9 +16,15 @@ internal import WireProtocol
 /// topics whose rule rotates its key, or has none here yet, need that look.
 /// - SeeAlso: docs/contributing/decisions/0079-key-registry.md
 package final class KeyBarrier: Sendable {
+    /// The source's encryption rules by their names there, as of a generation of this cluster's registry.
+    private struct CopiedNeeds {
+        let byTopic: TopicKeyNeeds
+        let digests: [Int32]
+        let generation: Int
+    }
+
     private struct LinkState {
-        /// By the names at the source, as of a generation of this cluster's registry.
-        var needs: (all: TopicKeyNeeds, generation: Int)?
+        var needs: CopiedNeeds?
         /// The source's key that this broker has last seen to be here, with all earlier versions.
         var copied: [Copy: DataEncryptionKey] = [:]
     }
@@ -35,6 +41,11 @@ package final class KeyBarrier: Sendable {
     package init() {}
 
     func attach(_ new: LinkHost?) { host.withLock { $0 = new } }
+
+    package func copiedKeyNeeds(of link: Link) -> [Int32]? {
+        guard link.parts.contains(.schemas) else { return nil }
+        return schemas().map { copiedNeeds(of: link, in: $0).digests } ?? []
+    }
 
     package func needsKeys(for mirror: Mirror, in image: MetadataImage) -> Bool {
         needs(of: mirror, in: image)?.isEmpty != true
@@ -68,23 +79,32 @@ package final class KeyBarrier: Sendable {
     /// The source's DEKs that a mirror's next records may need, and this cluster may lack; nil if that is unknown.
     private func needs(of mirror: Mirror, in image: MetadataImage) -> [KeyNeed]? {
         guard let link = image.link(named: mirror.link), link.parts.contains(.schemas) else { return [] }
-        let registry = host.withLock { $0 }?.process.registry
-        guard let generation = registry?.generation, let schemas = registry?.image else {
-            return image.topic(named: InternalTopic.schemas.name) == nil ? [] : nil
-        }
-        guard schemas.hasKeyNeeds else { return [] }
+        guard let schemas = schemas() else { return image.topic(named: InternalTopic.schemas.name) == nil ? [] : nil }
+        guard schemas.image.hasKeyNeeds else { return [] }
         let origins = CopyGraph(of: image).recordOrigins(
-            of: link.mirrorName(of: mirror.sourceTopic), schemas.keyNeeds.passesCiphertext)
+            of: link.mirrorName(of: mirror.sourceTopic), schemas.image.keyNeeds.passesCiphertext)
         let topics = [mirror.sourceTopic] + origins.map { String($0.trimmingPrefix(link.prefix)) }
-        return links.withLock { links in
-            var state = links[link.identity] ?? LinkState()
-            if state.needs?.generation != generation {
-                state.needs = (TopicKeyNeeds(schemas, rename: SchemaPlacement(link: link).original), generation)
-                links[link.identity] = state
-            }
-            return state.needs?.all.of(topics).filter {
-                !$0.isInherited && ($0.rotates || state.copied[Copy(need: $0, mirror: mirror.topic)] == nil)
-            }
+        let copied = links.withLock { $0[link.identity]?.copied } ?? [:]
+        return copiedNeeds(of: link, in: schemas).byTopic.of(topics).filter {
+            !$0.isInherited && ($0.rotates || copied[Copy(need: $0, mirror: mirror.topic)] == nil)
+        }
+    }
+
+    /// Nil until this broker has read them. The generation is read first, so the image is not older.
+    private func schemas() -> (generation: Int, image: RegistryImage)? {
+        let registry = host.withLock { $0 }?.process.registry
+        guard let generation = registry?.generation, let image = registry?.image else { return nil }
+        return (generation, image)
+    }
+
+    private func copiedNeeds(of link: Link, in schemas: (generation: Int, image: RegistryImage)) -> CopiedNeeds {
+        links.withLock { links in
+            if let known = links[link.identity]?.needs, known.generation == schemas.generation { return known }
+            let byTopic = TopicKeyNeeds(schemas.image, rename: SchemaPlacement(link: link).original)
+            let digests = byTopic.all.map(\.digest).sorted()
+            let needs = CopiedNeeds(byTopic: byTopic, digests: digests, generation: schemas.generation)
+            links[link.identity, default: LinkState()].needs = needs
+            return needs
         }
     }
 

@@ -171,6 +171,11 @@ package struct TakeoverService: Sendable {
     private func doubts(aboutFailoverOf link: Link, _ progress: [Admin.MirrorPartition]) async -> [String] {
         guard !progress.isEmpty else { return [] }
         var doubts = TakeoverPlan.doubts(about: progress, of: link)
+        if link.parts.contains(.schemas), await host.cluster.image().topic(named: InternalTopic.schemas.name) != nil {
+            doubts.append(
+                "the last records may use a schema that the link has not copied yet. When the source is back, get "
+                    + "such schemas and their keys with 'myelin schema import'")
+        }
         if (try? await host.source(of: link).clusterID(withinMilliseconds: Self.farewellMilliseconds)) != nil {
             doubts.append("the source answers, so 'myelin link promote \(link.name)' could switch without a loss")
         }

@@ -29,6 +29,11 @@ final class EncryptionKeyWait {
 
     init(through source: any MirrorSource, on shard: BrokerShard) { (self.source, self.shard) = (source, shard) }
 
+    /// What a fetch tells the source, which withholds the topics that have other encryption rules.
+    func copiedKeyNeeds(for leader: MirrorLeader) -> [Int32]? {
+        shard.image.link(named: leader.mirror.link).flatMap(source.copiedKeyNeeds)
+    }
+
     func isNeeded(for data: FetchResponse.PartitionData, of leader: MirrorLeader) -> Bool {
         data.errorCode == 0 && data.records.byteCount > 0 && source.needsKeys(for: leader.mirror, in: shard.image)
     }

@@ -122,6 +122,7 @@ final class FetchLane {
         guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
         isBusy = true
         var request = Self.request(for: asked, byteCountMax: Self.fetchByteCountMax, on: shard)
+        request.copiedKeyNeeds = keyWait.copiedKeyNeeds(for: asked[0].leader)
         // The rack holds for the whole request.
         if let rack = shard.node.rack, asked.allSatisfy({ $0.leader.mayReadReplica(at: $0.offset) }) {
             request.rackID = rack
@@ -362,6 +363,11 @@ extension MirrorFault {
             self.init(
                 .unprotected,
                 "the source sends no records of '\(leader.mirror.sourceTopic)' until the mirror has its protection")
+        case .resourceNotFound:
+            self.init(
+                .schemaPending,
+                "the source sends no records of '\(leader.mirror.sourceTopic)' until the link has copied the schemas "
+                    + "that may encrypt them")
         case .corruptMessage: self.init(.unreadable, "the source's records are damaged")
         default: self = .answered(code)
         }

@@ -29,6 +29,8 @@ package struct MirrorFault: Hashable, Sendable {
         case missedDeletes = "missed-deletes"
         /// The records may need a wrapped key that the link cannot copy.
         case keysMissing = "keys-missing"
+        /// The source withholds encrypted records until the link has copied their schema.
+        case schemaPending = "schema-pending"
         /// This cluster cannot store the records, or cannot finish a step of a takeover or failback.
         case notWritable = "not-writable"
     }

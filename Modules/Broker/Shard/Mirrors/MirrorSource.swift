@@ -49,6 +49,10 @@ package protocol MirrorSource: AnyObject {
     /// - Parameter address: `HOST:PORT` of a Kafka listener.
     func connection(to address: String, of link: Link) -> any SourceConnection
 
+    /// The `KeyNeed.digest` of each of the source's encryption rules that this broker knows; nil if the link copies no
+    /// schemas.
+    func copiedKeyNeeds(of link: Link) -> [Int32]?
+
     /// Whether records that have just been fetched for a mirror may need an encryption key that this cluster lacks.
     func needsKeys(for mirror: Mirror, in image: MetadataImage) -> Bool
 

@@ -33,10 +33,4 @@ package final class SchemaRegistrySlot: Sendable {
         get { held.withLock { $0 } }
         set { held.withLock { $0 = newValue } }
     }
-
-    /// Tells whether the records of some topics may be encrypted, which they may until the schemas are read.
-    package func encryptionTest() -> ([String]) -> Bool {
-        guard let needs = port?.image.map({ TopicKeyNeeds($0) }) else { return { _ in true } }
-        return { !needs.of($0).isEmpty }
-    }
 }

@@ -28,6 +28,8 @@ public struct FetchRequest: ProtocolRequest {
     public var forgottenTopicsData: [ForgottenTopic] = []
     /// In versions from 11.
     public var rackID: String = ""
+    /// In versions from 12, as a tagged field.
+    public var copiedKeyNeeds: [Int32]?
 
     public init() {}
 
@@ -53,6 +55,7 @@ public struct FetchRequest: ProtocolRequest {
                 switch tagged.tag {
                 case 0 where version >= 12: clusterID = try reader.readNullableString(flexible: true)
                 case 1 where version >= 15: replicaState = try ReplicaState(decoding: &reader, version: version)
+                case 19801 where version >= 12: copiedKeyNeeds = try reader.readNullableIntegers(flexible: true)
                 default: try reader.skip(tagged.end - reader.position)
                 }
                 try reader.checkTagEnd(tagged.end)
@@ -80,6 +83,7 @@ public struct FetchRequest: ProtocolRequest {
             var tagCount: UInt32 = 0
             if version >= 12, clusterID != nil { tagCount += 1 }
             if version >= 15, replicaState != ReplicaState() { tagCount += 1 }
+            if version >= 12, copiedKeyNeeds != nil { tagCount += 1 }
             writer.writeUnsignedVarint32(tagCount)
             if version >= 12, clusterID != nil {
                 var tagValue = ByteWriter()
@@ -90,6 +94,11 @@ public struct FetchRequest: ProtocolRequest {
                 var tagValue = ByteWriter()
                 replicaState.encode(into: &tagValue, version: version)
                 writer.writeTagged(1, tagValue)
+            }
+            if version >= 12, copiedKeyNeeds != nil {
+                var tagValue = ByteWriter()
+                tagValue.writeNullableIntegers(copiedKeyNeeds, flexible: true)
+                writer.writeTagged(19801, tagValue)
             }
         }
     }

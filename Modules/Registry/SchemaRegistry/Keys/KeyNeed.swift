@@ -9,6 +9,12 @@ public struct KeyNeed: Hashable, Sendable {
     public let rotates: Bool
     /// Whether the rule runs only on reads. No producer then creates the DEK, which is that of an origin.
     public let isInherited: Bool
+
+    /// Stands for it in a link's fetch requests, so all releases have to compute it in the same way.
+    public var digest: Int32 {
+        let parts = [series.kek, series.subject.rawValue, series.algorithm.rawValue, "\(rotates)", "\(isInherited)"]
+        return Int32(bitPattern: CRC32C.checksum(of: Array(parts.joined(separator: "\n").utf8)))
+    }
 }
 
 extension Sequence<KeyNeed> {
@@ -52,6 +58,8 @@ public struct TopicKeyNeeds: Sendable {
         }
         if needs[nil] != nil { described = Set(schemas.subjects.compactMap { rename($0)?.nameStart }) }
     }
+
+    public var all: [KeyNeed] { Array(needs.values.joined()) }
 
     /// - Parameter topics: A topic, and those whose records it holds.
     public func of(_ topics: [String]) -> [KeyNeed] {

@@ -23,6 +23,8 @@ final class SimulatedMirrorSource: MirrorSource {
         return SimulatedSourceConnection(to: NodeID(port), through: self)
     }
 
+    func copiedKeyNeeds(of link: Link) -> [Int32]? { nil }
+
     func needsKeys(for mirror: Mirror, in image: MetadataImage) -> Bool { false }
 
     func copyKeys(for mirror: Mirror, in image: MetadataImage, then reply: @escaping (String?) -> Void) { reply(nil) }

@@ -151,6 +151,7 @@ extension FetchRequest: RandomMessage {
         topics = random.structures(version)
         if version >= 7 { forgottenTopicsData = random.structures(version) }
         if version >= 11 { rackID = random.string() }
+        if version >= 12 { copiedKeyNeeds = random.isNull() ? nil : random.integers() }
     }
 }
 
