@@ -95,6 +95,7 @@ def test_the_sample_programs_encrypt_and_decrypt(portal: Portal, vault: Vault, t
     add_key(owner, f"{vault.url}/transit/keys/cards")
     answer = encrypt(owner, "email", "buyer.email", deterministic=format == "JSON", rotationDays=30 * (format == "AVRO"))
     assert answer.status_code == 200, answer.text
+    assert "records/new" not in Pages(portal.address, owner.account).text(f"/topics/{owner.topic}/records")
     owner.let_in(writer, "write")
     owner.let_in(reader, "read")
 

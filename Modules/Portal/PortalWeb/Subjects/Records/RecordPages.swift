@@ -6,6 +6,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import RecordSearch
+internal import SchemaRegistry
 internal import Tenancy
 
 struct RecordPages: SubjectPages {
@@ -54,7 +55,10 @@ struct RecordPages: SubjectPages {
             guard let problem = Problem(error), problem.details.status == 503 else { throw error }
             content.problem = Words.sentence(problem.details.detail)
         }
-        if try await service.records.maySend(to: topic, visit.account) {
+        // The portal has no key with which to encrypt a test record.
+        if try await service.records.maySend(to: topic, visit.account),
+            (try? await service.records.writingSchemas(of: topic, for: visit.account))?[.value]?.encrypts != true
+        {
             content.sendHref = href(RecordPath.new(in: topic.name), in: topic.environment)
         }
         content.maskedNames = topic.maskedFields.isEmpty ? nil : topic.maskedFields.joined(separator: ", ")
