@@ -5,6 +5,7 @@ All lie below those that the kernel gives to outgoing connections, and a process
 nobody takes a port between the choice and the start, or while its server is stopped.
 """
 
+import itertools
 import random
 import socket
 from collections.abc import Iterator
@@ -47,8 +48,8 @@ def is_unused(port: int) -> bool:
 
 
 def claimed(ports: range) -> Iterator[int]:
-    """Claims and yields one unused port after the other, in random order."""
-    for port in chance.sample(ports, len(ports)):
+    """Claims and yields one unused port after the other, at first in random order."""
+    for port in itertools.chain(chance.choices(ports, k=50), ports):
         if is_unused(port) and claim(port):
             yield port
     raise AssertionError(f"all ports from {ports.start} to {ports.stop} are taken")

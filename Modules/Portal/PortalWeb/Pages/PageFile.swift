@@ -16,7 +16,7 @@ struct PageFile: Sendable {
             PackageResources.parts_css, PackageResources.shell_css,
             PackageResources.chart_css,
         ]
-        let styles = Array((shared + subjects.flatMap(\.styles)).joined())
+        let styles = (shared + subjects.flatMap(\.styles)).reduce(into: [], +=)
         let scripts = subjects.flatMap(\.scripts).reduce(into: PackageResources.portal_js + PackageResources.refresh_js)
         {
             $0 += Array("{\n".utf8) + $1 + Array("}\n".utf8)
