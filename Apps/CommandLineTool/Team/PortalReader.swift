@@ -150,7 +150,7 @@ struct PortalReader {
         }
         let encrypted = (view.encryptedKeyFields ?? []) + (view.encryptedFields ?? [])
         if let note = FoundRecord.note(onEncrypted: encrypted) { tellOnce(note) }
-        if let field = view.clearTextField { tellOnce(FoundRecord.note(onClearTextIn: field, of: topic)) }
+        if let field = view.clearTextField { tellOnce(EncryptedFields.warning(ofClearTextIn: field, topic: topic)) }
         try printer.print(found)
     }
 

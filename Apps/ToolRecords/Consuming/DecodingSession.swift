@@ -36,7 +36,7 @@ package final class DecodingSession {
     private var schemas: RecordSchemas
     private var partsWithLatest: Set<RecordPart> = []
     private var undecoded = UndecodedRecords()
-    private var hasTold = false
+    private var hasToldOfFailure = false
     private var toldNotes: Set<String> = []
 
     package init(_ form: Form, console: Console, lookUp: @escaping Lookup) {
@@ -68,7 +68,7 @@ package final class DecodingSession {
             let clearText = schemas.clearTextField(in: bytes, header: header)
             if clearText == nil { encryptedNames = schemas.encryptedFields(tag)?.names ?? [] }
             let note =
-                clearText.map { FoundRecord.note(onClearTextIn: $0, of: found.topic) }
+                clearText.map { EncryptedFields.warning(ofClearTextIn: $0, topic: found.topic) }
                 ?? FoundRecord.note(onEncrypted: encryptedNames)
             if let note, toldNotes.insert(note).inserted { console.tell(note) }
         } else if header == nil {
@@ -94,7 +94,7 @@ package final class DecodingSession {
     private func note(_ failure: DecodingFailure, of part: RecordPart, in found: FoundRecord) {
         undecoded.note(failure, of: part, partition: found.partition, offset: found.record.offset)
         guard case .mismatch(let error) = failure else { return }
-        tellOnce("the \(part) at \(found.partition)/\(found.record.offset) \(failure.reason): \(error)")
+        tellFirstFailure("the \(part) at \(found.partition)/\(found.record.offset) \(failure.reason): \(error)")
     }
 
     private func fetch(_ tag: SchemaTag?, _ part: RecordPart, of topic: String) async throws -> (
@@ -104,13 +104,13 @@ package final class DecodingSession {
         case .schema(let schema, let encrypted): return (schema, encrypted)
         case .unknown: return nil
         case .unavailable(let reason):
-            tellOnce("the registry does not give a schema that records need: \(reason)")
+            tellFirstFailure("the registry does not give a schema that records need: \(reason)")
             return nil
         }
     }
 
-    private func tellOnce(_ message: String) {
-        if !hasTold { console.tell(message, advice: ["Such records are printed as they are stored."]) }
-        hasTold = true
+    private func tellFirstFailure(_ message: String) {
+        if !hasToldOfFailure { console.tell(message, advice: ["Such records are printed as they are stored."]) }
+        hasToldOfFailure = true
     }
 }

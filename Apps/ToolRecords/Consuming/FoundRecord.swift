@@ -30,13 +30,6 @@ package struct FoundRecord: Sendable {
         let listed = Set(names).sorted().map { $0 == EncryptedFields.anyName ? "the whole content" : $0 }
         return listed.isEmpty ? nil : "encrypted, and shown as ciphertext: \(listed.joined(separator: ", "))"
     }
-
-    /// Tells the user that a printed record has clear text where its schema encrypts.
-    package static func note(onClearTextIn field: String, of topic: String) -> String {
-        "a record has clear text in \(field == EncryptedFields.anyName ? "its content" : field), which should be "
-            + "encrypted. Fix its producer, and have the brokers refuse such records: "
-            + "myelin encryption set \(topic) --refuse-clear-text"
-    }
 }
 
 extension FoundRecord {

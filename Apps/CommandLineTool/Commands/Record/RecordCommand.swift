@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import PortalAPI
+import SchemaRegistry
 import Text
 import ToolRecords
 
@@ -79,7 +80,7 @@ struct RecordFind: ParsableCommand, PortalCommand {
         } while cursor != nil && records.count < max
         let encrypted = records.flatMap { ($0.encryptedKeyFields ?? []) + ($0.encryptedFields ?? []) }
         let clearText = records.compactMap { $0.clearTextField }.first
-        let note = clearText.map { FoundRecord.note(onClearTextIn: $0, of: topic.name) }
+        let note = clearText.map { EncryptedFields.warning(ofClearTextIn: $0, topic: topic.name) }
         if let note = note ?? FoundRecord.note(onEncrypted: encrypted) { context.console.tell(note) }
         if cursor != nil { context.console.tell("stopped after \(max) records", advice: ["For more: --max COUNT"]) }
         guard common.output == .json else {
@@ -197,7 +198,7 @@ extension RecordView: TableRow, Tabular {
             + [("the key", encryptedKeyFields), ("the value", encryptedFields)].compactMap { part, names in
                 names.map { "encrypted in \(part): \($0.joined(separator: ", "))" }
             }
-        let warnings = clearTextField.map { [FoundRecord.note(onClearTextIn: $0, of: "TOPIC")] } ?? []
+        let warnings = clearTextField.map { [EncryptedFields.warning(ofClearTextIn: $0, topic: "TOPIC")] } ?? []
         let text = value.map { (try? JSONValue(parsing: $0))?.indentedText ?? $0 } ?? "(tombstone)"
         return (facts + warnings + [""] + text.split(separator: "\n").map(String.init)).map(\.printable)
     }

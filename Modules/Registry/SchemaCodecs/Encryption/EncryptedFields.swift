@@ -51,6 +51,12 @@ package struct EncryptedFields: Sendable {
         ciphertext = Result { () throws(ParseError) in try CiphertextCheck(schema, definition) }
     }
 
+    /// Tells a reader that a record has clear text in one of `names`.
+    package static func warning(ofClearTextIn name: String, topic: String) -> String {
+        "a record has clear text in \(name == anyName ? "its content" : name), which should be encrypted. Fix its "
+            + "producer, and have the brokers refuse such records: myelin encryption set \(topic) --refuse-clear-text"
+    }
+
     /// Whether the names, in any of their spellings, lead to an encrypted field.
     package func field(at path: [String]) -> Field? { fields?.first { $0.place.isAt(path) } }
 

@@ -182,7 +182,7 @@ private struct Cipher: Hashable {
 }
 
 extension Rule {
-    fileprivate var kekName: String? { params["encrypt.kek.name"] }
+    fileprivate var kekName: String? { params[Self.kekParameter] }
 
     fileprivate var cipher: Cipher {
         Cipher(

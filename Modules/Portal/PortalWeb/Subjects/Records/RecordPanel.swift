@@ -3,6 +3,7 @@
 internal import PortalService
 internal import Primitives
 internal import RecordSearch
+internal import SchemaRegistry
 internal import Tenancy
 internal import Text
 
@@ -71,10 +72,9 @@ struct RecordPanel: PageContent {
 
 extension SeenRecord {
     var clearTextWarning: String? {
-        guard let field = clearTextField.map({ $0 == "*" ? "its content" : $0 }) else { return nil }
-        return "The record at offset \(offset) of partition \(partition) has clear text in \(field), which should be "
-            + "encrypted. Fix its producer, and have the brokers refuse such records: "
-            + "myelin encryption set TOPIC --refuse-clear-text"
+        clearTextField.map {
+            "At offset \(offset) of partition \(partition), \(EncryptedFields.warning(ofClearTextIn: $0, topic: "TOPIC"))"
+        }
     }
 }
 
