@@ -17,7 +17,7 @@ internal import Telemetry
 internal import Transport
 internal import WireProtocol
 
-/// The steps that bring a node up, in order; each throws a `StartFailure`, or a refusal of the security settings.
+/// The steps that bring a node up, in order; each throws a `StartFailure`, or an error of `SecurityMemory`.
 struct NodeStart: Sendable {
     let identity: BrokerIdentity
     let locks: [DirectoryLock]
@@ -199,8 +199,7 @@ struct NodeStart: Sendable {
         }
     }
 
-    /// Applies the cluster's revocations from now on, and refuses settings that lack one of its safeguards or
-    /// that give its groups to another identity provider.
+    /// Applies the cluster's revocations from now on, and refuses settings that lack one of its safeguards.
     func followSecurity(_ shards: ShardSet) async throws {
         try await shards.run(on: BrokerShard.controllerShard) { [memory, identity] shard in
             var security = SecurityImage()
@@ -212,7 +211,6 @@ struct NodeStart: Sendable {
             // Without a quorum the floor may have been lowered since, so the registration decides.
             guard controllerConnection?.client.followsQuorum ?? true else { return }
             if let refusal = memory.refusal(by: security) { throw refusal }
-            if let conflict = GroupProviders(identity.settings).conflict(in: security) { throw conflict }
         }
     }
 

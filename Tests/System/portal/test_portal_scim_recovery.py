@@ -113,6 +113,7 @@ def test_a_rollback_of_all_disks_pauses_accounts_as_a_restart_does(tmp_path: Pat
         until((site.data / "portal" / "directory.json").exists)
         site.restart()
         until(lambda: is_paused(company.leaver) and is_paused(company.stayer), "the accounts are paused")
+        site.says("rollback of all disks")
         assert "rollback of all disks" in company.administrator.get("notices").text
         directory.set_active(company.users[1], True)
         assert company.stayer.get("me").json()["tenants"] and is_paused(company.leaver)

@@ -14,7 +14,7 @@ extension DirectoryState {
     package static let pauseWarning =
         "The portal was out of service, and cannot tell that from a rollback of all disks, which would lose "
         + "deactivations. Managed accounts are therefore paused until their holders sign in through the identity "
-        + "provider. After a rollback, restart provisioning there. Otherwise, resume the accounts on the page Directory."
+        + "provider."
 
     /// What an administrator has to know in the first month of a new epoch.
     package func warning(at time: Timestamp) -> String? {
@@ -97,7 +97,14 @@ extension Directory<Draft> {
         try announce(.directoryDoubted, "doubt", "SCIM", state.warning(at: now) ?? "")
     }
 
-    mutating func tellOfPause() throws { try announce(.directoryDoubted, "pause", "SCIM", DirectoryState.pauseWarning) }
+    static var pauseNoticeKey: String { "directory/pause" }
+
+    mutating func tellOfPause() throws {
+        let text = DirectoryState.pauseWarning + " Say on the page Directory whether disks were rolled back."
+        try draft.notices.raise(
+            Notice(
+                .directoryDoubted, key: Self.pauseNoticeKey, to: .platform, about: "SCIM", text: text, path: Self.page))
+    }
 
     mutating func tellThatSCIMIsOff(by rules: SignInRules) throws {
         let text =

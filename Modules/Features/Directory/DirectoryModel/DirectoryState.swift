@@ -9,7 +9,7 @@ package import Tenancy
 /// Each such doubt begins a new *epoch*. A managed account cannot act until its holder has signed in at the provider,
 /// or the directory has sent `active`, in the present epoch. Memberships of earlier epochs do not count.
 ///
-/// A short outage that no portal has seen is most likely a restart, but a rollback of all disks looks the same. It
+/// An outage of all portals is most likely a restart, but a rollback of all disks looks the same. It
 /// begins a *pause*, which holds accounts back in the same way, and leaves the memberships.
 package struct DirectoryState: Row {
     package static let kind = "directory-state"
@@ -46,7 +46,9 @@ package struct DirectoryState: Row {
     var doubt: String?
     var doubtedAt: Timestamp?
     /// When the present pause began; nil if there is none.
-    package internal(set) var pausedAt: Timestamp?
+    var pausedAt: Timestamp?
+    /// The last heartbeat before the first outage about which no administrator has decided.
+    package internal(set) var unverifiedSince: Timestamp?
 
     /// Why the rows are no longer where they were written; nil if they are.
     func move(to present: RowHome?) -> String? {
@@ -114,12 +116,18 @@ extension Directory<Draft> {
         (user.epoch, user.pause) = (state.mark.epoch, state.pausedAt)
     }
 
-    /// Takes an administrator's word that no disk was rolled back.
-    package mutating func endPause(by admin: Account) throws {
+    /// Takes an administrator's word on whether disks were rolled back since `unverifiedSince`.
+    package mutating func endPause(wasRolledBack: Bool, by admin: Account) throws {
         try admin.checkIsPlatformAdmin()
         guard var state = try state(), state.pausedAt != nil else { return }
-        state.pausedAt = nil
+        guard !wasRolledBack else { return try beginEpoch(of: &state, because: "was rolled back") }
+        try clearPause(of: &state)
         put(state)
+    }
+
+    private mutating func clearPause(of state: inout DirectoryState) throws {
+        (state.pausedAt, state.unverifiedSince) = (nil, nil)
+        try draft.notices.end(Self.pauseNoticeKey)
     }
 
     mutating func noteRevocation() throws {
@@ -133,14 +141,17 @@ extension Directory<Draft> {
     /// Looks for signs that the rows have missed something. Every portal does so all the time.
     ///
     /// A restart of all brokers counts as a restore, unless the portal has run all along. If the witness and the
-    /// heartbeat are recent, it only begins a pause.
+    /// heartbeat are recent, it only begins a pause. So do two missed heartbeats.
     package mutating func watch(by witness: DirectoryState.Witness?, under rules: SignInRules) throws {
         guard let stored = try state() else { return }
         var state = try presentState()
         let hasGap = now > state.servedAt.advanced(byMilliseconds: Self.gapMillisecondsMax)
         let (mark, witness) = (stored.mark, witness?.mark.createdAt == stored.mark.createdAt ? witness : nil)
         // A snapshot with the machines' memory restarts nothing. Only the clock tells of it.
-        let hasMissedHeartbeats = now > state.servedAt.advanced(byMilliseconds: 2 * Self.heartbeatMilliseconds)
+        let hasMissedHeartbeats =
+            now
+            > max(state.servedAt, state.doubtedAt ?? state.servedAt).advanced(
+                byMilliseconds: 2 * Self.heartbeatMilliseconds)
         var mayBeRolledBack = rules.servesSCIM && hasMissedHeartbeats
         if let seen = witness?.mark, (mark.epoch, mark.revocationCount) < (seen.epoch, seen.revocationCount) {
             state.mark.epoch = max(mark.epoch, seen.epoch)
@@ -156,7 +167,7 @@ extension Directory<Draft> {
             }
         }
         if mayBeRolledBack, state.mark.epoch == mark.epoch {
-            state.pausedAt = now
+            (state.pausedAt, state.unverifiedSince) = (now, state.unverifiedSince ?? state.servedAt)
             put(state)
             try tellOfPause()
         }
@@ -181,7 +192,8 @@ extension Directory<Draft> {
 
     private mutating func beginEpoch(of state: inout DirectoryState, because cause: String) throws {
         state.mark.epoch += 1
-        (state.doubtedAt, state.pausedAt) = (now, nil)
+        state.doubtedAt = now
+        try clearPause(of: &state)
         (state.doubt, state.home) = ("The portal’s data \(cause)", rows.home ?? state.home)
         put(state)
         try tellOfDoubt(in: state)

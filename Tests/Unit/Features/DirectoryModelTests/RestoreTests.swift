@@ -92,10 +92,27 @@ struct RestoreTests {
         let ann = try world.signIn("ann")
         restartAllBrokers()
         try world.watch(by: try witness(isUnbroken: false))
-        #expect(throws: TenancyRefusal.self) { try world.decide { draft, _ in try draft.directory.endPause(by: ann) } }
+        #expect(throws: TenancyRefusal.self) {
+            try world.decide { draft, _ in try draft.directory.endPause(wasRolledBack: false, by: ann) }
+        }
         #expect(try !world.mayAct("ann"))
-        try world.decide { [root = world.root] draft, _ in try draft.directory.endPause(by: root) }
+        try world.decide { [root = world.root] draft, _ in try draft.directory.endPause(wasRolledBack: false, by: root)
+        }
         #expect(try world.mayAct("ann") && !world.mayAct("bob"))
+    }
+
+    @Test("a reported rollback ends the memberships, and resuming after a later restart does not undo it")
+    mutating func reportedRollback() throws {
+        for (start, wasRolledBack) in [(2, true), (3, false)] as [(Int64, Bool)] {
+            world.home.brokers = [.run(1, at: start)]
+            try world.watch(by: try witness(isUnbroken: false))
+            try world.decide { [root = world.root] draft, _ in
+                try draft.directory.endPause(wasRolledBack: wasRolledBack, by: root)
+            }
+        }
+        #expect(try !world.mayAct("ann"))
+        try world.signIn("ann")
+        #expect(try world.mayAct("ann") && world.role(of: "ann") == nil)
     }
 
     @Test("a rolling restart pauses nobody, even in the older view of another portal")

@@ -35,6 +35,7 @@ private final class DirectoryWatch {
     private let file: WitnessFile
     private var witness: DirectoryState.Witness?
     private var saved: DirectoryState.Mark?
+    private var wasPaused = false
 
     init(_ service: DirectoryService, file: WitnessFile) {
         (self.service, self.file, witness) = (service, file, file.read())
@@ -51,6 +52,9 @@ private final class DirectoryWatch {
         if state.mark.epoch != witness?.mark.epoch, let warning = state.warning(at: service.clock.now) {
             service.logger.warning("the directory's deactivations may be missing: \(warning)")
         }
+        let isPaused = state.unverifiedSince != nil
+        if isPaused, !wasPaused { service.logger.warning("\(DirectoryState.pauseWarning)") }
+        wasPaused = isPaused
         witness = DirectoryState.Witness(mark: state.mark, isUnbroken: true)
         if saved != state.mark {
             try file.write(state.mark)

@@ -2,6 +2,7 @@
 
 internal import DirectoryModel
 internal import PortalService
+internal import Primitives
 internal import RowStore
 internal import Tenancy
 
@@ -16,7 +17,8 @@ struct DirectoryOverview: Sendable {
     var unmanagedCount = 0
     /// Nil unless the rows may have missed a deactivation.
     var warning: String?
-    var isPaused = false
+    /// Nil unless the accounts are paused.
+    var unverifiedSince: Timestamp?
 }
 
 extension DirectoryService {
@@ -39,7 +41,7 @@ extension DirectoryService {
             return DirectoryOverview(
                 userCount: managed.count, groupCount: try stored.rows.count(DirectoryGroup.kind), groups: groups,
                 unmanaged: Array(unmanaged.prefix(Self.unmanagedCountMax)), unmanagedCount: unmanaged.count,
-                warning: state?.warning(at: stored.now), isPaused: state?.pausedAt != nil)
+                warning: state?.warning(at: stored.now), unverifiedSince: state?.unverifiedSince)
         }
     }
 }

@@ -41,7 +41,9 @@ struct DirectoryService: SubjectService {
         try await store.change { try $0.directory.editUser(id, operations, isWhole: isWhole, by: rules) }
     }
 
-    func endPause(by admin: Account) async throws { try await store.change { try $0.directory.endPause(by: admin) } }
+    func endPause(wasRolledBack: Bool, by admin: Account) async throws {
+        try await store.change { try $0.directory.endPause(wasRolledBack: wasRolledBack, by: admin) }
+    }
 
     func deleteUser(_ id: String) async throws {
         try await store.change { try $0.directory.deleteUser(id, by: rules) }

@@ -3,6 +3,7 @@
 internal import DirectoryModel
 internal import PortalService
 internal import PortalWeb
+internal import Primitives
 internal import Tenancy
 internal import Transport
 
@@ -14,17 +15,21 @@ extension PageView.Place {
 struct DirectoryPages: SubjectPages {
     static let path = PagePath("directory")
     private static let resumePath = PagePath("directory", "resume")
+    private static let rollbackPath = PagePath("directory", "rollback")
 
     let frame: PageFrame
 
     var routes: [PageRoute] {
         [
             .get(Self.path, show),
-            .post(Self.resumePath) { visit in
-                try await service.directory.endPause(by: visit.account)
-                return .seeOther(Self.path, .saved)
-            },
+            .post(Self.resumePath) { try await endPause(wasRolledBack: false, $0) },
+            .post(Self.rollbackPath) { try await endPause(wasRolledBack: true, $0) },
         ]
+    }
+
+    private func endPause(wasRolledBack: Bool, _ visit: Visit) async throws -> PageAnswer {
+        try await service.directory.endPause(wasRolledBack: wasRolledBack, by: visit.account)
+        return .seeOther(Self.path, .saved)
     }
 
     @Sendable private func show(_ visit: Visit) async throws -> PageAnswer {
@@ -45,17 +50,23 @@ struct DirectoryPages: SubjectPages {
             Fact(fact: "Other enabled accounts", figure: "\(overview.unmanagedCount)"),
         ])
         let warning = overview.warning.map { Callout($0, .bad) }
-        let pause = overview.isPaused ? pausePanel(csrf: visit.session.csrfToken) : nil
+        let pause = overview.unverifiedSince.map { pausePanel(since: $0, csrf: visit.session.csrfToken) }
         return .page(
             Place.directory.page([warning, pause, setup, tiles, groups(overview, query), unmanaged(overview)]))
     }
 
-    private func pausePanel(csrf: String) -> Panel {
-        let action = ActionView(
-            csrf: csrf, does: "Confirm that no disk was rolled back",
-            consequence: "The sessions and tokens of all managed accounts then work again.",
-            button: "Resume accounts", href: Self.resumePath, isDanger: true)
-        return Panel("Managed accounts are paused", text: DirectoryState.pauseWarning, [action])
+    private func pausePanel(since: Timestamp, csrf: String) -> Panel {
+        let resume = ActionView(
+            csrf: csrf, does: "No disk was rolled back since \(TimeText(since).exact)",
+            consequence: "This pause ends. If you are wrong, people who were deactivated since then get access again.",
+            button: "Resume accounts", href: Self.resumePath,
+            isDanger: true)
+        let rollback = ActionView(
+            csrf: csrf, does: "Disks were rolled back",
+            consequence: "All managed accounts, and also their memberships, then wait for the identity provider. "
+                + "Restart provisioning there.",
+            button: "Report a rollback", href: Self.rollbackPath, isDanger: true)
+        return Panel("Managed accounts are paused", text: DirectoryState.pauseWarning, [resume, rollback])
     }
 
     private func groups(_ overview: DirectoryOverview, _ query: ListQuery) -> Panel {
