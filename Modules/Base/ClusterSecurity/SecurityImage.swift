@@ -23,6 +23,8 @@ public struct SecurityImage: Equatable, Sendable {
     /// The users that have credentials, identities or roles, and the groups that have roles.
     private var sortedUsers = PersistentSortedSet<Principal>()
     private(set) var ruledGroups = RuledGroups()
+    /// By `Principal.groupPrefix`.
+    public private(set) var groupProviders: [String: GroupProvider] = [:]
     /// The topic of each bound rule.
     private var bindings: PersistentDictionary<AccessControlEntry, TopicID> = [:]
     /// One or two for each user and mechanism, oldest first.
@@ -77,7 +79,7 @@ public struct SecurityImage: Equatable, Sendable {
             if !hasRevoked(certificate.id) { revocations[certificate.id] = certificate }
         case .identityBound(let identity, let user): bind(identity, to: .user(user))
         case .identityUnbound(let identity): bind(identity, to: nil)
-        case .groupProviderSet(let provider, let prefix): ruledGroups.setProvider(provider, of: prefix)
+        case .groupProviderSet(let provider, let prefix): groupProviders[prefix] = provider
         }
     }
 
@@ -245,10 +247,6 @@ public struct SecurityImage: Equatable, Sendable {
     /// The `Principal.groupPrefix` of each of `groups`, sorted and without repetitions.
     public var groupPrefixes: [String] { ruledGroups.counts.keys.sorted() }
 
-    /// The identity provider whose groups have had this prefix since rules or roles name them; nil if no broker has
-    /// reported one yet.
-    public func groupProvider(of prefix: String) -> String? { ruledGroups.providers[prefix] }
-
     /// The user's credentials for a mechanism, oldest first.
     public func credentials(of user: String, _ mechanism: SaslMechanism) -> [ScramCredential] {
         credentials[.user(user)]?[mechanism] ?? []
@@ -337,7 +335,9 @@ public struct SecurityImage: Equatable, Sendable {
         }
         let revoked = revokedCertificates().map(SecurityRecord.certificateRevoked)
         let bound = identities.all().map { SecurityRecord.identityBound($0, user: $1.name) }
-        let providers = ruledGroups.providers.sorted(by: <).map { SecurityRecord.groupProviderSet($1, prefix: $0) }
+        let providers = groupProviders.keys.sorted().map {
+            SecurityRecord.groupProviderSet(groupProviders[$0], prefix: $0)
+        }
         return Array([secret, logins, grants, rules, remembered, revoked, bound, providers].joined())
     }
 }

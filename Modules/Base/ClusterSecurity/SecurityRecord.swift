@@ -23,8 +23,8 @@ public enum SecurityRecord: Hashable, Sendable {
     /// Lets an external identity log in as the user. It replaces an earlier binding of the identity.
     case identityBound(ExternalIdentity, user: String)
     case identityUnbound(ExternalIdentity)
-    /// Says whose groups the rules and roles mean that have this `Principal.groupPrefix`. It lasts as long as they do.
-    case groupProviderSet(String, prefix: String)
+    /// Says whose groups the rules and roles mean that have this `Principal.groupPrefix`.
+    case groupProviderSet(GroupProvider?, prefix: String)
 }
 
 extension SecurityRecord {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ClusterSecurity
+public import ClusterSecurity
 public import Metadata
 internal import PartitionControl
 public import Primitives
@@ -63,8 +63,8 @@ public struct BrokerHeartbeat: ControllerCommand {
     public var symptoms: Symptoms?
     /// The broker's `BrokerSettings.proposals`. nil from a standalone node, and from an earlier version.
     public var proposals: [String: String]?
-    /// The broker's `GroupProviders.unrecorded`; nil if there are none.
-    public var groupProviders: [String: String]?
+    /// The broker's `GroupProviders.changes`; nil if there are none.
+    public var groupProviders: [GroupProvider.Change]?
 
     public init(
         broker: NodeID, epoch: BrokerEpoch, metadataOffset: Offset, wantsFence: Bool = false,
@@ -92,10 +92,9 @@ public struct BrokerHeartbeat: ControllerCommand {
         var draft = Draft(state)
         for record in ReportedSafeguards.changes(on: state, hearing: known) { draft.add(record) }
         if let proposals { AgreedSettings.hear(proposals, of: broker, on: state, in: &draft) }
-        for (prefix, provider) in groupProviders?.sorted(by: <) ?? [] {
-            let security = draft.image.security
-            guard security.groupPrefixes.contains(prefix), security.groupProvider(of: prefix) == nil else { continue }
-            draft.add(.security(.groupProviderSet(provider, prefix: prefix)))
+        for change in groupProviders ?? []
+        where state.image.supports(.groupPrincipals) && change.applies(to: state.image.security) {
+            draft.add(.security(.groupProviderSet(change.provider, prefix: change.prefix)))
         }
         let verdict = verdict(on: known, state)
         draft.setUnfitness(verdict?.unfitness, of: known, with: verdict?.companions ?? [])

@@ -75,6 +75,9 @@ extension MetadataImage {
                 records.append(.security(.floorSet(SecurityFloor(), of: role)))
             }
         }
+        if loses(.groupPrincipals) {
+            records += security.groupProviders.keys.sorted().map { .security(.groupProviderSet(nil, prefix: $0)) }
+        }
         if loses(.agreedSettings) { records += AgreedSettings.removal(from: self) }
         if loses(.clusterLife), life != ClusterLife() { records.append(.lifeSet(ClusterLife())) }
         if loses(.lakeErasure), !LakeSetting.clusterIDs(in: self).isEmpty {

@@ -7,22 +7,11 @@ public import ClusterSecurity
 /// A group's name has only the name of its issuer, and a broker's settings can give that name to another provider. The
 /// cluster therefore records the provider of each `Principal.groupPrefix`.
 public struct GroupProviders: Sendable {
-    /// A broker's issuer has the name of another provider, whose groups have ACLs or roles.
-    public struct Conflict: Error, CustomStringConvertible {
-        let issuer: TokenIssuer
-        let group: Principal
-        let recorded: String
-
-        public var description: String {
-            "ACLs or roles name groups of \(recorded), such as \(group), but the settings give those names to the "
-                + "groups of \(issuer.provider). If it has the same groups, set "
-                + "\(BrokerSetting.formerIssuers.name)=\(issuer.name)=\(recorded). Otherwise start with the former "
-                + "settings, and remove those ACLs and roles first"
-        }
-    }
-
     /// By the prefix of their groups.
     private var issuers: [String: TokenIssuer] = [:]
+    /// The prefixes that the cluster has recorded for this broker's providers. If another broker replaces one of
+    /// them, this one gives way, or the two would take turns for ever.
+    private var settled: Set<String> = []
 
     public init(_ settings: BrokerSettings) {
         for issuer in settings.tokenIssuers {
@@ -32,41 +21,64 @@ public struct GroupProviders: Sendable {
         }
     }
 
-    /// The prefixes whose groups no token of this broker's issuers can be in.
+    /// The prefixes whose groups no token of this broker's issuers can be in. Their allows apply to no token, and their
+    /// denies to every token.
     public func foreignPrefixes(in security: SecurityImage) -> [String] {
         security.groupPrefixes.filter { prefix in
-            guard let issuer = issuers[prefix] else { return true }
-            guard let recorded = security.groupProvider(of: prefix) else { return false }
-            return ![issuer.issuer, issuer.keysURL, issuer.formerIssuer].contains(recorded)
+            guard let issuer = issuers[prefix], replacedProvider(of: prefix, in: security) == nil else { return true }
+            // A further issuer that becomes the first loses the prefix of its groups.
+            return issuer.isFirst && !prefix.isEmpty
+                && security.groups.contains { $0.groupPrefix == prefix && !$0.isGroup(of: issuer.name, isFirst: true) }
         }
     }
 
-    /// The groups with those prefixes, sorted. Their allows apply to no token, and their denies to every token.
-    public func foreignGroups(in security: SecurityImage) -> [Principal] {
-        let prefixes = foreignPrefixes(in: security)
-        return prefixes.isEmpty ? [] : security.groups.filter { prefixes.contains($0.groupPrefix) }
+    /// Says for an operator which groups are foreign, and what helps; nil if none is.
+    public func problem(in security: SecurityImage) -> (cause: String, remedy: String)? {
+        guard case let prefixes = foreignPrefixes(in: security), !prefixes.isEmpty,
+            let group = security.groups.first(where: { prefixes.contains($0.groupPrefix) })
+        else { return nil }
+        let effect = "so their allows apply to no token, and their denies to every token"
+        guard let issuer = issuers[group.groupPrefix],
+            let replaced = replacedProvider(of: group.groupPrefix, in: security)
+        else {
+            return (
+                "ACLs or roles name groups that no issuer here has, such as \(group), \(effect)",
+                "Configure their issuer under the name that the groups begin with, or remove their ACLs and roles."
+            )
+        }
+        return (
+            "ACLs or roles name groups of \(replaced), such as \(group), but the issuer '\(issuer.name)' is now "
+                + "\(issuer.provider), \(effect)",
+            "If it has the same groups, set \(BrokerSetting.formerIssuers.name) to \(issuer.name)=\(replaced). "
+                + "Otherwise remove all ACLs and roles of the issuer's groups, and create those that still apply."
+        )
     }
 
-    public func conflict(in security: SecurityImage) -> Conflict? {
-        for group in foreignGroups(in: security) {
-            if let issuer = issuers[group.groupPrefix], let recorded = security.groupProvider(of: group.groupPrefix) {
-                return Conflict(issuer: issuer, group: group, recorded: recorded)
+    /// What the cluster has yet to record of this broker's providers. It does so before any ACL names their groups.
+    public mutating func changes(to security: SecurityImage) -> [GroupProvider.Change] {
+        var changes: [GroupProvider.Change] = []
+        for (prefix, issuer) in issuers.sorted(by: { $0.key < $1.key }) {
+            let (own, recorded) = (issuer.provider, security.groupProviders[prefix])
+            let isReplacement = replacedProvider(of: prefix, in: security) != nil
+            // Brokers may read the same keys from different places, and some may not expect an `iss` yet.
+            if let recorded, recorded.isSame(as: own), recorded.issuer != nil || own.issuer == nil {
+                settled.insert(prefix)
+            } else if isReplacement, security.groupPrefixes.contains(prefix) {
+                settled.remove(prefix)
+            } else if !isReplacement || !settled.contains(prefix) {
+                changes.append(.init(of: prefix, from: recorded, to: own, isReplacement: isReplacement))
             }
         }
-        return nil
+        return changes
     }
 
-    /// This broker's providers of the prefixes for which the cluster has recorded none; nil if there are none.
-    public func unrecorded(in security: SecurityImage) -> [String: String]? {
-        var providers: [String: String] = [:]
-        for prefix in security.groupPrefixes where security.groupProvider(of: prefix) == nil {
-            providers[prefix] = issuers[prefix]?.provider
-        }
-        return providers.isEmpty ? nil : providers
+    /// The recorded provider, if the broker has another one for the prefix that is not its declared successor.
+    private func replacedProvider(of prefix: String, in security: SecurityImage) -> GroupProvider? {
+        guard let issuer = issuers[prefix], let recorded = security.groupProviders[prefix] else { return nil }
+        return recorded.isSame(as: issuer.provider) || recorded.description == issuer.formerIssuer ? nil : recorded
     }
 }
 
 extension TokenIssuer {
-    /// Without an expected `iss`, only the keys tell one provider from another.
-    fileprivate var provider: String { issuer ?? keysURL }
+    fileprivate var provider: GroupProvider { GroupProvider(issuer: issuer, keysURL: keysURL) }
 }

@@ -39,7 +39,7 @@ extension BrokerSetting {
     public static let formerIssuers = BrokerKey<NamedTexts>(
         "myelin.oauth.former.issuers", .list, default: "", .namedTexts,
         meaning: "The iss that an issuer had before, as NAME=ISS. The ACLs and roles that were given to the groups of "
-            + "that iss then apply to the present one's.")
+            + "that iss then apply to the present one's. It can be removed once all brokers have run with it.")
     public static let issuerTrustPaths = BrokerKey<NamedTexts>(
         "myelin.oauth.jwks.truststores", .list, default: "", .namedTexts,
         meaning: "PEM file with the authorities that are trusted for the server of an issuer's keys, as NAME=PATH. "

@@ -125,6 +125,8 @@ extension Admin {
         public var groupsClaim = ""  // field 4
         /// Whether a token without that claim has no groups.
         public var omitsEmptyGroups = false  // field 5
+        /// The prefixes of the groups whose ACLs and roles were written for another provider.
+        public var foreignPrefixes: [String] = []  // field 6
         public init() {}
     }
 

@@ -257,30 +257,20 @@ def test_a_provider_that_falls_silent_delays_no_token_with_a_known_key(tmp_path:
         assert succeeds(begin_login(stack.enter_context(wire.Connection(node.port)), logins.TOKEN, known))
 
 
-def test_the_rules_of_groups_do_not_pass_to_another_provider(issuers: Issuers, tmp_path: Path) -> None:
+def test_the_rules_of_groups_do_not_pass_to_another_provider(issuers: Issuers) -> None:
     stranger = issuers.pods.token("ann", iss=PODS, groups=["staff"])
-    first = {name: value for name, value in issuers.settings.items() if name.startswith("sasl.")}
-    other = {"sasl.oauthbearer.jwks.endpoint.url": issuers.pods.url, "sasl.oauthbearer.expected.issuer": PODS}
-    store = restoring.QUICK | {"myelin.store.url": f"file://{tmp_path}/store"}
-    with closing(TokenNode(first | store).start()) as node, closing(TokenNode(first | other | store)) as restored:
+    with closing(TokenNode({name: value for name, value in issuers.settings.items() if name.startswith("sasl.")}).start()) as node:
         offer(node, "wages")
         node.myelin("acl", "allow", "--user", "*", "--operation", "read", "--group", "*")
         rule(node, "allow", "staff", "read", "wages")
-        # A start includes a heartbeat, which records the provider.
-        node.restart()
-        node.myelin("cluster", "snapshot")
-        node.stop()
-        node.settings |= other
-        with pytest.raises(AssertionError, match=f"name groups of {FIRST}, such as Group:staff"):
-            node.start()
+        node.settings |= {"sasl.oauthbearer.jwks.endpoint.url": issuers.pods.url, "sasl.oauthbearer.expected.issuer": PODS}
+        node.restart(kill=True)
+        assert node.first_value("wages", stranger) is None
+        node.says(f"name groups of {FIRST}, such as Group:staff")
+        assert f"default={FIRST}" in node.myelin("doctor", check=False).stdout
         node.settings["myelin.oauth.former.issuers"] = f"default={FIRST}"
-        assert node.start().first_value("wages", stranger) == RECORD
-        node.kill()
-
-        assert "--accept issuers" in restored.start().myelin("cluster", "restore", "--yes", check=False).stderr
-        restored.myelin("cluster", "restore", "--yes", "--accept", "issuers")
-        assert restored.first_value("wages", stranger) is None
-        assert "Group:staff" in restored.myelin("doctor", check=False).stdout
+        node.restart()
+        assert node.first_value("wages", stranger) == RECORD
 
 
 def test_a_link_carries_the_rules_and_roles_of_groups(node: TokenNode, issuers: Issuers, topic: str) -> None:

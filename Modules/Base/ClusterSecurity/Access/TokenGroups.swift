@@ -53,8 +53,6 @@ struct RuledGroups: Equatable, Sendable {
     private(set) var fingerprint = 0
     /// The number of groups with each `Principal.groupPrefix`. None is 0.
     private(set) var counts: [String: Int] = [:]
-    /// Only for the prefixes in `counts`.
-    private(set) var providers: [String: String] = [:]
 
     var all: [Principal] { Array(members.keys) }
     var isEmpty: Bool { members.isEmpty }
@@ -67,11 +65,7 @@ struct RuledGroups: Equatable, Sendable {
         fingerprint ^= group.hashValue
         let prefix = group.groupPrefix
         counts[prefix, default: 0] += isMember ? 1 : -1
-        if counts[prefix] == 0 { (counts[prefix], providers[prefix]) = (nil, nil) }
-    }
-
-    mutating func setProvider(_ provider: String, of prefix: String) {
-        if counts[prefix] != nil { providers[prefix] = provider }
+        if counts[prefix] == 0 { counts[prefix] = nil }
     }
 }
 

@@ -52,14 +52,11 @@ extension Doctor {
 
     /// Such groups remain after an issuer has been renamed, replaced or removed.
     func groupsWithoutIssuer() -> [Admin.Finding] {
-        let orphans = GroupProviders(facts.view.configs.settings).foreignGroups(in: facts.view.image.security)
-        guard let first = orphans.first else { return [] }
-        let rest = orphans.count > 1 ? " and \(orphans.count - 1) more" : ""
+        let providers = GroupProviders(facts.view.configs.settings)
+        guard let problem = providers.problem(in: facts.view.image.security) else { return [] }
         return [
             finding(
-                .loginSettings, .warning, broker,
-                "No issuer of tokens has the groups that ACLs or roles name: \(first)\(rest). Their denies apply to every token.",
-                "Configure their issuer under the name that the groups begin with, or remove their ACLs and roles.",
+                .loginSettings, .warning, broker, problem.cause + ".", problem.remedy,
                 command: "myelin config explain myelin.oauth.issuers")
         ]
     }

@@ -29,8 +29,11 @@ struct SecurityService: RPCSubject {
                 Admin.SafeguardInfo($0, of: role, in: image)
             }
         }
-        response.logins = Admin.AcceptedLogins(node.identity.settings)
-        response.logins?.bindsIdentities = image.supports(.identityBindings)
+        var logins = Admin.AcceptedLogins(node.identity.settings)
+        logins.bindsIdentities = image.supports(.identityBindings)
+        let foreign = GroupProviders(node.identity.settings).foreignPrefixes(in: image.security)
+        for place in logins.issuers.indices { logins.issuers[place].foreignPrefixes = foreign }
+        response.logins = logins
         if !request.omitsRevocations, request.knownRevocationCount.map({ Int($0) }) != image.security.revocationCount {
             response.revocations = image.security.revokedCertificates().map { Admin.Revocation($0) }
         }

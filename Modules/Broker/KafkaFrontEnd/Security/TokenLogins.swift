@@ -110,6 +110,9 @@ final class IssuerLogins: Sendable {
     /// A provider that rules name and the broker lacks may be this one in its former shape. Its denies therefore apply.
     private func groups(of user: TokenUser, knowing directory: SecurityImage) -> [Principal] {
         let foreign = providers.foreignPrefixes(in: directory)
+        if !foreign.isEmpty, let problem = providers.problem(in: directory) {
+            log.warning("\(problem.cause). \(problem.remedy)", limitedBy: "foreign groups")
+        }
         return claimedGroups(of: user, knowing: directory).filter { !foreign.contains($0.groupPrefix) }
             + foreign.map { .group($0 + "*") }
     }

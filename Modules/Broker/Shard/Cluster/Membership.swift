@@ -32,7 +32,7 @@ package final class Membership {
     unowned let shard: BrokerShard
     private let base: RegisterBroker
     private let proposals: [String: String]?
-    private let groupProviders: GroupProviders
+    private var groupProviders: GroupProviders
     private let health: DiskHealth
     let fitness: FitnessMonitor
     private var rpc: RPCEndpoint?
@@ -213,7 +213,8 @@ package final class Membership {
         heartbeat.systemTime = shard.systemTime
         heartbeat.symptoms = fitness.symptoms
         heartbeat.proposals = proposals
-        heartbeat.groupProviders = groupProviders.unrecorded(in: shard.image.security)
+        let changes = groupProviders.changes(to: shard.image.security)
+        heartbeat.groupProviders = changes.isEmpty ? nil : changes
         latestHeartbeat = heartbeat
         heartbeatSent(heartbeat)
         shard.duties?.controllerPort?.submit(heartbeat) { [weak self] result in

@@ -258,7 +258,8 @@ extension MetadataRecord {
         case .certificateRevoked: .security(.certificateRevoked(try RevokedCertificate(reading: fields)))
         case .identityBound: .security(.identityBound(try ExternalIdentity(reading: fields), user: try fields.text(4)))
         case .identityUnbound: .security(.identityUnbound(try ExternalIdentity(reading: fields)))
-        case .groupProviderSet: .security(.groupProviderSet(try fields.text(2), prefix: try fields.text(1)))
+        case .groupProviderSet:
+            .security(.groupProviderSet(try GroupProvider(reading: fields), prefix: try fields.text(1)))
         case .policySet: .policySet(try TopicPolicy(reading: fields))
         case .policyRemoved: .policyRemoved(try fields.text(1))
         case .tierSet:

@@ -38,7 +38,8 @@ extension SecurityRecord {
         case .identityUnbound(let identity): identity.write(into: &fields)
         case .groupProviderSet(let provider, let prefix):
             fields.text(1, prefix)
-            fields.text(2, provider)
+            if let issuer = provider?.issuer { fields.text(2, issuer) }
+            if let provider { fields.text(3, provider.keysURL) }
         }
     }
 }
@@ -52,6 +53,13 @@ extension ExternalIdentity {
 
     init(reading fields: FieldReader) throws(DecodeError) {
         self.init(try fields.word(1), issuer: try fields.text(2), subject: try fields.text(3))
+    }
+}
+
+extension GroupProvider {
+    init?(reading fields: FieldReader) throws(DecodeError) {
+        guard let keysURL = try fields.optionalText(3) else { return nil }
+        self.init(issuer: try fields.optionalText(2), keysURL: keysURL)
     }
 }
 

@@ -38,6 +38,14 @@ struct StandbyGroupsTests {
         #expect(["a", "k8s::a", "renamed::a::b"].filter { groups.obstacle(to: .group($0)) == nil } == following)
     }
 
+    @Test("a group does not follow if the source has replaced its provider")
+    func replacedProvider() throws {
+        var source = try issuers([:]).map(Admin.AcceptedIssuer.init)
+        source[0].foreignPrefixes = [""]
+        let groups = StandbyGroups(of: try issuers([:]), source: source, in: try LinkedPair().round)
+        #expect(["a", "k8s::a"].filter { groups.obstacle(to: .group($0)) == nil } == ["k8s::a"])
+    }
+
     @Test("a group gets its own copy of a role's denies until it has the role here, with the same members")
     func deniesOfRoles() throws {
         let pair = try LinkedPair()

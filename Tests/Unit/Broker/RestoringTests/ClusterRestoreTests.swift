@@ -232,12 +232,13 @@ struct ClusterRestoreTests {
     func groupsWithoutIssuer() async throws {
         let lost = try await Site.lost()
         let deny = AccessControlEntry(.deny, .read, on: ResourcePattern(.topic, "orders"), to: .group("entra::interns"))
-        try lost.replay(.security(.entryAdded(deny)))
+        let provider = GroupProvider(issuer: "https://entra", keysURL: "https://entra/keys")
+        try lost.replay(.security(.entryAdded(deny)), .security(.groupProviderSet(provider, prefix: "entra::")))
         try await lost.snapshot()
         let site = try Site("successor", in: lost.bucket)
         #expect(await refusal { try await site.restore() }.contains("--accept issuers"))
         try await site.restore(accepting: "issuers")
-        #expect(site.now.security.contains(deny))
+        #expect(site.now.security.contains(deny) && site.now.security.groupProviders["entra::"] == provider)
     }
 
     @Test("the new cluster's administrator keeps the password, and its portal's accounts go only with consent")

@@ -145,7 +145,10 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("certificate-revoked", .security(.certificateRevoked(sampleRevocation))),
     ("identity-bound", .security(.identityBound(sampleIdentity, user: "shop.billing"))),
     ("identity-unbound", .security(.identityUnbound(ExternalIdentity(.kerberos, subject: "billing@EXAMPLE.COM")))),
-    ("group-provider-set", .security(.groupProviderSet("https://vault.example", prefix: "vault::"))),
+    (
+        "group-provider-set",
+        .security(.groupProviderSet(GroupProvider(issuer: "https://vault", keysURL: "file:///keys"), prefix: "vault::"))
+    ),
     ("decoy-secret-set", .security(.decoySecretSet([1, 2, 3]))),
     ("policy-set", .policySet(samplePolicy)),
     ("policy-removed", .policyRemoved("sizes")),

@@ -25,24 +25,46 @@ struct TokenIssuerTests {
         #expect(issuers[1].keysURL == "https://k8s/keys?a=b" && issuers[1].audiences == ["kafka", "myelin"])
     }
 
-    @Test("groups stay with their provider for as long as they have roles")
-    func groupProviders() throws {
-        let (groups, own) = ([Principal.group("staff"), .group("k8s::shop")], GroupProviders(try settings()))
-        var security = SecurityImage()
-        for group in groups { security.replay(.roleGranted("readers", to: group)) }
-        let providers = try #require(own.unrecorded(in: security))
-        #expect(providers == ["": "https://first", "k8s::": "https://k8s"])
-        for (prefix, provider) in providers { security.replay(.groupProviderSet(provider, prefix: prefix)) }
-        #expect(own.unrecorded(in: security) == nil && own.conflict(in: security) == nil)
+    /// Records the providers of these settings, as heartbeats do, and returns the prefixes that are foreign to them.
+    private func run(_ changes: [String: String] = [:], on security: inout SecurityImage) throws -> [String] {
+        var providers = GroupProviders(try settings(changes))
+        for change in providers.changes(to: security) where change.applies(to: security) {
+            security.replay(.groupProviderSet(change.provider, prefix: change.prefix))
+        }
+        #expect(providers.changes(to: security).isEmpty)
+        return providers.foreignPrefixes(in: security)
+    }
 
-        var moved = ["myelin.oauth.issuers": "k8s=https://other"]
-        let other = GroupProviders(try settings(moved))
-        #expect(other.foreignGroups(in: security) == [groups[1]] && other.conflict(in: security) != nil)
-        moved["myelin.oauth.former.issuers"] = "k8s=https://k8s"
-        #expect(try GroupProviders(settings(moved)).foreignGroups(in: security).isEmpty)
-        security.replay(.roleRevoked("readers", from: groups[1]))
-        security.replay(.roleGranted("writers", to: groups[1]))
-        #expect(other.unrecorded(in: security) == ["k8s::": "https://other"])
+    @Test("groups stay with their provider for as long as they have roles, unless another is its successor")
+    func groupProviders() throws {
+        var security = SecurityImage()
+        for name in ["staff", "k8s::shop"] { security.replay(.roleGranted("readers", to: .group(name))) }
+        #expect(try run(on: &security) == [])
+        let moved = ["myelin.oauth.issuers": "k8s=https://other"]
+        #expect(try run(moved, on: &security) == ["k8s::"])
+        let succession = ["myelin.oauth.former.issuers": "k8s=https://k8s"]
+        #expect(try run(moved.merging(succession) { $1 }, on: &security) == [])
+        #expect(try run(moved, on: &security) == [])
+        #expect(
+            try run(succession.merging(["myelin.oauth.issuers": "k8s=https://third"]) { $1 }, on: &security) == [
+                "k8s::"
+            ])
+        security.replay(.roleRevoked("readers", from: .group("k8s::shop")))
+        #expect(try run(on: &security) == [])
+        security.replay(.roleGranted("writers", to: .group("k8s::shop")))
+        #expect(try run(moved, on: &security) == ["k8s::"])
+    }
+
+    @Test("a further issuer that becomes the first has neither its former groups nor the plain ones")
+    func promotedIssuer() throws {
+        var security = SecurityImage()
+        for name in ["staff", "k8s::shop"] { security.replay(.roleGranted("readers", to: .group(name))) }
+        #expect(try run(on: &security) == [])
+        let promoted = [
+            "myelin.oauth.issuer.name": "k8s", "sasl.oauthbearer.expected.issuer": "https://k8s",
+            "myelin.oauth.issuers": "",
+        ]
+        #expect(try run(promoted, on: &security) == ["", "k8s::"])
     }
 
     @Test(

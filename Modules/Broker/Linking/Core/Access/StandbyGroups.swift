@@ -31,6 +31,9 @@ package struct StandbyGroups {
         }
         guard let source else { return nil }
         guard let there = source.first(where: names) else { return "only this cluster has the group's issuer" }
+        if there.foreignPrefixes.contains(group.groupPrefix) {
+            return "the source's rules mean another provider's group"
+        }
         if here.iss != there.iss { return "the group's issuer is '\(here.iss)' here, and '\(there.iss)' at the source" }
         if here.groupsClaim != there.groupsClaim {
             return "the groups claim is '\(here.groupsClaim)' here, and '\(there.groupsClaim)' at the source"

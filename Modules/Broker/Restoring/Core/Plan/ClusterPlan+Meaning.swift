@@ -56,6 +56,8 @@ extension ClusterPlan {
                 records.append(.security(.entryBound(entry, to: topic.id)))
             // This cluster remembers the safeguards of its own nodes.
             case .security(.floorSet): break
+            case .security(.groupProviderSet(_, let prefix)):
+                if security.groupPrefixes.contains(prefix) { records.append(record) }
             // `planIdentities` has these.
             case .security(.identityBound): break
             case .security, .clientQuotaChanged, .policySet: records.append(record)
@@ -90,10 +92,8 @@ extension ClusterPlan {
         var flaws = refused.map {
             Admin.Flaw("issuer:\($0)", "the bound tokens of \($0) cannot log in here", remedy: remedy)
         }
-        if let group = GroupProviders(settings).foreignGroups(in: security).first {
-            let problem =
-                "ACLs or roles name groups that no issuer here has, such as \(group), so their denies apply to every token"
-            flaws.append(consent.require(Admin.Flaw("issuers", problem, remedy: remedy)))
+        if let problem = GroupProviders(settings).problem(in: security) {
+            flaws.append(consent.require(Admin.Flaw("issuers", problem.cause, remedy: remedy)))
         }
         return flaws
     }
