@@ -172,12 +172,43 @@ def test_records_do_not_arrive_before_their_encrypting_schema(source: Site, targ
     cards = Codec(source.registry).write(source, "bills")
     links.produce(source, "notes", [b"plain"])
     links.until_mirrored(source, target, "notes", "late.notes")
-    links.until_trouble(target, "late", "late.bills", "schema-pending")
+    links.until_trouble(target, "late", "late.bills", "has copied the schemas")
     assert links.values(target, "late.bills") == []
     other_registry.hides_schemas = False
     links.until_mirrored(source, target, "bills", "late.bills")
     assert Codec(f"{target.registry}/contexts/.late").read(target, "late.bills") == cards
-    assert "'myelin schema import'" in str(tool(target, "link", "failover", "late", "--dry-run")["warnings"])
+    assert "myelin schema import" in str(tool(target, "link", "failover", "late", "--yes")["warnings"])
+
+
+@pytest.mark.long
+def test_a_promotion_does_not_wait_for_a_schema_that_cannot_be_copied(own_site: Any) -> None:
+    source, target = own_site(), own_site()
+    links.create(source, "fees")
+    register(source, "fees", "payers")
+    Codec(source.registry).write(source, "fees")
+    Registry(target.registry).call("POST", "/subjects/other-value/versions", {"schema": '"int"'})
+    links.link(target, source, "clash", "fees")
+    links.until_trouble(target, "clash", "fees", "keys-missing")
+    assert "has copied the schemas" in target.myelin("link", "promote", "clash", "--yes", check=False).stderr
+
+
+@pytest.mark.long
+def test_links_in_both_directions_do_not_wait_for_each_others_copies(own_site: Any) -> None:
+    east, west = own_site(), own_site()
+    for site in (east, west):
+        links.create(site, "orders")
+        register(site, "orders", "east" if site is east else "west")
+    for site, other, name in ((east, west, "west"), (west, east, "east")):
+        links.link(site, other, name, "orders", "--prefix", f"{name}.")
+    register(east, "secrets", "east")
+    links.create(west, "secrets")
+    until(lambda: ":.east:secrets-value" in Registry(west.registry).get("/subjects?subjectPrefix=:*:"), "the schema is copied")
+    cards = Codec(west.registry).write(west, "orders")
+    links.link(east, west, "more", "secrets", "--prefix", "more.")
+    links.produce(west, "secrets", [b"plain"])
+    links.until_mirrored(west, east, "secrets", "more.secrets")
+    links.until_mirrored(west, east, "orders", "west.orders")
+    assert Codec(f"{east.registry}/contexts/.west").read(east, "west.orders") == cards
 
 
 def error_of_an_earlier_release(source: Site, topic: str, wait: int = 0) -> int:

@@ -107,8 +107,7 @@ extension MirrorFault.Cause {
         case .forbidden: "Let the link's user read the topic at the source, and check the topic's myelin.residency."
         case .unprotected:
             "The link gives it the settings within seconds. If not, 'myelin link status \(link)' tells what is in the way."
-        case .schemaPending:
-            "The link copies them within seconds. If not, 'myelin link status \(link)' tells what is in the way."
+        case .schemaPending: "The link normally copies them within seconds."
         case .otherCluster: "Give the link its source's addresses with 'myelin link alter \(link) --source'."
         case .deleted:
             "The mirror keeps its records. Delete it, or make it writable with 'myelin link failover \(link) --topics TOPIC'."
@@ -122,7 +121,8 @@ extension MirrorFault.Cause {
             "Delete the mirror, and the link copies the topic again. To continue with keys that may be deleted at the "
                 + "source, run 'myelin link resume \(link) --accept records:TOPIC'."
         case .keysMissing:
-            "The mirror resumes by itself once the link can copy the keys. See docs/guides/field-encryption.md."
+            "The mirror resumes by itself once the link can copy the schemas and keys, also those of a copy's origin. "
+                + "See docs/guides/field-encryption.md."
         case .notWritable: "'myelin doctor' tells what is wrong in this cluster."
         }
     }

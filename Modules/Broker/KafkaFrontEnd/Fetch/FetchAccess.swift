@@ -64,31 +64,32 @@ struct FetchAccess {
         // A mirror fetches with version 12 or later. A drill uses an older one for its samples, and keeps none of them.
         let mirrored = context.version >= 12 ? topics : []
         let unprotected = destination.unprotected(mirrored, in: clusterID, on: shard)
-        let keyless = destination.link.map { keylessTopics(among: mirrored, of: $0) } ?? []
+        let keyless = destination.link.map { keylessTopics(among: mirrored, of: $0) } ?? [:]
         return resolved.map { one in
             guard let topic = one.address.id?.topic else { return one }
-            guard barred.contains(topic) || unprotected.contains(topic) || keyless.contains(topic) else { return one }
-            if !barred.contains(topic), !unprotected.contains(topic), copiedKeyNeeds != nil {
-                return (.refused(.resourceNotFound), false)
-            }
+            if barred.contains(topic) { return (.refused(destination.refusalCode), false) }
+            guard let code = unprotected.contains(topic) ? .invalidConfig : keyless[topic] else { return one }
             // An earlier release would take another code for a lost source.
-            let mayPass = !barred.contains(topic) && clusterID != nil
-            return (.refused(mayPass ? .invalidConfig : destination.refusalCode), false)
+            return (.refused(clusterID == nil ? destination.refusalCode : code), false)
         }
     }
 
-    /// Those of the topics whose records would reach a link without their encryption keys.
-    private func keylessTopics(among topics: [TopicID], of link: String) -> Set<TopicID> {
-        let (connection, isEarlierRelease) = (context.connection, context.version < Link.keyCopyingFetchVersion)
-        guard let copied = copiedKeyNeeds ?? (isEarlierRelease ? [] : nil),
-            let fence = EncryptedTopicFence(forLink: connection.client, thatHas: copied, on: connection.shard)
-        else { return [] }
-        let withheld = fence.withheld(of: topics)
-        if copiedKeyNeeds == nil, let name = withheld.compactMap({ connection.shard.image.topic($0)?.name }).min() {
-            connection.shard.logger.warning(
+    /// The refusals of those topics whose records would reach a link without their encryption keys.
+    private func keylessTopics(among topics: [TopicID], of link: String) -> [TopicID: ErrorCode] {
+        let (client, shard) = (context.connection.client, context.connection.shard)
+        guard let copied = copiedKeyNeeds ?? (context.version < Link.keyCopyingFetchVersion ? [] : nil),
+            let fence = EncryptedTopicFence(forLink: client, in: clusterID, thatHas: copied, on: shard)
+        else { return [:] }
+        func refusing(_ topics: Set<TopicID>, with code: ErrorCode) -> [TopicID: ErrorCode] {
+            Dictionary(uniqueKeysWithValues: topics.map { ($0, code) })
+        }
+        guard let withheld = fence.withheld(of: topics) else { return refusing(Set(topics), with: .leaderNotAvailable) }
+        guard copiedKeyNeeds == nil else { return refusing(withheld, with: .resourceNotFound) }
+        if let name = withheld.compactMap({ shard.image.topic($0)?.name }).min() {
+            shard.logger.warning(
                 "link '\(link)' gets no records of \(name), because its release does not copy their encryption keys",
                 limitedBy: "link without keys")
         }
-        return withheld
+        return refusing(withheld, with: .invalidConfig)
     }
 }

@@ -36,7 +36,10 @@ struct KeyChecks {
                     "keys:\(series.subject)",
                     "subject '\(series.subject)' encrypts with KEK '\(series.kek)', and has no DEK here. Unless its "
                         + "rule rotates, its producers are refused, because the source may have made one",
-                    remedy: "Run 'myelin schema import --only-keys', or add encrypt.dek.expiry.days to the rule.")
+                    remedy:
+                        "Run 'myelin schema import REGISTRY_URL --only-keys', or add encrypt.dek.expiry.days to "
+                        + "the rule."
+                )
             }
         }
         return [report]
@@ -74,7 +77,7 @@ struct KeyChecks {
                     name,
                     "the successor lacks the DEK \(dek.id), or hides it from the link. Its consumers cannot read "
                         + "records that need it",
-                    remedy: "Copy it there with 'myelin schema import --only-keys'.")
+                    remedy: "Copy it there with 'myelin schema import REGISTRY_URL --only-keys'.")
                 continue
             }
             guard theirs.encryptedKeyMaterial != dek.encryptedKeyMaterial else { continue }

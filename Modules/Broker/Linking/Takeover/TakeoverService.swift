@@ -89,6 +89,12 @@ package struct TakeoverService: Sendable {
         response.topics = plan.switched(after: look.progress, in: await host.cluster.image())
         response.verdict = await losses(of: plan, named: request.topics, after: look).verdict
         response.completeTime = TakeoverChecks.completeTime(of: look.progress.filter { !$0.isWritable })
+        let copiesSchemas = link.parts.contains(.schemas) && look.image.topic(named: InternalTopic.schemas.name) != nil
+        if copiesSchemas, look.progress.contains(where: { !$0.isWritable }) {
+            response.warnings.append(
+                "the last records may use a schema that the link has not copied. When the source is back, get such "
+                    + "schemas and their keys with 'myelin schema import SOURCE_REGISTRY_URL'")
+        }
         // Older tools show only the warnings.
         response.warnings += look.duties.flatMap(\.findings).filter { $0.kind == .lack }.map {
             "the standby lacks something: \($0.problem)"
@@ -171,11 +177,6 @@ package struct TakeoverService: Sendable {
     private func doubts(aboutFailoverOf link: Link, _ progress: [Admin.MirrorPartition]) async -> [String] {
         guard !progress.isEmpty else { return [] }
         var doubts = TakeoverPlan.doubts(about: progress, of: link)
-        if link.parts.contains(.schemas), await host.cluster.image().topic(named: InternalTopic.schemas.name) != nil {
-            doubts.append(
-                "the last records may use a schema that the link has not copied yet. When the source is back, get "
-                    + "such schemas and their keys with 'myelin schema import'")
-        }
         if (try? await host.source(of: link).clusterID(withinMilliseconds: Self.farewellMilliseconds)) != nil {
             doubts.append("the source answers, so 'myelin link promote \(link.name)' could switch without a loss")
         }

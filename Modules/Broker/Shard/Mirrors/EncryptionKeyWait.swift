@@ -89,3 +89,16 @@ final class EncryptionKeyWait {
         }
     }
 }
+
+/// Tells a short wait for an encrypting schema, which a promotion sits out, from one that needs an operator.
+struct SchemaPatience {
+    private static let millisecondsMax: Int64 = 30_000
+
+    private var since: Instant?
+
+    mutating func escalating(_ fault: MirrorFault?, at now: Instant) -> MirrorFault? {
+        since = fault?.cause == .schemaPending ? since ?? now : nil
+        guard let fault, let since, now.milliseconds(since: since) > Self.millisecondsMax else { return fault }
+        return MirrorFault(.keysMissing, fault.detail)
+    }
+}

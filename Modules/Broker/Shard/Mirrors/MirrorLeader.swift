@@ -55,6 +55,7 @@ final class MirrorLeader {
     private var askedAt = Timestamp.none
     private var restsUntil = Instant(nanoseconds: .min)
     private var fault: MirrorFault?
+    private var schemaPatience = SchemaPatience()
     private var sourceEnd: Offset?
     private var caughtUpAt: Instant
     private var completeTime = Timestamp.none
@@ -123,7 +124,8 @@ final class MirrorLeader {
     }
 
     /// Sets or clears what stops the partition, and logs a new cause.
-    func note(_ new: MirrorFault?) {
+    func note(_ noted: MirrorFault?) {
+        let new = schemaPatience.escalating(noted, at: shard.now)
         if let new, new.cause != fault?.cause {
             shard.logger.warning(
                 "link '\(mirror.link)' has stopped for \(partition.folder): \(new.detail)",

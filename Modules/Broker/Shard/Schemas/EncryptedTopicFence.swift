@@ -14,18 +14,22 @@ package struct EncryptedTopicFence {
     private let shard: BrokerShard
     private let client: ClientIdentity
     private let copied: Set<Int32>
+    /// The contexts into which this cluster copies the schemas of the link's cluster. No link copies them back.
+    private let returnedContexts: [String]
 
     /// Nil if the cluster has never had a key.
     ///
     /// - Parameter copied: The `KeyNeed.digest` of each rule that the link has.
-    package init?(forLink client: ClientIdentity, thatHas copied: [Int32], on shard: BrokerShard) {
+    package init?(forLink client: ClientIdentity, in cluster: String?, thatHas copied: [Int32], on shard: BrokerShard) {
         guard shard.image.topic(named: InternalTopic.encryptionKeys.name) != nil else { return nil }
         (self.shard, self.client, self.copied) = (shard, client, Set(copied))
+        let opposite = shard.image.links().filter { $0.sourceCluster == cluster && !$0.prefix.isEmpty }
+        returnedContexts = opposite.map { ".\($0.name)." }
     }
 
-    /// Until the broker has read the schemas, these are all of the topics.
-    package func withheld(of topics: [TopicID]) -> Set<TopicID> {
-        guard let schemas = shard.node.registry.port?.image else { return Set(topics) }
+    /// Nil until the broker has read the schemas.
+    package func withheld(of topics: [TopicID]) -> Set<TopicID>? {
+        guard let schemas = shard.node.registry.port?.image else { return nil }
         guard case let lacking = Set(schemas.keyNeeds.filter(isLacking)), !lacking.isEmpty else { return [] }
         let (needs, graph) = (TopicKeyNeeds(schemas), CopyGraph(of: shard.image))
         return Set(topics).filter { id in
@@ -35,10 +39,11 @@ package struct EncryptedTopicFence {
         }
     }
 
-    /// A subject that is named after no topic may be that of any. If it is hidden from the link, it would stop them all.
+    /// A subject that is named after no topic may be that of any. Hidden from the link, it would stop them all.
     private func isLacking(_ need: KeyNeed) -> Bool {
         let subject = need.series.subject
         return !copied.contains(need.digest)
+            && !returnedContexts.contains(where: "\(subject.context.rawValue).".hasPrefix)
             && (subject.nameStart != nil || shard.allows(client, .describe, .topic, subject.topic()))
     }
 }

@@ -60,8 +60,8 @@ extension Route {
             if isFirst, !rotates, let failoverLink {
                 throw .notPermitted(
                     "Subject '\(subject)' has no DEK here, and the source of link '\(failoverLink)' may have made "
-                        + "one before the failover. Import it with 'myelin schema import --only-keys', or add "
-                        + "encrypt.dek.expiry.days to the rule. Deleting the link ends this refusal.")
+                        + "one before the failover. Import it with 'myelin schema import REGISTRY_URL --only-keys', "
+                        + "or add encrypt.dek.expiry.days to the rule. Deleting the link ends this refusal.")
             }
             let change = try image.create(dek, in: storage, hasFailedOver: failoverLink != nil)
             return KeyChange(change.records, answer: (change.answer, isFirst))

@@ -115,7 +115,7 @@ extension KeyImage {
                 if let deleter, dek.creator == deleter, image.dek(dek.id) == nil {
                     throw RegistryRefusal.keyConflict(
                         "This registry has deleted it permanently. Delete it at the source too, or bring it back "
-                            + "with 'myelin schema import --only-keys'.")
+                            + "with 'myelin schema import REGISTRY_URL --only-keys'.")
                 }
                 return try image.lacks(dek)
             }

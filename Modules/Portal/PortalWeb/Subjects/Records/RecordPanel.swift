@@ -73,7 +73,8 @@ struct RecordPanel: PageContent {
 extension SeenRecord {
     var clearTextWarning: String? {
         clearTextField.map {
-            "At offset \(offset) of partition \(partition), \(EncryptedFields.warning(ofClearTextIn: $0, topic: "TOPIC"))"
+            "At offset \(offset) of partition \(partition), "
+                + EncryptedFields.warning(ofClearTextIn: $0, topic: "TOPIC")
         }
     }
 }
