@@ -111,7 +111,8 @@ final class IssuerLogins: Sendable {
     private func groups(of user: TokenUser, knowing directory: SecurityImage) -> [Principal] {
         let foreign = providers.foreignPrefixes(in: directory)
         if !foreign.isEmpty, let problem = providers.problem(in: directory) {
-            log.warning("\(problem.cause). \(problem.remedy)", limitedBy: "foreign groups")
+            let advice = "\(problem.cause). \(problem.remedy)"
+            log.warning("some groups have no issuer: \(advice)", limitedBy: "foreign groups")
         }
         return claimedGroups(of: user, knowing: directory).filter { !foreign.contains($0.groupPrefix) }
             + foreign.map { .group($0 + "*") }
