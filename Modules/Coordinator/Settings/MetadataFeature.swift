@@ -9,7 +9,7 @@ public struct MetadataFeature: Sendable {
     /// The name under which Kafka's API for features (KIP-584) has the metadata level.
     public static let levelName = "myelin.metadata"
     /// The highest level of this release.
-    public static let levelMax: Int16 = 14
+    public static let levelMax: Int16 = 15
 
     /// The lowest metadata level that has the feature.
     public let level: Int16

@@ -12,7 +12,7 @@ components:
 images:
   - name: myelin
     newName: registry.example.org/myelin
-    newTag: 0.6.0
+    newTag: 0.7.0
 configMapGenerator:
   - name: myelin-identity
     envs:

@@ -9,7 +9,7 @@ resources:
 images:
   - name: myelin
     newName: myelin
-    newTag: 0.6.0
+    newTag: 0.7.0
 replicas:
   - name: myelin-controller
     count: 1
