@@ -123,4 +123,7 @@ public struct MetadataFeature: Sendable {
     public static let heldSettings = Self(level: 14)
     /// Tokens, certificates and Kerberos principals that log in as users of the cluster.
     public static let identityBindings = Self(level: 14)
+
+    /// Leaders and controllers take an unset `min.insync.replicas` from the number of a partition's replicas.
+    public static let replicaDefaults = Self(level: 15)
 }
