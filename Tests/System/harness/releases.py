@@ -12,7 +12,8 @@ from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaError, 
 from confluent_kafka.admin import AdminClient
 
 from harness.node import Node
-from harness.waiting import PATIENCE
+from harness.portal.api import Account
+from harness.waiting import PATIENCE, until
 
 # Shortly after the folder was written. Later, its token and its records would have expired.
 WRITTEN_AT = datetime(2026, 12, 31, 1, tzinfo=UTC)
@@ -99,3 +100,11 @@ def stored_records(node: Node) -> dict[str, object]:
                 for one in read(consumer, topic, 0)}
             found[topic] = [len(records), hashlib.sha256(repr(sorted(records.values())).encode()).hexdigest()]
     return found
+
+
+def signed_in(node: Node, name: str) -> Account:
+    account = Account(f"http://127.0.0.1:{node.portal_port}")
+    login = {"email": f"{name}@example.org", "password": "a made-up test password"}
+    token = until(lambda: account.post("tokens", login).json().get("token"), "the portal has read its rows")
+    account.session.headers["authorization"] = f"Bearer {token}"
+    return account

@@ -38,7 +38,17 @@ from harness.node import CLIENT_TIMEOUT_MS, Node
 from harness.portal.api import Account
 from harness.producer import Producer
 from harness.registry import Registry
-from harness.releases import RELEASED, RELEASES, TIERED_AT, WITH_TIER, everything, read, stored_records, unpack
+from harness.releases import (
+    RELEASED,
+    RELEASES,
+    TIERED_AT,
+    WITH_TIER,
+    everything,
+    read,
+    signed_in,
+    stored_records,
+    unpack,
+)
 from harness.waiting import PATIENCE, briefly, turns_until, until
 
 # The release whose data a portal and a registry wrote, and a time shortly afterwards.
@@ -255,14 +265,6 @@ def unfinished_jobs(node: Node) -> list[int]:
                 offsets.append(message.offset())
                 consumer.acknowledge(message, AcknowledgeType.ACCEPT)
     return sorted(offsets)
-
-
-def signed_in(node: Node, name: str) -> Account:
-    account = Account(f"http://127.0.0.1:{node.portal_port}")
-    login = {"email": f"{name}@example.org", "password": "a made-up test password"}
-    token = until(lambda: account.post("tokens", login).json().get("token"), "the portal has read its rows")
-    account.session.headers["authorization"] = f"Bearer {token}"
-    return account
 
 
 def stored_products(node: Node) -> dict[str, object]:
