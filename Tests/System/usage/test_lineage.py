@@ -89,6 +89,23 @@ def test_openlineage_has_a_job_for_each_application(world):
     assert first["items"][0]["inputs"][0]["namespace"] == "kafka://k:9092"
 
 
+def test_a_team_whose_grant_has_ended_learns_nothing_about_later_producers(portal):
+    shop, reports = Team(portal, "shop"), Team(portal, "reports")
+    orders, totals = shop.topic("orders"), reports.topic("totals")
+    till, later, daily = shop.application("till"), shop.application("later"), reports.application("daily")
+    request = shop.grant(daily, orders)
+    assert not till.write(orders, values(3))
+    daily.read(orders, 3, "main")
+    assert not daily.write(totals, values(1))
+    until(lambda: (till.name, orders) in arrows(reports.get(f"topics/{totals}/lineage")))
+
+    answered(shop.account.post(f"requests/{request}/revoke"))
+    assert not later.write(orders, values(2))
+    until(lambda: (later.name, orders) in arrows(shop.get(f"topics/{orders}/lineage")))
+    assert reports.account.get(f"topics/{orders}/lineage").status_code == 403
+    assert set(arrows(reports.get(f"topics/{totals}/lineage"))) == {(orders, daily.name), (daily.name, totals)}
+
+
 def test_a_topic_that_is_made_again_has_no_lineage_of_the_earlier_one(portal):
     team = Team(portal, "again")
     topic, old, new = team.topic("orders"), team.application("old"), team.application("new")

@@ -32,11 +32,12 @@ public struct LineageGraph: Sendable {
     ///   - downstream: The same, towards the sinks.
     ///   - showsConsumer: Chooses among the users that read the topic itself.
     ///   - isImport: Whether a source connector does this write, so that its records come from no topic.
+    ///   - leadsOn: Whether the walk continues past the topic that it has reached over this edge.
     ///   - contacts: Returns all contacts of a topic or user.
     public init(
         around topic: String, upstream: Int, downstream: Int, linkCountMax: Int,
         showsConsumer: (String) -> Bool = { _ in true }, isImport: (LineageEdge) -> Bool = { _ in false },
-        contacts: (Node) throws -> [Contact]
+        leadsOn: (LineageEdge) -> Bool = { _ in true }, contacts: (Node) throws -> [Contact]
     ) rethrows {
         var queue = [(node: Node.topic(topic), sign: -1, distance: 0), (.topic(topic), 1, 0)][...]
         var visited: [Int: Set<Node>] = [-1: [.topic(topic)], 1: [.topic(topic)]]
@@ -55,6 +56,7 @@ public struct LineageGraph: Sendable {
                     guard !isTruncated else { return }
                     links.append(link)
                 }
+                if case .topic = link.far, !leadsOn(edge) { continue }
                 if edge.isOneApplication, !startsOutside, visited[sign, default: []].insert(link.far).inserted {
                     queue.append((link.far, sign, distance + 1))
                 }

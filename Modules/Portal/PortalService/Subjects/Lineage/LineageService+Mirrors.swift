@@ -17,11 +17,13 @@ extension LineageService {
         of mirrors: [TopicMirror], over days: ClosedRange<Day>, for account: Account,
         showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> [MirrorLineage] {
+        let viewer = try await store.read { try LineageViewer(account, in: $0) }
         var found: [MirrorLineage] = []
         for mirror in mirrors {
             guard let environment = try? environment(mirror.environment) else { continue }
             let graph = try await self.graph(
-                around: mirror.name, in: environment, upstream: 1, downstream: 1, showsConsumer: showsConsumer)
+                around: mirror.name, in: environment, upstream: 1, downstream: 1, for: viewer,
+                showsConsumer: showsConsumer)
             let links = try await seen(
                 graph, of: mirror.name, over: days, in: environment, for: account)
             found.append(

@@ -69,7 +69,7 @@ package struct LineageService: SubjectService {
     package static let lineageDepthMax = 10
     static let linkCountMax = 1_000
 
-    /// The owner's members see all of it. A tenant that uses the topic sees where the data comes from, and where its
+    /// The owner's members see all of it. A tenant with access to the topic sees where the data comes from, and where its
     /// own applications take it.
     ///
     /// - Parameters:
@@ -81,10 +81,11 @@ package struct LineageService: SubjectService {
         let view = try await topicService.entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
         let viewer = try await store.read { try LineageViewer(account, in: $0) }
-        if !view.showsRecords { try await requireUse(of: view.topic, in: environment, by: viewer) }
+        if !view.showsRecords { try await requireAccess(to: view.topic, in: environment, by: viewer) }
         let showsConsumer: @Sendable (String) -> Bool = { viewer.seesConsumer($0, ofTopicOwnedBy: view.topic.tenant) }
         let graph = try await self.graph(
-            around: name, in: environment, upstream: depth, downstream: depth, showsConsumer: showsConsumer)
+            around: name, in: environment, upstream: depth, downstream: depth, for: viewer, showsConsumer: showsConsumer
+        )
         let days = clock.days(last: dayCount)
         let links = try await seen(graph, of: name, over: days, in: environment, for: account)
         let first = Set(graph.firstLinks(besides: name))
@@ -108,8 +109,10 @@ package struct LineageService: SubjectService {
         let copies = try await store.read {
             try $0.regions.mirrors(of: try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .viewer))
         }
-        let graph = try await self.graph(around: name, in: environment, upstream: 0, downstream: Self.linkCountMax)
-        let sources = try await self.graph(around: name, in: environment, upstream: 1, downstream: 0)
+        let viewer = try await store.read { try LineageViewer(account, in: $0) }
+        let graph = try await self.graph(
+            around: name, in: environment, upstream: 0, downstream: Self.linkCountMax, for: viewer)
+        let sources = try await self.graph(around: name, in: environment, upstream: 1, downstream: 0, for: viewer)
         let days = clock.days(last: dayCount)
         let first = Set(graph.firstLinks(besides: name))
         let reached = try await seen(graph, of: name, over: days, in: environment, for: account)
@@ -127,18 +130,21 @@ package struct LineageService: SubjectService {
             table: try await store.read { try $0.find(LakeTable.self, OwnedTopic.id(environment.name, name)) })
     }
 
-    /// Refuses unless an application of the viewer's teams has access to the topic, or was seen using it.
-    private func requireUse(
-        of topic: OwnedTopic, in environment: ClusterEnvironment, by viewer: LineageViewer
+    /// Refuses unless the viewer's teams have access to the topic. No team grants access to a topic without an owner,
+    /// so one of their applications must have been seen using it.
+    private func requireAccess(
+        to topic: OwnedTopic, in environment: ClusterEnvironment, by viewer: LineageViewer
     ) async throws {
-        let granted = try await store.read { try $0.access(to: topic).map(\.application) }
-        let freed = try await freedNames()
-        let starts = try await starts(ofTopics: [topic.name], in: environment)
-        let seen = try await environment.usage.read {
-            try $0.contacts(of: .topic(topic.name)).compactMap { $0.since(freed, starts)?.principal }
+        var users = try await store.read { try $0.access(to: topic).map(\.application) }
+        if topic.tenant.isEmpty {
+            let freed = try await freedNames()
+            let starts = try await starts(ofTopics: [topic.name], in: environment)
+            users += try await environment.usage.read {
+                try $0.contacts(of: .topic(topic.name)).compactMap { $0.since(freed, starts)?.principal }
+            }
         }
-        guard (granted + seen).contains(where: viewer.runs) else {
-            throw TenancyRefusal.forbidden(needs: "a role in a tenant that owns or uses topic '\(topic.name)'")
+        guard users.contains(where: viewer.runs) else {
+            throw TenancyRefusal.forbidden(needs: "access to topic '\(topic.name)'")
         }
     }
 
@@ -183,19 +189,31 @@ package struct LineageService: SubjectService {
         }
     }
 
+    /// The graph ends at a topic that an application of the viewer's teams has used, and may not use any more.
     func graph(
         around topic: String, in environment: ClusterEnvironment, upstream: Int, downstream: Int,
-        showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
+        for viewer: LineageViewer, showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> LineageGraph {
         let freed = try await freedNames()
-        func walk(_ starts: [String: Timestamp]) async throws -> LineageGraph {
+        func walk(_ starts: [String: Timestamp], leadsOn: @escaping @Sendable (LineageEdge) -> Bool) async throws
+            -> LineageGraph
+        {
             try await self.walk(
                 around: [topic], in: environment, upstream: upstream, downstream: downstream,
-                linkCountMax: Self.linkCountMax, showsConsumer: showsConsumer, counting: { $0.since(freed, starts) })
+                linkCountMax: Self.linkCountMax, showsConsumer: showsConsumer, leadsOn: leadsOn,
+                counting: { $0.since(freed, starts) })
         }
         // The first walk finds the topics, and the second leaves out what earlier topics of their names did.
-        let names = Set(try await walk([:]).links.map(\.edge.topic))
-        return try await walk(try await starts(ofTopics: names, in: environment))
+        let edges = try await walk([:]) { _ in true }.links.map(\.edge)
+        let accessible = try await store.read { rows in
+            try Set(edges.filter { viewer.runs($0.principal) }.map(\.topic)).filter { name in
+                try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, name))
+                    .map { try viewer.hasAccess(to: $0, in: rows) } ?? true
+            }
+        }
+        return try await walk(try await starts(ofTopics: Set(edges.map(\.topic)), in: environment)) {
+            viewer.isPlatformAdmin || !viewer.runs($0.principal) || accessible.contains($0.topic)
+        }
     }
 
     /// The one walk over the lineage. The first of `topics` stands for all of them, since their lineages overlap.
@@ -204,6 +222,7 @@ package struct LineageService: SubjectService {
     func walk(
         around topics: [String], in environment: ClusterEnvironment, upstream: Int, downstream: Int, linkCountMax: Int,
         showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true },
+        leadsOn: @escaping @Sendable (LineageEdge) -> Bool = { _ in true },
         counting: @escaping @Sendable (Contact) -> Contact? = { $0 }
     ) async throws -> LineageGraph {
         let middle = topics.first ?? ""
@@ -213,7 +232,7 @@ package struct LineageService: SubjectService {
         return try await environment.usage.read { usage in
             try LineageGraph(
                 around: middle, upstream: upstream, downstream: downstream, linkCountMax: linkCountMax,
-                showsConsumer: showsConsumer, isImport: isImport
+                showsConsumer: showsConsumer, isImport: isImport, leadsOn: leadsOn
             ) { node in
                 switch node {
                 case .topic(middle): try topics.flatMap { try usage.contacts(of: .topic($0)) }.compactMap(counting)

@@ -22,9 +22,14 @@ package struct LineageViewer: Sendable {
     /// Whether the account has a role in the team. A platform administrator has one in every team.
     package func hasRole(in team: String) -> Bool { isPlatformAdmin || teams.contains(team) }
 
-    /// Whether the user is an application of the account's teams. If it has access to a topic, or was seen using the
-    /// topic, the account may trace that topic.
+    /// Whether the user is an application of the account's teams.
     package func runs(_ user: String) -> Bool { teams.contains(user.tenantPrefix) }
+
+    /// Whether the account's teams may use the topic now. Having used it in the past does not count.
+    func hasAccess(to topic: OwnedTopic, in rows: StoredRows) throws -> Bool {
+        try topic.tenant.isEmpty || hasRole(in: topic.tenant)
+            || rows.access(to: topic).map(\.application).contains(where: runs)
+    }
 
     /// Whether the lineage of a topic shows one of the topic's own consumers, and so what that consumer feeds.
     package func seesConsumer(_ user: String, ofTopicOwnedBy owner: String) -> Bool { hasRole(in: owner) || runs(user) }

@@ -98,7 +98,7 @@ package struct CompanyGraph: Sendable {
     let offeredTopics: [String]
 
     /// - Parameters:
-    ///   - uses: All that were ever seen, since an old one still lets its team trace the topic.
+    ///   - uses: All that were ever seen, since an old one still lets its team trace a topic without an owner.
     ///   - start: Uses that ended before it are not flows.
     package init(_ catalogue: CompanyCatalogue, uses: [Use], since start: Timestamp, failures: Set<Failure> = []) {
         self.catalogue = catalogue
@@ -148,14 +148,14 @@ package struct CompanyGraph: Sendable {
             Edge(
                 topic: topic, user: user, isWrite: isWrite, isPassable: use.edge.isOneApplication && !isImport, use: use
             ))
-        tracedTopics[vertices[user].team, default: []].insert(topic)
+        if vertices[topic].team.isEmpty { tracedTopics[vertices[user].team, default: []].insert(topic) }
     }
 
-    /// Besides the topics that it uses now, a team traces those that it owns, has used, or has access to.
+    /// A team traces the topics that it owns or has access to, and those without an owner that it has used.
     private mutating func noteTracedTopics(past: [LineageEdge], numbers: [String: Int]) {
         for number in numbers.values { tracedTopics[vertices[number].team, default: []].insert(number) }
         for edge in past {
-            if let number = numbers[edge.topic] {
+            if let number = numbers[edge.topic], vertices[number].team.isEmpty {
                 tracedTopics[edge.principal.tenantPrefix, default: []].insert(number)
             }
         }

@@ -67,6 +67,8 @@ struct VisibleEdges {
                 found.insert(number)
                 if direction == .downstream { foundDownstream.insert(number) }
                 let next = edge.topic == step.vertex ? edge.user : edge.topic
+                // The viewer's application has used this topic, and its access has ended.
+                if next == edge.topic, viewer.runs(vertex.name), !traced.contains(next) { continue }
                 let known = origins[next] ?? []
                 guard edge.isPassable, known.count < Self.originCountMax, !known.contains(nil),
                     !known.contains(step.origin)

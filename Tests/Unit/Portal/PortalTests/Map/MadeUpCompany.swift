@@ -73,7 +73,7 @@ struct MadeUpCompany {
         var seen = Lineages()
         seen.tracedTopics = Set(topics.filter { own.contains(owner(of: $0)) })
             .union(own.flatMap { catalogue.grants[$0] ?? [] })
-            .union(uses.keys.filter { own.contains(claimant($0.user)) }.map(\.topic))
+            .union(uses.keys.filter { own.contains(claimant($0.user)) && owner(of: $0.topic).isEmpty }.map(\.topic))
         let recent = contacts.filter { $0.usedAt ?? .none >= Self.start }
         let ofTopic = Dictionary(grouping: recent, by: \.topic)
         let ofUser = Dictionary(grouping: recent, by: \.principal)
@@ -81,7 +81,10 @@ struct MadeUpCompany {
             let lineage = LineageGraph(
                 around: topic, upstream: 10, downstream: 10, linkCountMax: 1_000,
                 showsConsumer: { own.contains(owner(of: topic)) || own.contains(claimant($0)) },
-                isImport: { uses[Key($0)]?.system != nil }
+                isImport: { uses[Key($0)]?.system != nil },
+                leadsOn: { [traced = seen.tracedTopics] in
+                    !own.contains(claimant($0.principal)) || traced.contains($0.topic)
+                }
             ) { node in
                 switch node {
                 case .topic(let name): ofTopic[name] ?? []
