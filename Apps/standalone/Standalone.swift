@@ -180,6 +180,11 @@ struct Standalone: AsyncParsableCommand {
         }
         // Listen on loopback by default, so that other machines can connect only if the user asks for it.
         configuration.setDefault("listeners", "PLAINTEXT://127.0.0.1:\(kafkaPort ?? 9092)")
+        // The sandbox protects this machine from a portal's users. On loopback, they are this machine's own users.
+        let given = try configuration.settings()
+        if PortalSettings.isLocalOnly(host: given[.portalHost], address: given[.portalAddress]) {
+            configuration.setDefault(BrokerSetting.sqlSandbox.name, "best-effort")
+        }
         return configuration
     }
 }

@@ -10,9 +10,10 @@ extension BrokerSetting {
             + "file:///FOLDER. The other myelin.store settings apply to it. Not set: a standalone node uses a folder "
             + "inside its data folder, and a cluster has no tables.")
     public static let sqlSandbox = BrokerKey<String>(
-        "myelin.sql.sandbox", .string, default: "best-effort", .oneOf(["best-effort", "required"]),
-        meaning: "What a portal does if Landlock or seccomp is unavailable. required: it refuses SQL queries. "
-            + "best-effort: it runs them without that layer.")
+        "myelin.sql.sandbox", .string, default: "required", .oneOf(["best-effort", "required"]),
+        meaning: "What a portal or lake worker does if Landlock or seccomp is unavailable. required: it refuses SQL "
+            + "queries. best-effort: it runs them without that layer, which is the default of a standalone node whose "
+            + "portal only its own machine reaches.")
 }
 
 extension BrokerSettings {
