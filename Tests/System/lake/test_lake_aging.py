@@ -46,6 +46,23 @@ def retain(account: Account, table: Table, days: int, status: int = 200, **query
     return answered(account.call("PUT", table.path, {"retentionDays": days}, params=query), status)
 
 
+def test_a_table_of_personal_data_follows_the_retention_of_its_topic_and_obeys_its_policy(portal: Portal) -> None:
+    team = Team(portal, "clinic")
+    portal.node.myelin("policy", "set", team.name, "retention.ms=..30d", "--topics", f"{team.name}.*")
+    topic = team.topic("visits", classification="personal", settings={"retention.ms": "30d"})
+    for name, days in {"bygone": 20, "recent": 2}.items():
+        produce(portal.node.bootstrap, topic, [name], timestamp=ago(days))
+    table = Table(team.account, topic)
+    table.until(records=2, retentionDays=30, inheritsRetention=True)
+    for days in (0, 31):
+        assert retain(team.account, table, days, 422)["validValue"] == "30"
+
+    answered(team.account.call("PATCH", f"topics/{topic}", {"settings": {"retention.ms": "7d"}}))
+    table.until(records=1, retentionDays=7)
+    assert table.values() == ["recent"]
+    assert "inheritsRetention" not in retain(team.account, table, 14)
+
+
 def test_a_confirmed_retention_deletes_the_old_files_of_a_quiet_table(portal: Portal) -> None:
     team, table = aged(portal, {"ancient": ago(40), "bygone": ago(20), "recent": ago(2), "in-seconds": ago(0) // 1000})
     [source] = sql(team.account, f"FROM {table.name} WHERE _timestamp > now() - INTERVAL 7 DAY")["tables"]

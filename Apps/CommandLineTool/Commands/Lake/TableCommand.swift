@@ -61,7 +61,10 @@ struct TableCreate: ParsableCommand, PortalCommand {
         help: "Makes columns of the fields of plain JSON, if the topic has no schema. A new table does so by default.")
     var infer: Bool?
 
-    @Option(help: ArgumentHelp("Deletes rows that are older. 0 keeps them forever.", valueName: "days"))
+    @Option(
+        help: ArgumentHelp(
+            "Deletes rows that are older. 0 keeps them forever. A table of personal data has its topic's by default.",
+            valueName: "days"))
     var retentionDays: Int?
 
     @Flag(name: [.customShort("y"), .long], help: "Do not ask before the retention deletes rows.")
@@ -230,7 +233,9 @@ extension LakeTableView: TableRow, Tabular {
         }
         facts.add("rows with an error", Cell(count: errorRecords, .warning))
         facts.add("lag", Cell("at most \(lagSeconds) s"))
-        if let retentionDays { facts.add("retention", Cell("\(retentionDays) d")) }
+        if let retentionDays {
+            facts.add("retention", Cell("\(retentionDays) d\(inheritsRetention == true ? ", as the topic" : "")"))
+        }
         if let currentTable {
             let rows = currentTable.completeUntil == nil ? "being computed" : "\(currentTable.records) rows"
             facts.add("current state", Cell("\(namespace).\(currentTable.name), \(rows)"))

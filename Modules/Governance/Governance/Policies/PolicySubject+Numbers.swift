@@ -21,7 +21,7 @@ extension PolicySubject {
     }
 
     /// The value as a comparable number. A negative time or size means unlimited and becomes `Int64.max`.
-    func quantity(of value: String) -> Int64? {
+    package func quantity(of value: String) -> Int64? {
         number(in: value).map { (isTime || isSize) && $0 < 0 ? .max : $0 }
     }
 

@@ -18,6 +18,15 @@ public struct LakeRetention: Hashable, Sendable {
         Self.firstDatedDay..<max(Self.firstDatedDay, Int(now.rawValue / Timestamp.dayMilliseconds) - dayCount)
     }
 
+    /// The whole days for which a topic keeps every record; 0 if its retention has no limit.
+    ///
+    /// - Parameter milliseconds: The topic's `retention.ms`, which applies only under the cleanup policy `delete`.
+    public static func dayCount(ofTopicRetention milliseconds: Int64, cleanupPolicy: String) -> Int {
+        guard milliseconds >= 0, cleanupPolicy.contains("delete") else { return 0 }
+        let days = Int(max(0, milliseconds - 1) / Timestamp.dayMilliseconds) + 1
+        return LakeTable.retentionDaysRange.contains(days) ? days : 0
+    }
+
     public static func nextExpiry(after now: Timestamp) -> Timestamp {
         Timestamp(0).advanced(byDays: Int(now.rawValue / Timestamp.dayMilliseconds) + 1)
     }
@@ -47,15 +56,30 @@ extension Lake<Draft> {
                 field: "retentionDays",
                 "has to be from 1 to \(LakeTable.retentionDaysRange.upperBound), or 0 for no limit", validValue: "365")
         }
-        guard days != table.retentionDays ?? 0 else { return }
-        if let head = try find(LakeHead.self, table.uuid) {
-            // Rows that do not go today go later, so their age makes no difference to the role.
-            if table.isShortened(byRetentionDays: days), head.recordCount > 0 || head.awaitsFormerRows {
-                _ = try draft.topics.ownedTopic(table.topic, in: table.environment, for: account, as: .admin)
-            }
-            // The head's new version ends a commit that a worker has begun under the former retention.
-            if table.retentionDays != nil { try store(head) }
+        // Rows that do not go today go later, so their age makes no difference to the role.
+        if table.isShortened(byRetentionDays: days), let head = try find(LakeHead.self, table.uuid),
+            head.recordCount > 0 || head.awaitsFormerRows
+        {
+            _ = try draft.topics.ownedTopic(table.topic, in: table.environment, for: account, as: .admin)
         }
+        guard days != table.retentionDays ?? 0 || table.inheritsRetention == true else { return }
+        table.inheritsRetention = nil
+        try changeRetention(of: &table, toDays: days)
+    }
+
+    /// Gives a table that inherits its retention the one that its topic has now.
+    ///
+    /// - Parameter days: 0 for no limit.
+    public mutating func inheritRetention(days: Int, for present: LakeTable) throws {
+        precondition(present.inheritsRetention == true, "a person has chosen the retention of \(present.fullName)")
+        var table = present
+        try changeRetention(of: &table, toDays: days)
+        put(table)
+    }
+
+    private mutating func changeRetention(of table: inout LakeTable, toDays days: Int) throws {
+        // The head's new version ends a commit that a worker has begun under the former retention.
+        if table.retentionDays != nil, let head = try find(LakeHead.self, table.uuid) { try store(head) }
         table.retentionDays = days == 0 ? nil : days
         table.retentionSetAt = max(now, table.retentionSetAt?.advanced(byMilliseconds: 1) ?? now)
     }

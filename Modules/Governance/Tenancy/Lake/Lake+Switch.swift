@@ -146,10 +146,11 @@ extension Lake<Draft> {
     private mutating func add(
         _ name: String, to topic: OwnedTopic, _ topicID: TopicID, lagSeconds: Int, by email: String
     ) throws -> LakeTable {
-        let table = LakeTable(
+        var table = LakeTable(
             environment: topic.environment, topic: topic.name, topicID: topicID,
             namespace: LakeName.standard(for: topic).namespace, name: name, uuid: "", lagSeconds: lagSeconds,
             createdBy: email, createdAt: now)
+        if topic.classification == .personal { table.inheritsRetention = true }
         return try restart(table, for: topicID)
     }
 

@@ -33,6 +33,9 @@ public struct LakeTable: Row, Hashable {
     public var infersColumns: Bool?
     /// Nil keeps rows forever.
     public var retentionDays: Int?
+    /// True while lake workers keep `retentionDays` equal to the topic's retention, and else nil. A table of personal
+    /// data begins so, and a person ends it by choosing a retention.
+    public var inheritsRetention: Bool?
     /// When `retentionDays` last changed. It rises with each change, whatever the clocks say.
     public var retentionSetAt: Timestamp?
 

@@ -40,6 +40,8 @@ extension Lake<Draft> {
     public mutating func recover(_ recorded: RetentionSetting, for present: LakeTable) throws -> LakeTable {
         guard recorded.setAt >= present.retentionSetAt ?? Timestamp(0) else { return present }
         var table = present
+        // The setting that the rows have lost may be a person's choice, which the topic's retention must not undo.
+        if recorded.setAt != present.retentionSetAt { table.inheritsRetention = nil }
         table.retentionSetAt = recorded.setAt
         table.retentionDays = present.retentionDays.flatMap { days in recorded.dayCount.map { max($0, days) } }
         // Nobody can switch the state off without setting the retention, so the rows have lost that it was switched on.

@@ -223,9 +223,10 @@ extension ProductTerms {
             if lag != nil || terms?.value(of: .table, of: topic.name) != nil {
                 promises.append(Promise(.table, of: topic.name, lag ?? ""))
             }
-            if table?.retentionDays != nil || terms?.value(of: .tableRetention, of: topic.name) != nil {
-                promises.append(
-                    Promise(.tableRetention, of: topic.name, table.map { "\($0.retentionDays ?? -1)" } ?? ""))
+            // An inherited retention is the topic's, which has its own term.
+            let days = table?.inheritsRetention == true ? nil : table?.retentionDays
+            if days != nil || terms?.value(of: .tableRetention, of: topic.name) != nil {
+                promises.append(Promise(.tableRetention, of: topic.name, table == nil ? "" : "\(days ?? -1)"))
             }
         }
         let gone = (terms?.promises ?? []).filter { $0.term == .included && !product.topics.contains($0.topic) }

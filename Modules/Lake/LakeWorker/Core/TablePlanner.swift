@@ -23,6 +23,7 @@ package enum TableStep: CaseIterable, Sendable {
     case purge
     /// Compares the retention with the one in the table's snapshot. It also runs while deletions pause.
     case recordRetention
+    case inheritRetention
     case read
     /// Reads rows again whose mask has ended.
     case refill
@@ -68,6 +69,8 @@ package struct TablePlanner: Sendable {
     package var hasEarlierMasker = false
     /// Whether the table's snapshot may have another retention than its settings.
     package var hasUnrecordedRetention = false
+    /// Whether the table inherits its retention, and its topic has another one now.
+    package var hasOutdatedRetention = false
     /// Whether the count of what new masks would take is under way.
     package var isSurveying = false
     /// Whether the table has every record, so that a heartbeat wakes it for the next one.
@@ -105,6 +108,7 @@ package struct TablePlanner: Sendable {
         case .followLog: hasFiles
         case .remask: custody.lacksMasks || custody.masking.change != nil || hasEarlierMasker
         case .recordRetention: hasFiles && hasUnrecordedRetention
+        case .inheritRetention: hasOutdatedRetention
         case .refill: isRefilling
         case .purge: custody[owes: .sweep]
         // A merge that is due goes between two slices of a table that never rests, but not of a backfill.

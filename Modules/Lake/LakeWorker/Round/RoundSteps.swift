@@ -49,6 +49,7 @@ struct RoundSteps {
         facts.hasEarlierMasker = round.head.custody.hasEarlierMasker
         facts.isSurveying = memory.survey.isUnfinished && round.head.custody.masking.change != nil
         facts.hasUnrecordedRetention = RetentionRecord(round).isDue
+        facts.hasOutdatedRetention = InheritedRetention(round) != nil
         facts.mayDelete = round.tools.store.mayDelete
         facts.isQuiet = memory.quiet != nil
         facts.hasCommitted = hasCommitted
@@ -86,6 +87,7 @@ struct RoundSteps {
             try await round.purge()
             throw RoundEnd.unfinished
         case .recordRetention: try await RetentionRecord(round).run()
+        case .inheritRetention: try await InheritedRetention(round)?.run()
         case .read: try await read()
         case .refill: try await hidingColumns(Refill(round, masks: protection.masks).run)
         case .keepState: try await CurrentState(round).run()

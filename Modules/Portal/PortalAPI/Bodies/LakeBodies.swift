@@ -107,6 +107,8 @@ package struct LakeTableView: APIBody {
     package var infer: Bool?
     /// Absent if rows stay forever.
     package var retentionDays: Int?
+    /// Present if `retentionDays` follows the topic's retention.
+    package var inheritsRetention: Bool?
     /// It has all records that were committed before this time.
     package var completeUntil: Moment?
     package var lagRecords: Int64 = 0, records: Int64 = 0, errorRecords: Int64 = 0, sizeBytes: Int64 = 0, files = 0
@@ -151,6 +153,7 @@ package struct LakeTableView: APIBody {
         view.infer = true
         view.currentTable = CurrentTable(name: "orders_current", completeUntil: .example)
         view.retentionDays = 365
+        view.inheritsRetention = true
         view.loss = .example
         return view
     }()

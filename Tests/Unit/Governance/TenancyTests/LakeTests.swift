@@ -213,6 +213,48 @@ struct LakeTests {
         #expect(try entry.table.current == nil)
     }
 
+    @Test(
+        "a table keeps rows for the whole days that cover its topic's retention",
+        arguments: [
+            (0, "delete", 1), (86_400_000, "delete", 1), (86_400_001, "compact,delete", 2), (-1, "delete", 0),
+            (1_000, "compact", 0), (Int64.max, "delete", 0),
+        ])
+    func inheritedDays(milliseconds: Int64, policy: String, days: Int) {
+        #expect(LakeRetention.dayCount(ofTopicRetention: milliseconds, cleanupPolicy: policy) == days)
+    }
+
+    @Test("a product's table of personal data inherits its retention, until a person chooses one")
+    mutating func inheritedRetention() throws {
+        try inheritWeekOfRetention()
+        try portal.review()
+        #expect(
+            try entry.table.retentionDays == 7 && portal.terms().value(of: .tableRetention, of: "pay.orders") == nil)
+        try portal.act(as: .admin) {
+            try $0.lake.set(LakeOptions(retentionDays: 7), of: "pay.orders", in: "production", by: $1)
+        }
+        #expect(try entry.table.retentionDays == 7 && entry.table.inheritsRetention == nil)
+    }
+
+    @Test("a rollback of the portal's rows does not put the topic's retention in place of a longer, chosen one")
+    mutating func recordedChoice() throws {
+        try inheritWeekOfRetention()
+        let time = try #require(try entry.table.retentionSetAt).rawValue
+        try recover("7 0 \(time)")
+        #expect(try entry.table.inheritsRetention == true)
+        try recover("365 0 \(time + 1)")
+        #expect(try entry.table.retentionDays == 365 && entry.table.inheritsRetention == nil)
+    }
+
+    private mutating func inheritWeekOfRetention() throws {
+        var topic = try #require(try portal.rows.find(OwnedTopic.self, Self.row))
+        topic.classification = .personal
+        try portal.act(as: .admin) { draft, _ in draft.put(topic) }
+        try portal.attempt(.setTables(product: "pay.sales", lagSeconds: 60))
+        let table = try entry.table
+        try #require(table.inheritsRetention == true)
+        try portal.act(as: .admin) { draft, _ in try draft.lake.inheritRetention(days: 7, for: table) }
+    }
+
     private mutating func setWeekOfRetention() throws -> Timestamp {
         try portal.attempt(.setTables(product: "pay.sales", lagSeconds: 60))
         try portal.act(as: .admin) {

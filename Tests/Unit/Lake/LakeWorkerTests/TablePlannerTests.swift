@@ -66,6 +66,13 @@ struct TablePlannerTests {
         #expect(table.steps(among: .expire, .recordRetention) == [.recordRetention])
     }
 
+    @Test("a table takes its topic's retention before it reads or expires rows")
+    mutating func inheritedRetention() {
+        table.expireAt = second(0)
+        table.hasOutdatedRetention = true
+        #expect(table.steps(among: .expire, .read, .inheritRetention) == [.inheritRetention, .read, .expire])
+    }
+
     @Test("a merge waits for the end of a pass of the current state")
     mutating func mergesBetweenPasses() {
         table.mergeAt = second(0)

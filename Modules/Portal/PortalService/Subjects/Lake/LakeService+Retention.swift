@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
+internal import AdminProtocol
+internal import Governance
 internal import Iceberg
 internal import LakeFiles
 internal import Primitives
 internal import Tenancy
+internal import WireProtocol
 
 extension LakeService {
     /// The checks before a table's retention changes.
@@ -31,6 +35,30 @@ extension LakeService {
         }
         return try await termsService.proposal(
             for: .setTableRetention(topic: table.topic, days: days), in: table.environment, by: account)
+    }
+
+    /// Refuses a new retention under which a table would keep personal data for longer than its topic may.
+    ///
+    /// - Parameter days: 0 for no limit.
+    func requireCompliance(
+        ofRetentionDays days: Int?, replacing table: LakeTable?, for topic: OwnedTopic, in cluster: ClusterEnvironment
+    ) async throws {
+        guard let days, topic.classification == .personal, topic.exception == nil,
+            LakeTable.retentionDaysRange.contains(days), table == nil || days != table?.retentionDays ?? 0
+        else { return }
+        let milliseconds = days == 0 ? -1 : Int64(days) * 86_400_000
+        let setting = Admin.ConfigSetting.with { ($0.name, $0.value) = ("retention.ms", "\(milliseconds)") }
+        let violations = try await cluster.ask { try await $0.testTopic(name: topic.name, settings: [setting]) }
+        for violation in violations where violation.subject == setting.name {
+            guard let allowed = PolicySubject(setting.name).quantity(of: violation.validValue) else { continue }
+            let limit = LakeRetention.dayCount(ofTopicRetention: allowed, cleanupPolicy: "delete")
+            // A policy's lower bound protects the topic's consumers, and does not concern a table.
+            guard limit > 0, days == 0 || days > limit else { continue }
+            throw TenancyRefusal.invalid(
+                field: "retentionDays",
+                "has to be from 1 to \(limit), because the topic has personal data, and policy '\(violation.policy)' "
+                    + "limits its retention", validValue: "\(limit)")
+        }
     }
 
     /// The rows that would go now, in words; nil if there are none.

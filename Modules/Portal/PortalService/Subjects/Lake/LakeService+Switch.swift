@@ -23,6 +23,7 @@ extension LakeService {
             return (row, try rows.lake.table(of: row))
         }
         try requireRoom(for: present == nil ? [row] : [])
+        try await requireCompliance(ofRetentionDays: asked.retentionDays, replacing: present, for: row, in: cluster)
         var wanted = asked
         if asked.infersColumns == true, try await hasValueSchema(topic, in: cluster) { wanted.infersColumns = nil }
         func decision(_ options: LakeOptions) -> ChangeTerms.Decision<Void> {

@@ -81,6 +81,7 @@ extension LakeService {
             head.gapWarning, head.lostRowsWarning, head.undatedWarning, head.refillWarning,
         ].compactMap(\.self)
         view.retentionDays = table.retentionDays
+        view.inheritsRetention = table.inheritsRetention
         view.current = table.current == true
         view.infer = table.infersColumns
         if table.infersColumns == true, let warning = head.errorWarning { view.warnings.append(warning) }

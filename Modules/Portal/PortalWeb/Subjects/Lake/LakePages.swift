@@ -91,8 +91,8 @@ struct LakePages: SubjectPages {
         async let columns = service.lake.columns(of: table, for: visit.account)
         var facts = table.facts
         if let days = table.retentionDays {
-            facts.append(
-                Fact(fact: "Retention", figure: Words.count(Int64(days), "day"), meaning: "older rows are deleted"))
+            let meaning = table.inheritsRetention == true ? "the same as the topic's" : "older rows are deleted"
+            facts.append(Fact(fact: "Retention", figure: Words.count(Int64(days), "day"), meaning: meaning))
         }
         if let current = table.currentTable {
             let figure = current.completeUntil == nil ? "being computed" : Words.count(current.records, "row")
