@@ -33,6 +33,7 @@ package struct BrokerServer: Server {
         preparation: String? = nil, readyLine: String? = nil, beside companion: CompanionStart? = nil
     ) async throws {
         guard settings.contradictions.isEmpty else { throw UsageError(settings.contradictions.joined(separator: "\n")) }
+        if let fault = settings.brokerPortFault { throw UsageError(fault) }
         let security = try NodeSecurity(settings, role: .broker, log: log.events)
         try settings.checkAdvertisedHosts(log: log)
         let limits = ProcessLimits.current()
@@ -48,12 +49,6 @@ package struct BrokerServer: Server {
             let server = try await start(
                 fitted, dataDirectory, on: group, security, facts, preparation: preparation, log: log, failed: failed)
             announce(fitted, within: limits, to: log)
-            if let policy = settings.accessPolicy, !policy.superUsers.contains(.anonymous),
-                settings[.rpcEncryption] != .required, !server.rpc.address.isLoopback
-            {
-                log.logger.warning(
-                    "any client that reaches the RPC port can bypass ACLs until myelin.rpc.tls is 'required'")
-            }
             do {
                 let started = try await companion?(server.rpc.address)
                 server.observed.companion.withLock { $0 = started }
@@ -77,7 +72,7 @@ package struct BrokerServer: Server {
         let node = try await BrokerNode.start(
             settings: settings, dataDirectory: dataDirectory, on: group, log: log.events)
         do {
-            let host = settings.startNotes.rpcHost ?? node.kafkaAddress.host
+            let host = settings.brokerRPCHost ?? node.kafkaAddress.host
             let rpc = try await node.startAdminServer(
                 host: host, port: settings[.rpcPort], on: group,
                 security: security.server, process: process,

@@ -18,6 +18,7 @@ extension Preflight {
         checkListeners(settings)
         attempt { try KerberosAcceptor.of(settings, dataDirectory: settings.dataDirectory ?? ".") }
         for fault in settings.contradictions { refuse(fault) }
+        if let fault = settings.brokerPortFault { refuse(fault) }
         if let fault = JournalFolder.fault(in: settings, dataDirectory: settings.dataDirectory) { refuse(fault) }
         for host in [settings.rpcHost].compactMap(\.self) + settings.encryptedKafkaHosts {
             if let fault = host.fault(settings) { refuse(fault) }
@@ -90,7 +91,7 @@ extension BrokerSettings {
     }
 
     fileprivate var rpcHost: AdvertisedHost? {
-        AdvertisedHost(ofRPC: self, fallback: self[.listeners].addresses.first?.host)
+        AdvertisedHost(ofRPC: self, fallback: self[.rpcHost] ?? self[.listeners].addresses.first?.host)
     }
 
     fileprivate var encryptedKafkaHosts: [AdvertisedHost] {

@@ -27,6 +27,7 @@ package struct Configuration {
         kafka.add(to: &draft, of: input.role)
         let dialect = kafka.dialect(of: draft)
 
+        RetiredSettings.drop(from: &draft)
         KafkaSpelling.normalize(&draft)
         KafkaListeners.complete(&draft, in: dialect)
         KafkaKeyStores(variables: kafka).add(to: &draft, in: dialect)

@@ -58,8 +58,10 @@ struct Run: AsyncParsableCommand {
             var preflight = Preflight(settings, role: .controller)
             preflight.checkPorts(["myelin.rpc.port": settings[.rpcPort], "myelin.admin.port": settings[.adminPort]])
             if let fault = settings.hostFault { preflight.refuse(fault) }
+            if let fault = settings.portFault { preflight.refuse(fault) }
             return try preflight.report()
         }
+        if let fault = settings.portFault { throw UsageError(fault) }
         let folder = try settings.requiredDataDirectory()
         let log = ProcessLog(settings)
         let security = try NodeSecurity(settings, role: .controller, log: log.events)
@@ -74,9 +76,14 @@ struct Run: AsyncParsableCommand {
 
 extension BrokerSettings {
     /// A sentence if the controller's certificate lacks the host that it advertises.
-    fileprivate var hostFault: String? {
-        let voter = self[.quorumVoters]?.voters.first { Int($0.id.rawValue) == self[.nodeID] }
-        return AdvertisedHost(ofRPC: self, fallback: voter?.endpoint.host)?.fault(self)
+    fileprivate var hostFault: String? { AdvertisedHost(ofRPC: self, fallback: voterHost)?.fault(self) }
+
+    fileprivate var portFault: String? {
+        controllerPortFault(at: self[.rpcHost] ?? self[.rpcAdvertisedHost] ?? voterHost ?? "")
+    }
+
+    private var voterHost: String? {
+        self[.quorumVoters]?.voters.first { Int($0.id.rawValue) == self[.nodeID] }?.endpoint.host
     }
 }
 

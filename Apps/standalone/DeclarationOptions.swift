@@ -36,7 +36,6 @@ extension StartDeclaration {
         let policy = settings.accessPolicy
         let faults = [
             (settings[.rpcEncryption] == .required, "the node has no portal while myelin.rpc.tls is 'required'"),
-            (policy == nil, "authorizer.class.name is empty, so grants and masks would have no effect"),
             (policy?.isRehearsal == true, "ACLs are only rehearsed, so grants would have no effect"),
             (policy?.allowsWithoutEntries == true, "allow.everyone.if.no.acl.found would allow more than is granted"),
             (

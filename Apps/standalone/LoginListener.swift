@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import Composition
 import Settings
 
@@ -7,28 +8,17 @@ import Settings
 ///
 /// A client is sent to the advertised host of the listener that it came through, so each network needs its own.
 enum LoginListener {
-    /// If any of these is set, clients may already have identities and access rules.
-    private static let accessSettings = [
-        "authorizer.class.name", "super.users", "ssl.client.auth", "myelin.rpc.tls", "myelin.admin.tls",
-    ]
-
-    /// Adds them beside the advertised listeners, if none of these requires a login. Also turns on access rules, if
-    /// that changes nothing for anonymous clients.
+    /// Adds them beside the advertised listeners, if none of these requires a login.
     ///
-    /// - Parameter isGoverned: Whether to turn on access rules in any case.
+    /// - Parameter isGoverned: Whether a declaration is applied, whose applications need to log in.
     static func add(to configuration: inout Configuration, at ports: inout LoginPorts, isGoverned: Bool) throws {
         let settings = try configuration.settings()
         // Further networks get a port only if the user expects logins, and none where clients may need a certificate.
         let isForAll = (isGoverned || ports.asked != nil) && !settings.asksForClientCertificates
         let isAdded = try addListeners(to: &configuration, settings, at: &ports, countMax: isForAll ? .max : 1)
-        let isOpen =
-            isAdded && !accessSettings.contains(where: configuration.isGiven) && !settings.asksForClientCertificates
-        guard isOpen || isGoverned && !configuration.isGiven("authorizer.class.name") else { return }
-        configuration.setDefault("authorizer.class.name", "StandardAuthorizer")
-        configuration.setDefault("super.users", "User:ANONYMOUS")
-        configuration.setDefault("myelin.audit.enable", "false")
-        // The registry would refuse the logins of other containers. Here a key allows less than having none does.
-        if isGoverned, isOpen, !settings.hasTLSListener {
+        // The registry would refuse the logins of other containers, whose Kafka connections have no TLS either.
+        let hasTLS = settings[.tlsCertificatePath] != nil || settings.hasTLSListener
+        if isGoverned, isAdded, !hasTLS, settings.accessPolicy?.hasGuests == true {
             configuration.setDefault("myelin.sasl.plaintext.secrets", "true")
         }
     }

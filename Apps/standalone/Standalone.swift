@@ -83,6 +83,7 @@ struct Standalone: AsyncParsableCommand {
         if noPortal, declaration != nil {
             throw UsageError("--apply and --no-portal are both given, but only the portal can apply a declaration")
         }
+        try AccessDefaults.apply(to: &configuration, hasPortal: !noPortal, isDeclared: declaration != nil)
         guard !check.isGiven else { return try runChecks(configuration.settings()) }
         let folder = try DataFolder(try configuration.settings().dataDirectory)
         defer { folder.removeIfTemporary() }

@@ -55,7 +55,7 @@ enum KafkaListeners {
             draft.refuse(
                 cause,
                 "it would leave the RPC port open, which Myelin's nodes use among themselves. "
-                    + "Set myelin.rpc.tls to required, or to off if the network protects that port.")
+                    + "Set myelin.rpc.tls to required.")
         case .service: break
         }
     }

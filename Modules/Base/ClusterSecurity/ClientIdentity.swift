@@ -30,7 +30,9 @@ public struct ClientIdentity: Hashable, Sendable {
     public var external: ExternalLogin? { didSet { selectedGroups = nil } }
     var selectedGroups: GroupSelection?
     /// Numeric address of the client.
-    public var host: String
+    public let host: String
+    /// Whether the client runs on the node's own machine.
+    public var isLocal: Bool
     /// The name of the Kafka listener that the client connected to; `RPC` or `HTTP` for the other ports.
     public var listener: String
     /// The peer's role if it is a process of the cluster; nil for ordinary clients.
@@ -43,7 +45,23 @@ public struct ClientIdentity: Hashable, Sendable {
         self.principal = principal
         self.proof = proof
         self.host = host
+        isLocal = Self.isLoopback(host)
         self.listener = listener
         self.node = node
+    }
+
+    /// The identity by which to check the rights of another user, who may be on any machine; nil is the client itself.
+    public func standing(for user: String?) -> ClientIdentity {
+        guard let user, .user(user) != principal else { return self }
+        var other = self
+        (other.principal, other.external, other.isLocal) = (.user(user), nil, false)
+        return other
+    }
+
+    /// Whether only the same machine can have this address or host name.
+    public static func isLoopback(_ host: String) -> Bool {
+        // A name such as 127.example.com can lead anywhere.
+        host.utf8.starts(with: "127.".utf8) && host.utf8.allSatisfy("0123456789.".utf8.contains) || host == "::1"
+            || host == "localhost"
     }
 }

@@ -10,8 +10,7 @@ public struct SecurityImage: Equatable, Sendable {
     /// The role of users whose keys are given to other companies or put into web pages. Their right to write a topic
     /// does not include registering its schemas.
     public static let sendersRole = "myelin-senders"
-    /// No unbound identity logs in under the name of a member, whatever the settings are. It has no rules. A standby
-    /// also marks with it the applications that have no other role: see `isPortalApplication`.
+    /// It has no rules, and marks the applications that have no other role: see `isPortalApplication`.
     public static let applicationsRole = "myelin-applications"
 
     /// The rules indexed by principal, for fast authorization. `subjects` indexes the same rules by resource.
@@ -171,7 +170,8 @@ public struct SecurityImage: Equatable, Sendable {
         roles[user]?.contains {
             $0.teamOfRole != nil || $0.name == Self.sendersRole || $0.name == Self.applicationsRole
         } == true
-            || hasBoundEntries && entries(AccessFilter(principal: user)).contains { bindings[$0] != nil }
+            || hasBoundEntries && user != .anonymous
+                && entries(AccessFilter(principal: user)).contains { bindings[$0] != nil }
     }
 
     /// Whether any rule, for any principal, covers a resource.
@@ -279,9 +279,7 @@ public struct SecurityImage: Equatable, Sendable {
     public func hasEnded(loginOf client: ClientIdentity) -> Bool {
         if let login = client.external {
             return identities.first(among: login.candidates)?.user != login.binding
-                || login.yieldsToApplications && isPortalApplication(client.principal)
-                || login.binding == nil && !login.candidates.isEmpty
-                    && isMember(client.principal, of: Self.applicationsRole)
+                || login.binding == nil && !login.candidates.isEmpty && isPortalApplication(client.principal)
         }
         guard let id = client.credential else { return false }
         return credentials[client.principal]?.values.joined().contains { $0.id == id } != true

@@ -48,11 +48,12 @@ extension AdminClient {
     package func accessPolicy() async throws(RPCError) -> AccessPolicy {
         let broker = Admin.ConfigResource.broker(try await clusterInfo().answeringNodeID.rawValue)
         let (superUsers, isOpen) = ("super.users", "allow.everyone.if.no.acl.found")
-        let isRehearsal = "myelin.authorizer.rehearsal"
-        let entries = try await describeConfigs([broker], names: [superUsers, isOpen, isRehearsal]).flatMap(\.entries)
+        let (authorizer, isRehearsal) = ("authorizer.class.name", "myelin.authorizer.rehearsal")
+        let entries = try await describeConfigs([broker], names: [authorizer, superUsers, isOpen, isRehearsal])
+            .flatMap(\.entries)
         func value(_ name: String) -> String? { entries.first { $0.name == name }?.value }
         return AccessPolicy(
-            superUsers: SuperUsers.read(value(superUsers))?.principals ?? [],
+            authorizer: value(authorizer) ?? "", superUsers: SuperUsers.read(value(superUsers))?.principals ?? [],
             allowsWithoutEntries: value(isOpen) == "true", isRehearsal: value(isRehearsal) == "true")
     }
 }

@@ -58,7 +58,7 @@ package struct AdminPages: Sendable {
         case .activity: return HTTPResponse(state: "active", unless: await node.trafficObstacles())
         case .metrics:
             do throws(MetricsRefusal) {
-                let text = await node.metricsText(isTrusted: try await access.admit(request) == .trusted)
+                let text = try await access.metricsText(for: request)
                 return HTTPResponse(status: 200, contentType: PrometheusText.contentType, body: Array(text.utf8))
             } catch {
                 return HTTPResponse(error)

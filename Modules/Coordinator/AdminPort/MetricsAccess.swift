@@ -32,6 +32,7 @@ final class MetricsAccess: Sendable {
 
     private let node: any ObservedNode
     private let demandsLogin: Bool
+    private let hasGuests: Bool
     private let mapping: PrincipalMapping
     /// The standing of a caller that has proved nothing.
     private let strangers: Standing
@@ -40,11 +41,21 @@ final class MetricsAccess: Sendable {
     init(to node: some ObservedNode, host: String, _ settings: BrokerSettings) {
         self.node = node
         demandsLogin = settings[.adminEncrypted]
+        hasGuests = settings.enforcesAccess && settings.accessPolicy?.hasGuests == true
         mapping = settings.principalMapping
         strangers = NetworkAddress(host: host, port: 0).isLoopback ? .trusted : .unknown
     }
 
-    func admit(_ request: HTTPRequest) async throws(MetricsRefusal) -> Standing {
+    /// The metrics that the caller may read. A guest on another machine gets no series that names what a team owns.
+    func metricsText(for request: HTTPRequest) async throws(MetricsRefusal) -> String {
+        let text = await node.metricsText(isTrusted: try await admit(request) == .trusted)
+        guard hasGuests, !demandsLogin, !ClientIdentity.isLoopback(request.host) else { return text }
+        let image: SecurityImage?
+        do { image = try await node.authorizer()?.image } catch { throw .unchecked(error) }
+        return text.split(separator: "\n").filter { image?.isTeams(series: $0) != true }.map { $0 + "\n" }.joined()
+    }
+
+    private func admit(_ request: HTTPRequest) async throws(MetricsRefusal) -> Standing {
         guard demandsLogin else { return strangers }
         let checked: (authorizer: Authorizer, client: ClientIdentity?)?
         do { checked = try await check(request) } catch { throw .unchecked(error) }
@@ -67,5 +78,22 @@ final class MetricsAccess: Sendable {
         guard let authorizer = try await node.authorizer() else { return nil }
         let resolver = IdentityResolver(authorizer.policy, authorizer.image)
         return (authorizer, try await request.client(mapping: mapping, resolver: { resolver }, verify: node.user))
+    }
+}
+
+extension SecurityImage {
+    /// Whether a line of metrics names a team, or one of its topics, groups or applications.
+    fileprivate func isTeams(series line: Substring) -> Bool {
+        line.split { $0 == "{" || $0 == "," }.contains { label in
+            let parts = label.split(separator: "\"", maxSplits: 2)
+            guard parts.count > 1 else { return false }
+            let value = String(parts[1])
+            return switch parts[0] {
+            case "topic=": isReserved(.topic, value)
+            case "tenant=": isReserved(.topic, value + ".")
+            case "group=", "user=": isReserved(.group, value)
+            default: false
+            }
+        }
     }
 }

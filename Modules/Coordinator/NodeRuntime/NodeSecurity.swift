@@ -9,7 +9,7 @@ public struct NodeSecurity: Sendable {
     /// The credentials for the process's outgoing connections.
     public let credentials: RPCCredentials
     /// The security of its RPC listener.
-    public let server: RPCServerSecurity
+    public private(set) var server: RPCServerSecurity
 
     /// Reads the TLS files if RPC uses TLS.
     ///
@@ -21,6 +21,7 @@ public struct NodeSecurity: Sendable {
         let encryption = settings[.rpcEncryption]
         guard encryption.isServed else {
             (credentials, server) = (RPCCredentials(), RPCServerSecurity())
+            server.distrustsRemoteNodes = settings.enforcesAccess
             return
         }
         var files = TLSSettings(settings.asSeen(by: .rpc))
@@ -32,6 +33,7 @@ public struct NodeSecurity: Sendable {
         credentials = RPCCredentials(tls: encryption.isUsed ? tls : nil)
         server = RPCServerSecurity(
             tls: tls, isRequired: encryption == .required, mapping: settings.principalMapping)
+        server.distrustsRemoteNodes = settings.enforcesAccess
     }
 }
 

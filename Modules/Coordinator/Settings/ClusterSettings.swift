@@ -36,10 +36,11 @@ extension BrokerSetting {
         meaning:
             "Host at which other nodes and the myelin tool reach this node by RPC, and by which a portal is listed. Not set: the machine's host name."
     )
-    /// nil: the controller listens at its advertised host.
     public static let rpcHost = BrokerKey<String?>(
         "myelin.rpc.host", .string, default: nil, .nonEmpty,
-        meaning: "Address on which a controller listens for RPC; :: means all addresses. Not set: its advertised host.")
+        meaning:
+            "Address of the RPC and admin ports; :: means all addresses. Not set: a controller's advertised host, or "
+            + "that of a broker's first listener.")
     public static let brokerHeartbeatIntervalMilliseconds = BrokerKey<Int>(
         "broker.heartbeat.interval.ms", .int, default: "500", .between(10, 60_000), .milliseconds,
         meaning: "Interval of a broker's heartbeats to the active controller. Set the same value on controllers, which "

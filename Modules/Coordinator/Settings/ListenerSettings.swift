@@ -106,6 +106,13 @@ extension BrokerSettings {
             .contains { $0[.tlsClientCertificates] != "none" }
     }
 
+    /// Whether a Kafka listener serves only clients with a password, a token or a certificate.
+    public func demandsLogin(on listener: String) -> Bool {
+        let security = self[.listenerProtocols][listener] ?? .plaintext
+        guard security == .ssl else { return security != .plaintext }
+        return asSeen(by: .kafka(listener))[.tlsClientCertificates] == "required"
+    }
+
     /// The definitions of all broker settings and of the given settings of Kafka listeners, sorted by name.
     package var definitions: [SettingDefinition] {
         let own = givenListenerSettings.compactMap { table[$0.name] }

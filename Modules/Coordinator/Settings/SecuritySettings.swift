@@ -106,18 +106,20 @@ extension BrokerSetting {
 
 private let accessSettings: [BrokerSetting] = [
     .authorizer, .superUsers, .allowsWithoutAccessEntries, .rehearsesAccess, .auditEnabled,
-    .auditRetentionMillisecondsMin, .deletesTopics, .deletesServiceTopics, .reservesApplicationNames,
+    .auditRetentionMillisecondsMin, .deletesTopics, .deletesServiceTopics,
 ]
 
 extension BrokerSetting {
     public static let authorizer = BrokerKey<String>(
         "authorizer.class.name", .string, default: "", .oneOf(authorizerNames),
-        meaning: "StandardAuthorizer: clients may do only what ACLs allow. Empty: all clients may do "
-            + "everything. Must be the same on all nodes.")
+        meaning: "StandardAuthorizer: clients may do only what ACLs allow. TeamAuthorizer: ACLs protect what "
+            + "teams own, and other clients need none for the rest. Empty: all clients may do everything, but a "
+            + "standalone node chooses an authorizer itself. Must be the same on all nodes.")
     public static let superUsers = BrokerKey<SuperUsers>(
         "super.users", .string, default: "", .principals,
         meaning: "Principals that may do everything regardless of the rules: User:name, Role:name or Group:name, "
-            + "separated by semicolons.")
+            + "separated by semicolons. User:ANONYMOUS may do so only on loopback, and from elsewhere uses what no "
+            + "team owns.")
     public static let allowsWithoutAccessEntries = BrokerKey<Bool>(
         "allow.everyone.if.no.acl.found", .boolean, default: "false",
         meaning: "Whether all clients may use a resource that has no ACLs.")
@@ -125,10 +127,6 @@ extension BrokerSetting {
         "myelin.authorizer.rehearsal", .boolean, default: "false",
         meaning: "Allow what the ACLs would refuse, and record it in the audit log. Use this to find missing "
             + "rules before enforcing them.")
-    public static let reservesApplicationNames = BrokerKey<Bool>(
-        "myelin.reserve.application.names", .boolean, default: "false",
-        meaning: "Refuse a token, certificate or Kerberos principal that has the name of an application of the portal "
-            + "and is not bound to it. New installations set it.")
     public static let auditEnabled = BrokerKey<Bool?>(
         "myelin.audit.enable", .boolean, default: nil,
         meaning: "Whether logins, refusals and administrative actions are written to the topic __audit. Not set: "
@@ -149,7 +147,7 @@ extension BrokerSetting {
 /// Kafka's class names are accepted so that its configuration files work unchanged. No code is loaded by them.
 private let authorizerNames = [
     "", "StandardAuthorizer", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-    "kafka.security.authorizer.AclAuthorizer",
+    "kafka.security.authorizer.AclAuthorizer", AccessPolicy.teamAuthorizer,
 ]
 
 /// Whether RPC between nodes uses TLS. A running cluster moves through the cases with one rolling restart each.
@@ -181,10 +179,23 @@ extension BrokerSettings {
     /// The access policy; nil if no authorizer is configured and all clients may do everything.
     public var accessPolicy: AccessPolicy? {
         guard self[.authorizer] != "" else { return nil }
-        var policy = AccessPolicy(
-            superUsers: self[.superUsers].principals, allowsWithoutEntries: self[.allowsWithoutAccessEntries],
-            isRehearsal: self[.rehearsesAccess])
-        policy.reservesApplicationNames = self[.reservesApplicationNames]
-        return policy
+        return AccessPolicy(
+            authorizer: self[.authorizer], superUsers: self[.superUsers].principals,
+            allowsWithoutEntries: self[.allowsWithoutAccessEntries], isRehearsal: self[.rehearsesAccess])
+    }
+
+    /// Whether ACLs are enforced, and not only rehearsed.
+    public var enforcesAccess: Bool { accessPolicy?.isRehearsal == false }
+}
+
+extension AccessPolicy {
+    /// The authorizer under which a login gives no less than an anonymous client has.
+    public static let teamAuthorizer = "TeamAuthorizer"
+
+    /// - Parameter authorizer: The value of `authorizer.class.name`.
+    public init(authorizer: String, superUsers: Set<Principal>, allowsWithoutEntries: Bool, isRehearsal: Bool) {
+        self.init(superUsers: superUsers, allowsWithoutEntries: allowsWithoutEntries, isRehearsal: isRehearsal)
+        admitsUsersAsGuests = authorizer == Self.teamAuthorizer
+        if admitsUsersAsGuests { self.superUsers.insert(.anonymous) }
     }
 }

@@ -140,7 +140,8 @@ extension Admin {
         public var issuers: [AcceptedIssuer] = []  // field 3
         /// Whether the cluster's metadata level lets it bind identities.
         public var bindsIdentities = false  // field 4
-        /// Whether an external identity needs a binding to log in with the name of an application.
+        /// Whether an external identity needs a binding to log in with the name of an application. Only brokers
+        /// of 0.6.0 can answer false.
         public var reservesApplicationNames = false  // field 5
         /// The names of the CAs that those listeners trust, sorted. Their intermediates may issue certificates too.
         public var certificateAuthorities: [String] = []  // field 6

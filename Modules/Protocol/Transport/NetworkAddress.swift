@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
+
 /// A host and a port.
 public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     /// A host name or numeric address, without brackets.
@@ -12,10 +14,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether the address is reachable only from the same machine.
-    public var isLoopback: Bool {
-        // A name such as 127.example.com can lead anywhere.
-        host.hasPrefix("127.") && host.allSatisfy { $0.isNumber || $0 == "." } || host == "::1" || host == "localhost"
-    }
+    public var isLoopback: Bool { ClientIdentity.isLoopback(host) }
 
     public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 }

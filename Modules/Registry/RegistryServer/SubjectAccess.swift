@@ -15,7 +15,11 @@ struct SubjectAccess: Sendable {
     /// Every client may read the config and the mode of a context; changing them is a right on the cluster.
     func allows(_ operation: AccessOperation, _ subject: SubjectName) -> Bool {
         guard let authorizer = rules?.authorizer else { return true }
-        guard !subject.isContext else { return operation == .describe || authorizer.allows(client, .alterConfigs) }
+        guard !subject.isContext else {
+            // A guest that may write the registry's topic could change them there too.
+            return operation == .describe || authorizer.allows(client, .alterConfigs)
+                || authorizer.isGuest(client) && allows(.write, topic: InternalTopic.schemas.name)
+        }
         return !isClosedToSender(operation) && allows(operation, topic: topic(of: subject))
     }
 
@@ -34,16 +38,17 @@ struct SubjectAccess: Sendable {
     func mayRead(_ version: SchemaVersion, in image: RegistryImage) -> Bool {
         guard let (authorizer, hasTopic) = rules else { return true }
         let rights = SchemaRights(hasTopic: hasTopic) { user, topic in
-            var asked = client
-            asked.principal = user.map(Principal.user) ?? client.principal
-            if asked.principal != client.principal { asked.external = nil }
-            return authorizer.allows(asked, .describe, .topic, topic)
+            authorizer.allows(client.standing(for: user), .describe, .topic, topic)
         }
         return rights.mayRead(version, in: image)
     }
 
     /// Whom an association that this client makes depends on.
-    var sponsor: String? { rules == nil || client.node != nil ? nil : client.principal.name }
+    var sponsor: String? {
+        guard let authorizer = rules?.authorizer, client.node == nil else { return nil }
+        // The name of a local guest does not tell it from one on another machine.
+        return client.isLocal && authorizer.isGuest(client) ? nil : client.principal.name
+    }
 
     /// Refuses references to what the client may not read: they would make it readable.
     func requireReferences(of request: Registration, in image: RegistryImage) throws(RegistryRefusal) {
@@ -64,9 +69,10 @@ struct SubjectAccess: Sendable {
             : AccessControlEntry(
                 .allow, operation, on: ResourcePattern(.topic, topic(of: subject)), to: client.principal)
         let target = subject.isContext ? "context '\(subject.context)'" : "subject '\(subject)'"
-        return .denied(
-            "\(client.principal) is denied operation \(operation.word) on \(target). "
-                + "An administrator can allow it: \(rule.command)")
+        let advice =
+            rules?.authorizer.isGuest(client) == true
+            ? Authorizer.adviceToGuests : "An administrator can allow it: \(rule.command)"
+        return .denied("\(client.principal) is denied operation \(operation.word) on \(target). \(advice)")
     }
 
     func topic(of subject: SubjectName) -> String { subject.topic { rules?.hasTopic($0) == true } }

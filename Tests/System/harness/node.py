@@ -77,7 +77,7 @@ class Node:
     def command(self):
         settings = [f"--set={key}={value}" for key, value in self.settings.items()]
         # The port stands in one of the two only.
-        kafka = [] if "listeners" in self.settings else ["--kafka-port", str(self.kafka_port)]
+        kafka = [] if "listeners" in self.settings or "KAFKA_LISTENERS" in self.environment else ["--kafka-port", str(self.kafka_port)]
         portal = ["--portal-port", str(self.portal_port)] if self.runs_portal else ["--no-portal"]
         return [
             *self.wrapper, str(BINARIES / "myelin-standalone"), "--data", str(self.data), *kafka,

@@ -118,4 +118,4 @@ def test_the_client_of_kafka_python_does_the_same(node, admin):
 
 def test_the_log_warns_that_rules_do_not_bind_an_anonymous_super_user(node: Node, admin: AdminClient) -> None:
     assert create(admin, binding("orders", user="User:*", permission=AclPermissionType.DENY)) == [0]
-    node.says("new ACLs have no effect on clients without a login")
+    node.says("new ACLs have no effect on local clients without a login")

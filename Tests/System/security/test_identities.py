@@ -130,7 +130,7 @@ def company(tmp_path_factory: pytest.TempPathFactory) -> Company:
 
 @pytest.fixture(scope="module")
 def site(company: Company) -> Iterator[Secured]:
-    with closing(Secured(company.first | company.further | {"myelin.reserve.application.names": "true"})) as made:
+    with closing(Secured(company.first | company.further)) as made:
         yield made.start()
 
 

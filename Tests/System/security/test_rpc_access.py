@@ -60,11 +60,3 @@ def test_one_port_serves_both_while_tls_is_accepted(certificates):
         node.myelin("topic", "create", "orders")
         for environment in ({}, as_admin(certificates)):
             assert "orders" in node.myelin("topic", "list", environment=environment).stdout
-
-
-def test_the_doctor_tells_of_an_open_port_once_a_new_node_has_a_rule(own_node):
-    node = own_node()
-    assert "can bypass" not in node.myelin("doctor", "access-control").stdout
-    node.myelin("acl", "allow", "--user", "orders", "--produce", "--topic", "orders")
-    # On loopback it is only a note, which leaves the exit status 0.
-    assert "can bypass" in node.myelin("doctor", "access-control", "--output", "json").stdout

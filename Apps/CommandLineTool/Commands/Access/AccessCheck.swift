@@ -104,6 +104,7 @@ extension AccessCheckReport.Check {
         case .noRule: ["no ACL allows it; this would: \(question.command)"]
         case .superUser: ["super.users names the user, or one of its groups or roles: ACLs do not apply"]
         case .openWithoutRules: ["no ACL matches it, and allow.everyone.if.no.acl.found is true"]
+        case .unowned: ["no team owns it, so a guest needs no ACL"]
         case .notEnforced: ["the cluster does not enforce ACLs: authorizer.class.name is not set"]
         }
     }

@@ -13,6 +13,8 @@ struct AccessVerdict: Equatable, Sendable {
         case superUser
         /// No rule is about the resource, and `allow.everyone.if.no.acl.found` is set.
         case openWithoutRules
+        /// The client is a guest, and no team owns the resource.
+        case unowned
         /// The cluster does not enforce access rules.
         case notEnforced
     }
@@ -47,7 +49,7 @@ struct AccessVerdict: Equatable, Sendable {
             return Authorizer(policy, image).allows(client, operation, resource.kind, resource.name)
         }
         isAllowed = Authorizer(policy, image).allows(client, operation, resource.kind, resource.name)
-        guard !allows(AccessPolicy(superUsers: policy.superUsers)) else {
+        guard !Authorizer(policy, image).isSuper(client) else {
             (reason, rules) = (.superUser, [])
             return
         }
@@ -57,6 +59,7 @@ struct AccessVerdict: Equatable, Sendable {
             isAllowed
             ? entries.filter { $0.permission == .allow && allows(AccessPolicy(), $0) }
             : entries.filter { $0.permission == .deny && !allows(AccessPolicy(), all, $0) }
-        reason = !rules.isEmpty ? .rules : isAllowed ? .openWithoutRules : .noRule
+        let opening: Reason = Authorizer(policy, image).isGuest(client) ? .unowned : .openWithoutRules
+        reason = !rules.isEmpty ? .rules : isAllowed ? opening : .noRule
     }
 }

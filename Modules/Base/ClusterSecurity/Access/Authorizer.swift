@@ -4,14 +4,14 @@ internal import PersistentCollections
 
 /// The cluster's authorization settings.
 public struct AccessPolicy: Hashable, Sendable {
-    /// Principals that may do everything, regardless of the rules.
+    /// Principals that may do everything, regardless of the rules. `Principal.anonymous` may only on loopback.
     public var superUsers: Set<Principal>
     /// Whether every client may use a resource that no rule covers.
     public var allowsWithoutEntries: Bool
     /// Whether everything is allowed, and requests that the rules would deny are only reported.
     public var isRehearsal: Bool
-    /// Whether an external identity needs a binding to log in with the name of an application of the portal.
-    public var reservesApplicationNames = false
+    /// Whether users that belong to no team are guests too, and not only anonymous clients.
+    public var admitsUsersAsGuests = false
 
     public init(superUsers: Set<Principal> = [], allowsWithoutEntries: Bool = false, isRehearsal: Bool = false) {
         self.superUsers = superUsers
@@ -24,7 +24,7 @@ public struct AccessPolicy: Hashable, Sendable {
 ///
 /// The rules for the user, for `User:*`, for its groups and for the roles of the user and the groups all apply. A deny
 /// rule wins over every allow rule, and access is denied if no rule allows it. A rule for all topics does not open a
-/// `SecretTopic`.
+/// `SecretTopic`. A guest needs no rule for what no team owns: see `isGuest`.
 public struct Authorizer: Sendable {
     public var policy: AccessPolicy
     public var image: SecurityImage
@@ -60,10 +60,17 @@ public struct Authorizer: Sendable {
                 return false
             }
         }
-        guard isAllowed || policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind) else { return false }
+        guard isAllowed || needsNoRule(client, operation, kind, name) else { return false }
         guard image.isSecret(kind, name), !SecretTopic.isHarmless(operation) else { return true }
         return opensSecret(kind, name, to: operation, for: client)
             || grants(client, .alter, .cluster, ResourcePattern.clusterName)
+    }
+
+    private func needsNoRule(
+        _ client: ClientIdentity, _ operation: AccessOperation, _ kind: ResourceKind, _ name: String
+    ) -> Bool {
+        if isGuest(client) { return image.isOpenToGuests(operation, kind, name) }
+        return policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind)
     }
 
     /// - Complexity: O(groups that have rules).
@@ -122,11 +129,16 @@ public struct Authorizer: Sendable {
         operations.reduce(0) { allows(client, $1, kind, name) ? $0 | 1 << Int32($1.rawValue) : $0 }
     }
 
-    /// Whether the client bypasses the rules: it is a node of the cluster, or its user, one of its groups or one of
-    /// their roles is a super user.
+    /// Whether the client bypasses the rules, as an administrator or as a guest on the node's own machine.
     public func isSuper(_ client: ClientIdentity) -> Bool {
+        client.isLocal && isGuest(client) || isAdministrator(client)
+    }
+
+    /// Whether the client is a node of the cluster, or has logged in and its user, one of its groups or one of their
+    /// roles is a super user.
+    func isAdministrator(_ client: ClientIdentity) -> Bool {
         if client.node != nil { return true }
-        guard !policy.superUsers.isEmpty else { return false }
+        guard !policy.superUsers.isEmpty, client.principal != .anonymous else { return false }
         return isSuper(client.principal) || client.alias.map(isSuper) == true
             || groups(of: client).contains(where: isSuper)
     }

@@ -11,25 +11,22 @@ public final class ExternalLogin: Hashable, Sendable {
     public let groups: [Principal]
     /// The identities whose bindings apply to this login, in order of precedence. A certificate can have several.
     let candidates: [ExternalIdentity]
-    /// Whether the login is unbound, and ends when an application of the portal gets its name.
-    let yieldsToApplications: Bool
 
     /// - Parameter candidates: Nil stands for `identity` alone.
     public init(
         _ identity: ExternalIdentity, binding: Principal? = nil, groups: [Principal] = [],
-        candidates: [ExternalIdentity]? = nil, yieldsToApplications: Bool = false
+        candidates: [ExternalIdentity]? = nil
     ) {
         self.identity = identity
         self.binding = binding
         self.groups = groups
         self.candidates = candidates ?? [identity]
-        self.yieldsToApplications = yieldsToApplications
     }
 
     public static func == (left: ExternalLogin, right: ExternalLogin) -> Bool {
         left === right
             || left.identity == right.identity && left.binding == right.binding && left.groups == right.groups
-                && left.candidates == right.candidates && left.yieldsToApplications == right.yieldsToApplications
+                && left.candidates == right.candidates
     }
 
     public func hash(into hasher: inout Hasher) { hasher.combine(identity) }

@@ -19,7 +19,7 @@ public struct IdentityResolver: Sendable {
     public func resolve(_ client: inout ClientIdentity, by proof: ExternalLogin, hasName: Bool) throws(SaslRefusal) {
         client.external = nil
         // No binding may take the cluster away from its operators.
-        if hasName, authorizer.isSuper(client) {
+        if hasName, authorizer.isAdministrator(client) {
             client.external = ExternalLogin(proof.identity, groups: proof.groups, candidates: [])
             return
         }
@@ -28,9 +28,7 @@ public struct IdentityResolver: Sendable {
             client.external = ExternalLogin(identity, binding: user, groups: proof.groups, candidates: proof.candidates)
             return
         }
-        client.external = ExternalLogin(
-            proof.identity, groups: proof.groups, candidates: proof.candidates,
-            yieldsToApplications: authorizer.policy.reservesApplicationNames)
+        client.external = ExternalLogin(proof.identity, groups: proof.groups, candidates: proof.candidates)
         guard hasName else { throw .unboundIdentity }
         guard !authorizer.image.hasEnded(loginOf: client) else { throw .reservedName }
     }

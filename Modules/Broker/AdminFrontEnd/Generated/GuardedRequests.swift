@@ -24,13 +24,6 @@ extension AlterReplicaLogDirsRequest: GuardedRequest {
     }
 }
 
-extension DescribeLogDirsRequest: GuardedRequest {
-    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
-        if let code = gate.refusal(.describe) { return .refused(code) }
-        return .granted
-    }
-}
-
 extension OffsetDeleteRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.delete, .group, groupID) { return .refused(code) }

@@ -18,7 +18,7 @@ struct CreateAclsHandler {
         // A standalone node makes anonymous clients super users unless its operator configures access control.
         if client.principal == .anonymous, shard.authorizer?.isSuper(client) == true {
             shard.logger.warning(
-                "new ACLs have no effect on clients without a login, because super.users has User:ANONYMOUS",
+                "new ACLs have no effect on local clients without a login, because super.users has User:ANONYMOUS",
                 limitedBy: "anonymous super user")
         }
         shard.command(AlterAccessEntries(adding: admission.admitted)) { decided in

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Glibc
-internal import KafkaAdminProtocol
-internal import KafkaFrontEnd
+package import KafkaAdminProtocol
+package import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives
 internal import Shard
@@ -19,6 +20,14 @@ private struct PartitionSize: Sendable {
     }
 }
 
+extension DescribeLogDirsRequest: GuardedRequest {
+    /// Web consoles show guests the sizes of their own topics.
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        guard !gate.isGuest, let code = gate.refusal(.describe) else { return .granted }
+        return .refused(code)
+    }
+}
+
 struct DescribeLogDirsHandler {
     let shard: BrokerShard
 
@@ -28,8 +37,11 @@ struct DescribeLogDirsHandler {
             let wanted = request.topics.map { topics in
                 Dictionary(topics.map { ($0.topic, Set($0.partitions)) }, uniquingKeysWith: { $0.union($1) })
             }
+            let client = context.connection.client
+            let seesAll = shard.allows(client, .describe)
             let chosen = sizes.flatMap(\.self).filter { size in
-                wanted.map { $0[size.topic]?.contains(size.index.rawValue) ?? false } ?? true
+                (seesAll || shard.allows(client, .describe, .topic, size.topic))
+                    && wanted.map { $0[size.topic]?.contains(size.index.rawValue) ?? false } ?? true
             }
             var directory = DescribeLogDirsResponse.DescribeLogDirsResult()
             directory.logDir = shard.node.dataDirectory

@@ -42,6 +42,7 @@ extension ItemizedRequest {
 extension RequestGate {
     fileprivate func refusal(of needs: [AccessNeed]) -> ErrorCode? {
         for need in needs where !need.alternatives.contains(where: { allows($0, need.kind, need.name) }) {
+            if need.isOpenToGuests, isGuest { continue }
             if let code = refusal(need.operation, need.kind, need.name, orCluster: need.clusterAlternative) {
                 return code
             }

@@ -205,7 +205,7 @@ extension AdminOperation {
         onCluster(.alter, [AuditedPart("controller:\(id)", action)])
     }
 
-    static var describeQuorum: Self { onCluster(.describe) }
+    static var describeQuorum: Self { Self(needs: [.nodes(.describe)]) }
 }
 
 // MARK: Helpers

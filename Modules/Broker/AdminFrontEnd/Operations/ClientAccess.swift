@@ -15,12 +15,21 @@ struct AccessNeed: Hashable, Sendable {
     let clusterAlternative: AccessOperation?
     /// Other permissions on the same resource that are enough as well.
     var alternatives: [AccessOperation] = []
+    /// Whether guests need no permission, because the answer tells nothing about teams.
+    private(set) var isOpenToGuests = false
 
     init(_ operation: AccessOperation, _ kind: ResourceKind, _ name: String, orCluster other: AccessOperation? = nil) {
         (self.operation, self.kind, self.name, clusterAlternative) = (operation, kind, name, other)
     }
 
     static func cluster(_ operation: AccessOperation) -> Self { Self(operation, .cluster, ResourcePattern.clusterName) }
+
+    /// The permission to learn about the nodes, which the tools of guests expect.
+    static func nodes(_ operation: AccessOperation) -> Self {
+        var need = cluster(operation)
+        need.isOpenToGuests = true
+        return need
+    }
 
     static func creation(ofTopic name: String) -> Self { Self(.create, .topic, name, orCluster: .create) }
 
@@ -29,6 +38,7 @@ struct AccessNeed: Hashable, Sendable {
         switch target.kind {
         case .topic: Self(operation, .topic, target.name)
         case .group: Self(operation, .group, target.name)
+        case .broker where operation == .describeConfigs: .nodes(operation)
         case .broker, .brokerLogger, .clientMetrics, .unknown: .cluster(operation)
         }
     }
@@ -45,6 +55,7 @@ struct ClientAccess: Sendable {
     /// Whether the ACLs grant `need`, even if they are not enforced yet.
     func isGranted(_ need: AccessNeed) -> Bool {
         guard let authorizer, !authorizer.grants(client, need.operation, need.kind, need.name) else { return true }
+        if need.isOpenToGuests, authorizer.isGuest(client) { return true }
         if need.alternatives.contains(where: { authorizer.grants(client, $0, need.kind, need.name) }) { return true }
         return need.clusterAlternative.map { isGranted(.cluster($0)) } ?? false
     }
@@ -69,19 +80,20 @@ struct ClientAccess: Sendable {
     }
 
     func check(_ needs: [AccessNeed]) throws(RPCError) {
-        if let refused = needs.first(where: { !allows($0) }) { throw RPCError(refusing: refused, to: client) }
+        guard let refused = needs.first(where: { !allows($0) }) else { return }
+        throw RPCError(refusing: refused, to: client, isGuest: authorizer?.isGuest(client) == true)
     }
 }
 
 extension RPCError {
     /// The error for a missing permission. It does not reveal whether the resource exists.
-    fileprivate init(refusing need: AccessNeed, to client: ClientIdentity) {
+    fileprivate init(refusing need: AccessNeed, to client: ClientIdentity, isGuest: Bool) {
         let resource = need.kind == .cluster ? "the cluster" : "\(need.kind.word) '\(need.name)'"
         let rule = AccessControlEntry(
             .allow, need.operation, on: ResourcePattern(need.kind, need.name), to: client.principal)
         self.init(
             kafka: need.kind.refusalCode, "\(client.principal) may not \(need.operation.word) \(resource)",
-            remedy: "An administrator can allow it: \(rule.command)")
+            remedy: isGuest ? Authorizer.adviceToGuests : "An administrator can allow it: \(rule.command)")
     }
 
     static func loggedOut(_ client: ClientIdentity) -> RPCError {

@@ -26,6 +26,6 @@ extension Admin.AcceptedLogins {
         certificateAuthorities = Set(authorities.map(\.subject)).sorted()
         issuers = settings.tokenIssuers.map(Admin.AcceptedIssuer.init)
         if offered.contains(.gssapi) { kerberosServiceName = settings[.kerberosServiceName] }
-        reservesApplicationNames = settings.accessPolicy?.reservesApplicationNames ?? false
+        reservesApplicationNames = true
     }
 }

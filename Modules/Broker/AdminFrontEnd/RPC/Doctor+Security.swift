@@ -11,24 +11,9 @@ internal import Shard
 /// Checks of what is open. A default that Kafka's users expect gives only an info, which leaves the exit status 0.
 extension Doctor {
     func accessControl() -> [Admin.Finding] {
-        let settings = facts.view.configs.settings
-        guard let policy = settings.accessPolicy else { return unenforcedRules() }
-        guard settings[.rpcEncryption] != .required else { return [] }
-        // A new standalone node lets anonymous clients do everything, and has no rule yet that could be bypassed.
-        if policy.superUsers.contains(.anonymous), facts.view.image.security.entryCount == 0 { return [] }
-        // Only local clients reach such a node's port, and those may do everything without a login anyway.
-        let isTrial = facts.view.node.isStandalone && facts.isRPCLocal && policy.superUsers.contains(.anonymous)
-        return [
-            finding(
-                .accessControl, isTrial ? .info : .warning, broker,
-                "ACLs are set, but any client that reaches the RPC port can bypass them: callers need not prove"
-                    + " that they are nodes.", "Set myelin.rpc.tls to required on every node, a step at a time.",
-                command: "myelin config explain myelin.rpc.tls")
-        ]
-    }
-
-    private func unenforcedRules() -> [Admin.Finding] {
-        guard facts.view.image.security.entryCount > 0 else { return [] }
+        guard facts.view.configs.settings.accessPolicy == nil, facts.view.image.security.entryCount > 0 else {
+            return []
+        }
         return [
             finding(
                 .accessControl, .warning, broker,
@@ -77,30 +62,16 @@ extension Doctor {
         ]
     }
 
-    func applicationNames() -> [Admin.Finding] {
-        let (settings, security) = (facts.view.configs.settings, facts.view.image.security)
-        guard settings.accessPolicy?.reservesApplicationNames == false,
-            Admin.AcceptedLogins(settings).takesExternalIdentities,
-            security.knownUsers().contains(where: security.isPortalApplication)
-        else { return [] }
-        return [
-            finding(
-                .loginSettings, .info, broker,
-                "A token, certificate or ticket with the name of an application gets its permissions, even after a revocation.",
-                "Bind the identities that rely on this, and set myelin.reserve.application.names to true on every node.",
-                command: "myelin config explain myelin.reserve.application.names")
-        ]
-    }
-
     func registryLogin() -> [Admin.Finding] {
         let settings = facts.view.configs.settings
         guard settings[.registryServesHTTP], let listener = settings.registryListenerName else { return [] }
-        let security = settings[.listenerProtocols][listener] ?? .plaintext
-        let certificates = settings.asSeen(by: .kafka(listener))[.tlsClientCertificates]
-        guard !security.demandsLogin, !(security.isEncrypted && certificates == "required") else { return [] }
-        let isOpen = settings.accessPolicy?.superUsers.contains(.anonymous) ?? true
+        guard !settings.demandsLogin(on: listener) else { return [] }
         let reach =
-            isOpen ? "can read, change and delete every schema" : "has the permissions of \(Principal.anonymous)"
+            switch settings.accessPolicy?.hasGuests {
+            case nil: "can read, change and delete every schema"
+            case true?: "can read, change and delete the schemas that no team owns"
+            case false?: "has the permissions of \(Principal.anonymous)"
+            }
         return [
             finding(
                 .registryLogin, .info, broker,

@@ -165,7 +165,7 @@ struct Doctor {
         case .clock: clock()
         case .settingsWithoutEffect: settingsWithoutEffect()
         case .accessControl: accessControl()
-        case .loginSettings: tokenAudience() + groupsWithoutIssuer() + certificateSpelling() + applicationNames()
+        case .loginSettings: tokenAudience() + groupsWithoutIssuer() + certificateSpelling()
         case .registryLogin: registryLogin()
         case .caseTwins: caseTwins()
         case .unknownVariables: unknownVariables()

@@ -122,8 +122,6 @@ struct DoctorFacts: Sendable {
     /// nil if no portal has sent one lately.
     var tables: Admin.TableReport?
     var hasPortal = false
-    /// Whether only this machine can reach the RPC port.
-    var isRPCLocal = false
     /// One for each shard. Empty if the check was not asked for.
     var readBacks: [ReadBackOutcome] = []
 
@@ -172,7 +170,6 @@ extension DoctorService {
                         shard.wallClock.advanced(byMilliseconds: -shard.now.milliseconds(since: $0))
                     }))
         }
-        facts.isRPCLocal = node.address.withLock { $0?.isLoopback == true }
         (facts.quorum, facts.troubledVoters) = await (quorum, troubledVoters)
         (facts.futureRecords, facts.lag, facts.unverifiedCount) = (futureRecords, lag, unverifiedCount)
         // A simulated disk has no choice of mechanism, and no file system to ask.

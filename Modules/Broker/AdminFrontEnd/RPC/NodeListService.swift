@@ -21,7 +21,7 @@ struct NodeListService: RPCSubject {
     private var loop: ShardLoop { node.shards.loops[BrokerShard.controllerShard] }
 
     func register(in methods: inout GuardedMethods) {
-        methods.on(Admin.nodeList, .cluster(.describe)) { request, _ in await nodeList(request) }
+        methods.on(Admin.nodeList, AccessNeeds { _ in [.nodes(.describe)] }) { request, _ in await nodeList(request) }
         methods.on(Admin.portalAnnounce, .nothing) { try await portalAnnounce($0, from: $1.client) }
     }
 

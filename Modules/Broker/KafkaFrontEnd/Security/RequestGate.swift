@@ -61,6 +61,8 @@ package final class RequestGate {
     /// Whether refusals are only audited and not enforced.
     private var isAuditOnly: Bool { shard.authorizer?.policy.isRehearsal ?? false }
 
+    package var isGuest: Bool { shard.authorizer?.isGuest(request.connection.client) == true }
+
     fileprivate init(_ shard: BrokerShard, _ request: RequestContext) { (self.shard, self.request) = (shard, request) }
 
     /// The error code, or nil if the client may do `operation` on the resource or `other` on the cluster.

@@ -10,10 +10,7 @@ extension SchemaRights {
         guard let authorizer = shard.authorizer, let client else { return .unrestricted }
         let image = shard.image
         return SchemaRights(hasTopic: { image.topic(named: $0) != nil }) { user, topic in
-            var asked = client
-            asked.principal = user.map(Principal.user) ?? client.principal
-            if asked.principal != client.principal { asked.external = nil }
-            return authorizer.allows(asked, .describe, .topic, topic)
+            authorizer.allows(client.standing(for: user), .describe, .topic, topic)
         }
     }
 }

@@ -15,12 +15,8 @@ extension BrokerSettings {
         // A portal has no RPC port, so it only has to use TLS itself.
         case .rpcTLS: return role == .portal ? self[.rpcEncryption].isUsed : self[.rpcEncryption] == .required
         case .listenerTLS: return protocols().allSatisfy { $0 == .ssl || $0 == .saslSSL }
-        case .login:
-            return zip(self[.listeners].addresses, protocols()).allSatisfy { listener, security in
-                guard security == .ssl else { return security != .plaintext }
-                return asSeen(by: .kafka(listener.name))[.tlsClientCertificates] == "required"
-            }
-        case .acls: return accessPolicy.map { !$0.isRehearsal && !$0.superUsers.contains(.anonymous) } ?? false
+        case .login: return self[.listeners].addresses.allSatisfy { demandsLogin(on: $0.name) }
+        case .acls: return accessPolicy.map { !$0.isRehearsal && !$0.hasGuests } ?? false
         case .defaultDeny: return has(.acls, as: role) && accessPolicy?.allowsWithoutEntries == false
         case .adminTLS: return self[.adminEncrypted]
         }

@@ -283,7 +283,7 @@ extension NameClaim {
         AccessControlEntry(.allow, .all, on: pattern, to: .user(user))
     }
 
-    private var pattern: ResourcePattern {
+    var pattern: ResourcePattern {
         let kind: ResourceKind =
             switch resource {
             case .topic: .topic

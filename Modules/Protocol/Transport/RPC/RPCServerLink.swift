@@ -50,9 +50,10 @@ final class RPCServerLink: RPCLinkOwner {
     // MARK: Authentication
 
     private func identify(_ peer: Hello, on link: RPCLink) {
+        // The services of a node call it at its advertised address, and so come from that address.
+        if client.host == link.localAddress?.host { client.isLocal = true }
         do throws(RPCError) {
-            client = try security.identity(
-                of: peer, at: client.host, showing: link.certificate, onLoop: link.loop.index)
+            client = try security.identity(of: peer, client, showing: link.certificate, onLoop: link.loop.index)
         } catch {
             return link.command { $0.close(error) }
         }

@@ -10,6 +10,8 @@ public struct RPCServerSecurity: Sendable {
     /// Whether TLS and authentication are mandatory. If so, a node must present a certificate of the cluster; if not, a
     /// caller without a certificate is a node if its hello says so.
     let isRequired: Bool
+    /// Whether a caller on another machine needs a certificate to be a node, even where TLS is not required.
+    public var distrustsRemoteNodes = false
     private let mapping: PrincipalMapping
     /// Gives the bindings of certificates. It is called on a connection's loop, with the index of that loop.
     public var resolver: @Sendable (Int) -> IdentityResolver = { _ in IdentityResolver() }
@@ -23,12 +25,20 @@ public struct RPCServerSecurity: Sendable {
     }
 
     /// The caller's identity according to its hello and its certificate.
+    ///
+    /// - Parameter stranger: The caller as it is known by its address.
     func identity(
-        of peer: Hello, at host: String, showing certificate: PeerCertificate?, onLoop index: Int
+        of peer: Hello, _ stranger: ClientIdentity, showing certificate: PeerCertificate?, onLoop index: Int
     ) throws(RPCError) -> ClientIdentity {
-        var client = ClientIdentity(host: host, listener: "RPC")
+        var client = stranger
         guard let certificate else {
-            if !isRequired { client.node = ClientIdentity.NodeRole(peer.role) }
+            guard !isRequired, let role = ClientIdentity.NodeRole(peer.role) else { return client }
+            guard client.isLocal || !distrustsRemoteNodes else {
+                throw RPCError(
+                    .unauthorized, "this node enforces ACLs, so a \(role) on another machine needs a certificate",
+                    remedy: "Set myelin.rpc.tls on both. See docs/guides/security.md.")
+            }
+            client.node = role
             return client
         }
         client.node = try tls?.role(of: peer, showing: certificate)
@@ -48,12 +58,12 @@ public struct RPCServerSecurity: Sendable {
 
     /// The error for a caller that may not use `method`; nil if this port allows the call.
     func refusal(of method: MethodDescriptor, to client: ClientIdentity) -> RPCError? {
-        guard isRequired, client.node == nil, method.id != Authentication.method.id else { return nil }
-        if method.isForNodes {
+        guard client.node == nil, method.id != Authentication.method.id else { return nil }
+        if method.isForNodes, isRequired || distrustsRemoteNodes && !client.isLocal {
             return RPCError(
                 .unauthorized, "\(method.name) is for nodes of the cluster, which prove themselves by a certificate")
         }
-        guard client.proof == .none else { return nil }
+        guard isRequired, client.proof == .none else { return nil }
         return RPCError(
             .unauthorized, "the node serves only authenticated callers",
             remedy: "Give a user and a password, or a certificate.")

@@ -140,7 +140,7 @@ final class SimulatedClientStream: ClientStream {
 
     // MARK: ClientStream
 
-    let peerHost = "client"
+    let peerHost = "127.0.0.1"
     let peerPort = 1
     let localHost = "broker"
     var localPort: Int { Int(broker.id.rawValue) }

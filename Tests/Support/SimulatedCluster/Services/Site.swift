@@ -109,7 +109,7 @@ package final class Site: BrokerHost {
 
     /// A connection to any broker, on which `user` has logged in.
     package func session(for client: SimulatedProcess, as user: String) -> KafkaSession {
-        var identity = ClientIdentity(host: "client", listener: "")
+        var identity = ClientIdentity(host: "127.0.0.1", listener: "")
         identity.principal = .user(user)
         return KafkaSession(from: client, to: anyBroker(), in: self, as: identity)
     }
@@ -121,7 +121,7 @@ package final class Site: BrokerHost {
     ) {
         var waiting: ((Result<Payload, RPCError>) -> Void)? = reply
         let fail = { (code: RPCErrorCode) in _ = waiting.take()?(.failure(RPCError(code, "no answer from \(id)"))) }
-        var client = ClientIdentity(host: "client", listener: "RPC")
+        var client = ClientIdentity(host: "127.0.0.1", listener: "RPC")
         client.node = caller.address.role == .broker ? .broker : nil
         caller.after(.milliseconds(milliseconds)) { fail(.deadlineExceeded) }
         network.connect(from: caller, to: address(id)) { [weak self] listener, connection in

@@ -12,10 +12,9 @@ struct IdentityTests {
     }
 
     private func logIn(
-        _ proof: ExternalLogin, as name: String?, to image: SecurityImage, reserves: Bool = false
+        _ proof: ExternalLogin, as name: String?, to image: SecurityImage
     ) throws(SaslRefusal) -> ClientIdentity {
-        var policy = AccessPolicy(superUsers: [.user("root")])
-        policy.reservesApplicationNames = reserves
+        let policy = AccessPolicy(superUsers: [.user("root")])
         var client = ClientIdentity(.user(name ?? "root"), host: "", listener: "")
         try IdentityResolver(policy, image).resolve(&client, by: proof, hasName: name != nil)
         return client
@@ -43,15 +42,14 @@ struct IdentityTests {
     @Test("a reserved name is refused, also for a client that had it before the application")
     func reservedNames() throws {
         let application = image(.roleGranted(Principal.teamRole(of: "shop").name, to: .user("shop.billing")))
-        let early = try logIn(ExternalLogin(token), as: "shop.billing", to: image(), reserves: true)
+        let early = try logIn(ExternalLogin(token), as: "shop.billing", to: image())
         #expect(application.hasEnded(loginOf: early))
         #expect(throws: SaslRefusal.reservedName) {
-            try logIn(ExternalLogin(token), as: "shop.billing", to: application, reserves: true)
+            try logIn(ExternalLogin(token), as: "shop.billing", to: application)
         }
-        #expect(!application.hasEnded(loginOf: try logIn(ExternalLogin(token), as: "shop.billing", to: application)))
     }
 
-    @Test("a name that the portal has reserved is refused without the setting, except to its own identities")
+    @Test("a name that the portal has reserved is refused, except to its own identities")
     func markedNames() throws {
         let mark = SecurityRecord.roleGranted(SecurityImage.applicationsRole, to: .user("shop.billing"))
         #expect(image(mark).hasEnded(loginOf: try logIn(ExternalLogin(token), as: "shop.billing", to: image())))

@@ -53,12 +53,11 @@ struct CopiedIdentitiesTests {
 
     @Test("the standby can tell an application that has only bound rules at the source")
     func reservedNames() {
-        var (source, standby, policy) = (SecurityImage(), SecurityImage(), AccessPolicy())
-        policy.reservesApplicationNames = true
+        var (source, standby) = (SecurityImage(), SecurityImage())
         let rule = AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "orders"), to: .user("derived"))
         source.replay(.entryBound(rule, to: .zero))
         for user in ["derived", "ann"] { source.replay(.identityBound(token(user), user: user)) }
-        for user in Admin.UserExportResponse(to: .init(), source, policy).users {
+        for user in Admin.UserExportResponse(to: .init(), source, AccessPolicy()).users {
             for role in user.roles { standby.replay(.roleGranted(role, to: .user(user.name))) }
         }
         #expect(standby.isPortalApplication(.user("derived")) && !standby.isPortalApplication(.user("ann")))

@@ -69,25 +69,17 @@ package struct IdentityCheck {
     }
 
     private func reportReservedNames(in round: inout LinkRound) {
-        guard source.reservesApplicationNames != own.reservesApplicationNames, own.takesExternalIdentities else {
+        guard !source.reservesApplicationNames, source.takesExternalIdentities, own.takesExternalIdentities else {
             return
         }
-        let setting = "myelin.reserve.application.names"
-        if source.reservesApplicationNames {
-            round.lacks(
-                "setting:\(setting)",
-                "an unbound identity with the name of an application gets its permissions only here",
-                remedy: "Set \(setting) to true on the brokers here.")
-        } else if source.takesExternalIdentities {
-            round.notes(
-                "setting:\(setting)", "an unbound identity with the name of an application logs in only at the source",
-                remedy: "Bind such identities, and set \(setting) to true there. Or set it to false here.")
-        }
+        round.notes(
+            "identity:unbound", "an unbound identity with the name of an application logs in only at the source",
+            remedy: "Bind such identities to their applications, and upgrade the source.")
     }
 }
 
 extension Admin.AcceptedLogins {
-    package var takesExternalIdentities: Bool {
+    fileprivate var takesExternalIdentities: Bool {
         asksForCertificates || !issuers.isEmpty || mechanisms.contains(SaslMechanism.gssapi.rawValue)
     }
 }

@@ -17,9 +17,10 @@ package enum SourceRules: Sendable {
         guard case .listed(let entries, let omissions) = self else { return }
         let hasRules = !entries.allSatisfy(\.isFence) || !omissions.isEmpty
         if let policy, !policy.isRehearsal {
-            guard hasRules, policy.superUsers.contains(.anonymous) else { return }
+            guard hasRules, policy.hasGuests else { return }
             return round.notes(
-                "acl:enforcement", "no ACL binds a client that does not log in here, because ANONYMOUS is a super user",
+                "acl:enforcement",
+                "no ACL binds a local client that does not log in here, because ANONYMOUS is a super user",
                 remedy: "Take it out of super.users, or keep applications away from the listeners without a login.")
         }
         let remedy =

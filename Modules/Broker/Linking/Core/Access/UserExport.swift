@@ -17,9 +17,7 @@ extension Admin.UserExportResponse {
         func exported(_ user: Principal) -> Admin.ExportedUser {
             var exported = Admin.ExportedUser(user, in: security, isAdministrator: administrators.include(user))
             // The standby must reserve the name too, and tells an application only by its roles.
-            if policy?.reservesApplicationNames == true, !exported.isAdministrator, exported.roles.isEmpty,
-                security.isPortalApplication(user)
-            {
+            if !exported.isAdministrator, exported.roles.isEmpty, security.isPortalApplication(user) {
                 exported.roles = [SecurityImage.applicationsRole]
             }
             return exported

@@ -101,7 +101,7 @@ struct ClusterInquiry: SubjectService {
             policy.allowsWithoutEntries ? "Every client may use a resource that has no ACL." : nil,
             logins.unboundNames
                 ? "A token, certificate or Kerberos principal with an application's name may log in as it, because "
-                    + "myelin.reserve.application.names is not set." : nil,
+                    + "its brokers still run 0.6.0." : nil,
         ]
         return (sources, policy.superUsers.map(\.description).sorted(), warnings.compactMap(\.self))
     }

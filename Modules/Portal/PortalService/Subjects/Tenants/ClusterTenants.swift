@@ -13,6 +13,17 @@ internal import WireProtocol
 package struct ClusterTenants: ClusterPart {
     let cluster: ClusterEnvironment
 
+    /// Refuses a cluster in which ownership and grants would protect nothing.
+    func requireACLs() async throws {
+        guard try await !admin.accessRules(.with { $0.resourceType = ResourceKind.cluster.word }).isEnforced else {
+            return
+        }
+        throw TenancyRefusal.conflict(
+            .notConfigured,
+            "cluster '\(cluster.name)' enforces no ACLs, so every client could read and change what a team owns: "
+                + "an operator has to set authorizer.class.name on its nodes")
+    }
+
     /// Describes something that a tenant of this name would take over; nil if there is nothing.
     ///
     /// - Parameter freedAt: When the name was freed. The transactional ids of the former tenant cannot be deleted, and
@@ -40,7 +51,8 @@ package struct ClusterTenants: ClusterPart {
         }
         for request in [ofUsers] + ofNames {
             for rule in try await admin.accessRules(matching: request).rules {
-                if let entry = AccessControlEntry(rule) { return AccessRule(entry, topicID: rule.topicID) }
+                guard let entry = AccessControlEntry(rule), !entry.isReservation else { continue }
+                return AccessRule(entry, topicID: rule.topicID)
             }
         }
         return nil

@@ -16,12 +16,17 @@ extension TenantService {
         _ = try await answers(of: environments.filter { planned.holdsName(in: $0.name) }) {
             try await $0.usage.startMetering()
         }
-        return try await store.change { draft in
+        let tenant = try await store.change { draft in
             let tenant = try draft.tenants.create(
                 name, costCentre: costCentre, contact: contact, checkedIn: planned.checkedIn, by: account)
             try draft.billing.notePayer(name)
             return tenant
         }
+        // Where a cluster does not answer, the reconciler does this later.
+        _ = try await answers(of: environments.filter { tenant.holdsName(in: $0.name) }) {
+            try await provisioner.reserve(teams: [tenant.name], topics: [], in: $0)
+        }
+        return tenant
     }
 
     /// The tenant that `create` would store.
@@ -43,7 +48,13 @@ extension TenantService {
     /// Call this before a tenant gets an application or a topic in an environment.
     package func claimName(of name: String, in environment: ClusterEnvironment, by account: Account) async throws {
         let tenant = try await store.read { try $0.tenant(name, for: account, as: .developer) }
-        guard !tenant.holdsName(in: environment.name) else { return }
+        try await environment.within(.question) { try await environment.tenants.requireACLs() }
+        if !tenant.holdsName(in: environment.name) { try await takeName(of: tenant, in: environment, by: account) }
+        try await provisioner.reserve(teams: [name], topics: [], in: environment)
+    }
+
+    private func takeName(of tenant: Tenant, in environment: ClusterEnvironment, by account: Account) async throws {
+        let name = tenant.name
         if !account.isPlatformAdmin {
             try await checkIsFree(
                 name, in: environment,
@@ -67,6 +78,7 @@ extension TenantService {
         let tenant = try await deletedTenant(name, for: account).tenant
         for environment in environments where tenant.holdsName(in: environment.name) {
             try await environment.tenants.deleteRemains(ofTenant: name)
+            try await environment.carryOut(AccessChange(removed: AccessRule.reservations(ofTeam: name)))
         }
         try await store.change { draft in
             try draft.tenants.freeName(name, by: account)

@@ -30,6 +30,7 @@ extension TopicService {
     /// Gives the rights to a topic to the applications of the tenant that its row names.
     func settleOwner(of topic: OwnedTopic, in environment: ClusterEnvironment) async throws {
         do {
+            try await provisioner.reserve(teams: [], topics: [topic.name], in: environment)
             try await provisioner.settleAccess(
                 AccessScope(environment: environment.name, topic: topic.name), in: environment)
             try await label(topic, in: environment)

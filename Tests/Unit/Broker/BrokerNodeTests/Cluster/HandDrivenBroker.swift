@@ -199,7 +199,7 @@ final class HandDrivenClient: ClientStream {
     /// The other end.
     weak var connection: KafkaConnection?
 
-    let peerHost = "client"
+    let peerHost = "127.0.0.1"
     let peerPort = 1
     let localHost = "broker"
     let localPort = 1

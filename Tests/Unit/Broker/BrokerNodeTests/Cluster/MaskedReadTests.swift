@@ -140,7 +140,7 @@ struct MaskedReadTests {
                 #expect(try reader.ask(fetch(), version: version).offsets() == [0, 1] && !reader.hasSeenCard)
             }
         }
-        let owner = Reader(cluster, as: ClientIdentity(host: "10.0.0.2", listener: "PLAINTEXT"))
+        let owner = Reader(cluster, as: ClientIdentity(host: "127.0.0.1", listener: "PLAINTEXT"))
         #expect(try owner.ask(fetch()).offsets() == [0, 1] && owner.hasSeenCard)
     }
 

@@ -27,6 +27,7 @@ struct ReconciliationTests {
 
     private func deniedPrincipals(_ portal: TestPortal) async throws -> [String] {
         try await portal.node.client.accessRules(.with { $0.permission = "deny" }).rules.map(\.principal)
+            .filter { $0 != "User:ANONYMOUS" }
     }
 
     @Test("a round repairs the rules and the members that an operator has taken from a team's role")

@@ -121,7 +121,7 @@ struct Reconciler {
         touched = TouchedNames(isIncomplete: touched.isIncomplete)
     }
 
-    /// Also updates the reservations of storage topics.
+    /// Also closes what teams own to guests, and updates the reservations of storage topics.
     ///
     /// - Parameters:
     ///   - listed: Those of `names` that the cluster has.
@@ -136,6 +136,7 @@ struct Reconciler {
             try $0.catalogue.outdatedTopics(among: names, in: name, given: ids)
         }
         try await worker.provisioner.refresh(outdated, in: environment)
+        try await worker.provisioner.reserve(teams: teams, topics: names, in: environment)
         try await worker.provisioner.reviewStorage(among: topics.map(\.name), of: teams, in: environment)
     }
 
