@@ -26,6 +26,7 @@ public struct SecurityImage: Equatable, Sendable {
     public private(set) var groupProviders: [String: GroupProvider] = [:]
     /// The topic of each bound rule.
     private var bindings: PersistentDictionary<AccessControlEntry, TopicID> = [:]
+    public private(set) var expiries = AccessExpiries()
     /// One or two for each user and mechanism, oldest first.
     private var credentials: PersistentDictionary<Principal, PersistentDictionary<SaslMechanism, [ScramCredential]>> =
         [:]
@@ -55,11 +56,14 @@ public struct SecurityImage: Equatable, Sendable {
         case .entryRemoved(let entry) where contains(entry):
             change(entry, by: -1) { $0.remove(entry) }
             bindings[entry] = nil
+            expiries[entry] = nil
         case .entryAdded, .entryRemoved: break
         case .entryBound(let entry, let topic):
             replay(.entryAdded(entry))
             bindings[entry] = topic
         case .entriesUnbound: bindings = [:]
+        case .entryExpirySet(let entry, let expiry): if contains(entry) { expiries[entry] = expiry }
+        case .entryExpiriesCleared: expiries = AccessExpiries()
         case .scramCredentialChanged(let user, let mechanism, let credential):
             setCredentials(credential.map { [$0] }, of: .user(user), mechanism)
         case .scramCredentialAdded(let user, let mechanism, let credential):
@@ -324,8 +328,9 @@ public struct SecurityImage: Equatable, Sendable {
         let grants = roleMembers().flatMap { member, roles in
             roles.map { SecurityRecord.roleGranted($0, to: member) }
         }
-        let rules = entries().map { entry in
-            bindings[entry].map { SecurityRecord.entryBound(entry, to: $0) } ?? .entryAdded(entry)
+        let rules = entries().flatMap { entry in
+            let added = bindings[entry].map { SecurityRecord.entryBound(entry, to: $0) } ?? .entryAdded(entry)
+            return expiries[entry].map { [added, .entryExpirySet(entry, $0)] } ?? [added]
         }
         let secret = decoySecret.isEmpty ? [] : [SecurityRecord.decoySecretSet(decoySecret)]
         let remembered = ClientIdentity.NodeRole.allCases.compactMap { role in

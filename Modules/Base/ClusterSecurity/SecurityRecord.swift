@@ -10,6 +10,10 @@ public enum SecurityRecord: Hashable, Sendable {
     case entryBound(AccessControlEntry, to: TopicID)
     /// All rules stay, and none is bound any more.
     case entriesUnbound
+    /// Sets the end of a rule that exists. After nil, the rule lasts until it is removed.
+    case entryExpirySet(AccessControlEntry, AccessExpiry?)
+    /// All rules stay, and none has an end.
+    case entryExpiriesCleared
     /// Replaces all credentials that the user has for the mechanism. After nil, the user cannot log in with it.
     case scramCredentialChanged(user: String, SaslMechanism, ScramCredential?)
     /// Gives the user a second credential for the mechanism, with the salt and iteration count of the first.
@@ -31,10 +35,12 @@ extension SecurityRecord {
     /// The principal whose rules or roles the record changes.
     package var principal: Principal? {
         switch self {
-        case .entryAdded(let entry), .entryRemoved(let entry), .entryBound(let entry, _): entry.principal
+        case .entryAdded(let entry), .entryRemoved(let entry), .entryBound(let entry, _),
+            .entryExpirySet(let entry, _):
+            entry.principal
         case .roleGranted(_, let member), .roleRevoked(_, let member): member
-        case .entriesUnbound, .scramCredentialChanged, .scramCredentialAdded, .decoySecretSet, .floorSet,
-            .certificateRevoked, .identityBound, .identityUnbound, .groupProviderSet:
+        case .entriesUnbound, .entryExpiriesCleared, .scramCredentialChanged, .scramCredentialAdded, .decoySecretSet,
+            .floorSet, .certificateRevoked, .identityBound, .identityUnbound, .groupProviderSet:
             nil
         }
     }

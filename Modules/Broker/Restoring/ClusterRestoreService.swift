@@ -128,11 +128,14 @@ package struct ClusterRestoreService {
                 .refused, "cluster \(id) had no topic, and the object store has topics of cluster \(other)",
                 remedy: StoredLives.wayToChoose)
         }
-        // Leaving those rules out would drop denies, and a node of an earlier release cannot read them.
-        guard !lost.image.security.hasGroups || here.supports(.groupPrincipals) else {
+        // Leaving those rules out would drop denies and ends, and a node of an earlier release cannot read them.
+        let needs: [(what: String, isUsed: Bool, feature: MetadataFeature)] = [
+            ("ACLs that expire", !lost.image.security.expiries.isEmpty, .accessExpiry),
+            ("the ACLs and roles of groups", lost.image.security.hasGroups, .groupPrincipals),
+        ]
+        if let need = needs.first(where: { $0.isUsed && !here.supports($0.feature) }) {
             throw RPCError(
-                .refused,
-                "the ACLs and roles of groups need level \(MetadataFeature.groupPrincipals.level) of myelin.metadata",
+                .refused, "\(need.what) need level \(need.feature.level) of myelin.metadata",
                 remedy: "Run 'myelin cluster upgrade --finalize' first.")
         }
         let queries = topics.queries(of: lost)

@@ -25,6 +25,7 @@ extension AccessRefusal: CustomStringConvertible {
             "the salt must have 1 to \(AlterScramCredentials.Change.saltByteCounts.upperBound) bytes, and the keys the "
                 + "length of the mechanism's hash"
         case .notOneTopic: "only a literal rule for a topic can be bound to a topic id"
+        case .cannotExpire: "only a rule that allows one user something on one topic can have an end"
         case .otherTopic(let name, let id): "there is no topic '\(name)' with the id \(id)"
         case .invalidLabel(let byteCountMax): "the label of a password can have at most \(byteCountMax) bytes"
         case .unknownLabel(let label, let user): "user '\(user)' has no password with the label '\(label)'"

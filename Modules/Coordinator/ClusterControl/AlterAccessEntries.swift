@@ -18,16 +18,20 @@ public struct AlterAccessEntries: ControllerCommand {
     public var added: [AccessControlEntry]
     /// For each added rule, the topic to bind it to, if any. nil, from an earlier version, binds none.
     public var topicIDs: [TopicID?]?
+    /// For each added rule, its end or none. If the list is nil, a rule that exists keeps its end, because Kafka's
+    /// clients cannot see it.
+    public var expiries: [AccessExpiry?]?
     public var removed: [AccessFilter]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(
         adding added: [AccessControlEntry] = [], boundTo topicIDs: [TopicID?]? = nil,
-        removing removed: [AccessFilter] = [], validateOnly: Bool = false
+        until expiries: [AccessExpiry?]? = nil, removing removed: [AccessFilter] = [], validateOnly: Bool = false
     ) {
         self.added = added
         self.topicIDs = topicIDs
+        self.expiries = expiries
         self.removed = removed
         self.validateOnly = validateOnly
     }
@@ -43,7 +47,8 @@ public struct AlterAccessEntries: ControllerCommand {
         var draft = Draft(state)
         let added = added.enumerated().map { place, entry in
             Result { () throws(AccessRefusal) in
-                try draft.add(entry, boundTo: topicIDs?.dropFirst(place).first ?? nil)
+                let expiry = expiries.map { $0.dropFirst(place).first ?? nil } ?? draft.image.security.expiries[entry]
+                try draft.add(entry, boundTo: topicIDs?.dropFirst(place).first ?? nil, until: expiry, at: state.time)
                 return Done()
             }
         }
@@ -69,14 +74,23 @@ public struct AlterAccessEntries: ControllerCommand {
 
 extension Draft {
     /// A rule that is already bound stays so, because Kafka's clients cannot see the binding and would undo it.
-    fileprivate mutating func add(_ entry: AccessControlEntry, boundTo topic: TopicID?) throws(AccessRefusal) {
+    fileprivate mutating func add(
+        _ entry: AccessControlEntry, boundTo topic: TopicID?, until expiry: AccessExpiry?, at now: Timestamp
+    ) throws(AccessRefusal) {
         try entry.check(on: image)
         if let topic { try entry.check(binding: topic, on: image) }
+        guard expiry == nil || entry.canExpire else { throw .cannotExpire }
+        var changes: [SecurityRecord] = []
         if let topic, image.supports(.boundAccessEntries) {
-            if image.security.topicID(of: entry) != topic { try change([.entryBound(entry, to: topic)]) }
+            if image.security.topicID(of: entry) != topic { changes.append(.entryBound(entry, to: topic)) }
         } else if !image.security.contains(entry) {
-            try change([.entryAdded(entry)])
+            changes.append(.entryAdded(entry))
         }
+        if image.supports(.accessExpiry), image.security.expiries[entry] != expiry {
+            changes.append(.entryExpirySet(entry, expiry))
+        }
+        try change(changes)
+        if let end = image.security.expiries[entry]?.time, end <= now { expire(entry) }
     }
 
     fileprivate mutating func change(_ changes: [SecurityRecord]) throws(AccessRefusal) {
@@ -130,6 +144,8 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     case levelTooLowForGroup(Int16, needed: Int16)
     /// The role is one that the portal keeps, and it would not see a group among the members.
     case roleTakesNoGroups(String)
+    /// Only a rule that allows one user something on one topic can have an end.
+    case cannotExpire
 }
 
 extension AccessRefusal {

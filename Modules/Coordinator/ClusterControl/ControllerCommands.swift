@@ -18,7 +18,7 @@ public enum ControllerCommands {
         AlterLink.self, AnnounceCopies.self, NoteCopiedItems.self, RaiseGenerations.self, ReportMirrors.self,
         StartMirrors.self, NoteContinuity.self, AcceptMirrorGaps.self,
         Supersede.self, TakeOver.self,
-        LowerSecurity.self, RevokeCertificates.self, AlterIdentities.self,
+        LowerSecurity.self, RevokeCertificates.self, AlterIdentities.self, ExpireAccessEntries.self,
         OrderErasure.self, ReportErasure.self,
     ]
 }

@@ -126,4 +126,6 @@ public struct MetadataFeature: Sendable {
 
     /// Leaders and controllers take an unset `min.insync.replicas` from the number of a partition's replicas.
     public static let replicaDefaults = Self(level: 15)
+    /// ACLs that the controller removes at a given time.
+    public static let accessExpiry = Self(level: 15)
 }

@@ -34,6 +34,11 @@ extension Admin {
         /// Binds a literal rule for a topic to the topic with this id, so that it is removed with that topic. A filter
         /// ignores it.
         public var topicID: TopicID?  // field 8
+        /// When the cluster removes a rule that allows a user something on one topic. Adding the rule again moves its
+        /// end, or takes the end away. A filter ignores it, and so does a cluster below metadata level 15.
+        public var expiresAt: Timestamp?  // field 9
+        /// Whether a deny of the same operation takes the rule's place at `expiresAt`.
+        public var leavesDeny = false  // field 10
         public init() {}
     }
 
@@ -64,6 +69,8 @@ extension Admin {
         public var hasMore = false  // field 4
         /// Whether the cluster's metadata level lets portals give a team's rules to its role.
         public var usesTeamRoles = false  // field 5
+        /// The time by which the cluster expires rules; nil while its metadata level is too low for that.
+        public var expiryTime: Timestamp?  // field 6
         public init() {}
     }
 

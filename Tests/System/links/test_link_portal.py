@@ -3,6 +3,7 @@
 
 import itertools
 import json
+import time
 from collections.abc import Callable
 from contextlib import closing
 
@@ -52,6 +53,23 @@ def is_refused(application, topic):
 
 def granted(team, topic):
     return [one["application"] for one in team.get(f"topics/{topic}")["access"]]
+
+
+def test_a_standby_ends_a_grant_without_its_source_and_without_a_portal(own_site):
+    source, target = own_site("eu-west", settings=QUICK), own_site("eu-north")
+    portal = SitePortal(source)
+    shop = Team(portal, "shop")
+    orders, daily = shop.topic("orders"), Team(portal, "reports").application("daily")
+    links.link(target, source, "dr", orders)
+
+    def ends():
+        rules = links.tool(target, "acl", "list", "--user", daily.name, "--topic", orders)["rules"]
+        return ["expiresAt" in rule for rule in rules if rule["resourceName"] == orders]
+
+    shop.grant(daily, orders, expires=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + briefly(15))))
+    until(lambda: ends() == [True, True], "the standby has the grant with its end", facts=ends)
+    source.kill()
+    until(lambda: ends() == [], "the standby ends the grant", facts=ends)
 
 
 def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):

@@ -31,7 +31,8 @@ extension Admin.AccessRule {
             ("host", host),
         ]
         let binding = topicID.map { [("topicId", $0.description)] } ?? []
-        return .object((members + binding).map { .init($0, .string($1)) })
+        let end = expiresAt.map { [JSONMember("expiresAt", .time($0))] } ?? []
+        return .object((members + binding).map { .init($0, .string($1)) } + end)
     }
 }
 

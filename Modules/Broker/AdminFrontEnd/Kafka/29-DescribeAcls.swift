@@ -5,6 +5,7 @@ internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Metadata
+internal import Primitives
 internal import Shard
 
 struct DescribeAclsHandler {
@@ -34,7 +35,7 @@ struct DescribeAclsHandler {
         let turn = patterns.prefix(Self.patternsPerTurn)
         let isLink = context.clientID?.hasPrefix(Link.clientIDPrefix) == true
         response.resources += Self.grouped(
-            security.entries(filter, about: turn), for: context.connection,
+            security.entries(filter, about: turn), until: isLink ? security.expiries : nil, for: context.connection,
             marking: isLink ? Set(security.groups.flatMap(security.roles)) : [])
         guard turn.count < patterns.count else { return context.respond(response) }
         shard.schedule(afterMilliseconds: 0) { [response] in
@@ -44,9 +45,11 @@ struct DescribeAclsHandler {
 
     /// - Parameters:
     ///   - entries: Sorted, so that the entries of one pattern are adjacent.
+    ///   - expiries: Only a link is told the ends of rules.
     ///   - roles: Their deny rules are repeated with `Principal.groupsInRolePrefix`.
     private static func grouped(
-        _ entries: [AccessControlEntry], for connection: KafkaConnection, marking roles: Set<String>
+        _ entries: [AccessControlEntry], until expiries: AccessExpiries?, for connection: KafkaConnection,
+        marking roles: Set<String>
     ) -> [DescribeAclsResponse.DescribeAclsResource] {
         var resources: [DescribeAclsResponse.DescribeAclsResource] = []
         var last: ResourcePattern?
@@ -64,6 +67,9 @@ struct DescribeAclsHandler {
             rule.host = entry.host
             rule.operation = entry.operation.kafkaCode(for: connection)
             rule.permissionType = entry.permission.rawValue
+            if let expiry = expiries?[entry] {
+                (rule.expiresAtMs, rule.leavesDeny) = (expiry.time.rawValue, expiry.leavesDeny)
+            }
             resources[resources.count - 1].acls.append(rule)
             if entry.permission == .deny, entry.principal.kind == .role, roles.contains(entry.principal.name) {
                 rule.principal = Principal.groupsInRolePrefix + entry.principal.name

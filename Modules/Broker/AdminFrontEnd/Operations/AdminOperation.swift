@@ -8,6 +8,7 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 internal import Settings
+internal import Text
 internal import WireProtocol
 
 /// An administrative operation that both ports offer, with its ACLs, guards, quota and audit text.
@@ -287,8 +288,9 @@ extension Admin.AccessRule {
         func word(_ text: String) -> String { text.isEmpty ? "any" : text }
         let name = patternType == "prefixed" ? "\(resourceName)*" : resourceName
         let from = host.isEmpty || host == AccessControlEntry.everyHost ? "" : " from \(host)"
+        let until = expiresAt.map { " until \(CivilTime(secondsSince1970: $0.rawValue / 1_000))" } ?? ""
         return AuditedPart(
             "\(word(resourceType)):\(word(name))",
-            "\(prefix)\(word(permission)) \(word(operation)) to \(word(principal))\(from)")
+            "\(prefix)\(word(permission)) \(word(operation)) to \(word(principal))\(from)\(until)")
     }
 }

@@ -55,7 +55,7 @@ extension AccessRefusal: CodedRefusal {
         case .tooManyEntries, .tooManyChanges, .tooManyFilters, .tooManyUsers: .policyViolation
         case .invalidIterations, .malformedCredential: .unacceptableCredential
         case .notScram: .unsupportedSASLMechanism
-        case .notOneTopic, .invalidLabel: .invalidRequest
+        case .notOneTopic, .cannotExpire, .invalidLabel: .invalidRequest
         case .otherTopic: .unknownTopicID
         case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential, .levelTooLowForMaskedGrant,
             .levelTooLowForGroup, .roleTakesNoGroups, .levelTooLowForWebhookSecret:

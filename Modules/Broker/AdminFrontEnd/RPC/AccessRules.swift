@@ -72,9 +72,10 @@ extension Admin.AccessRule {
         (operation, permission) = (filter.operation?.word ?? "", filter.permission?.word ?? "")
     }
 
-    init(_ entry: AccessControlEntry, _ topicID: TopicID? = nil) {
+    init(_ entry: AccessControlEntry, _ topicID: TopicID? = nil, _ expiry: AccessExpiry? = nil) {
         self.init()
         self.topicID = topicID
+        (expiresAt, leavesDeny) = (expiry?.time, expiry?.leavesDeny ?? false)
         resourceType = entry.pattern.kind.word
         resourceName = entry.pattern.name
         patternType = entry.pattern.match.word

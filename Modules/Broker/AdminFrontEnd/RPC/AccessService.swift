@@ -25,14 +25,16 @@ struct AccessService: RPCSubject {
 
     func accessList(_ request: Admin.AccessListRequest) async throws -> Admin.AccessListResponse {
         let selection = try AccessSelection(request)
-        let (image, isEnforced) = await node.ask { $1(($0.image, $0.authorizer != nil)) }
+        let (image, isEnforced, now) = await node.ask { $1(($0.image, $0.authorizer != nil, $0.wallClock)) }
         let security = image.security
         return try await Pager.answer(request) { next in
             let entries = security.entries(selection, after: try next.after.map { try AccessControlEntry($0) })
             return .with {
-                $0.fill(from: entries.lazy.map { Admin.AccessRule($0, security.topicID(of: $0)) })
+                $0.fill(
+                    from: entries.lazy.map { Admin.AccessRule($0, security.topicID(of: $0), security.expiries[$0]) })
                 ($0.isEnforced, $0.bindsRules) = (isEnforced, image.supports(.boundAccessEntries))
                 $0.usesTeamRoles = image.supports(.teamRoles)
+                $0.expiryTime = image.supports(.accessExpiry) ? now : nil
             }
         }
     }
@@ -41,12 +43,15 @@ struct AccessService: RPCSubject {
         let added = try request.added.map { try AccessControlEntry($0) }
         let filters = try request.removed.map { try AccessFilter($0) }
         guard !added.isEmpty || !filters.isEmpty else { throw RPCError.nothingToChange("ACL") }
+        let expiries = request.added.map { rule in
+            rule.expiresAt.map { AccessExpiry(at: $0, leavesDeny: rule.leavesDeny) }
+        }
         var removed: Set<AccessControlEntry> = []
         for validateOnly in Self.passes(request.validateOnly) {
             let outcome = try await node.command(
                 AlterAccessEntries(
-                    adding: added, boundTo: request.added.map(\.topicID), removing: filters, validateOnly: validateOnly)
-            )
+                    adding: added, boundTo: request.added.map(\.topicID), until: expiries, removing: filters,
+                    validateOnly: validateOnly))
             try outcome.added.forEach { try check($0) }
             removed = Set(try outcome.removed.flatMap { try check($0) })
         }

@@ -31,9 +31,11 @@ struct AccessDuty: LinkDuty {
             round.notes("", "the source has no ACLs, and this cluster denies every application that has none")
         case .disabled: break
         case .refused(let fault): round.fails(fault, needing: "Describe", for: .acls)
-        case .listed(let listed, var omissions):
+        case .listed(let listed, var omissions, var expiries):
             let (topics, isMyelin) = (try await host.sourceTopics(of: round), try await source.isMyelin())
-            guard var entries = isMyelin ? try await Self.withTeamRoles(listed, of: source, in: &round) : listed
+            guard
+                var entries = isMyelin
+                    ? try await Self.withTeamRoles(listed, &expiries, of: source, in: &round) : listed
             else { return }
             let deniesGroupsInRoles = isMyelin && omissions.contains(where: \.isOfGroupsInRole)
             let namesGroups = deniesGroupsInRoles || isMyelin && entries.contains { $0.principal.kind == .group }
@@ -50,7 +52,7 @@ struct AccessDuty: LinkDuty {
             let masks = names.isEmpty ? [:] : try await source.settings([Protection.maskedFieldsName], of: names)
             guard
                 let plan = AccessPlan(
-                    entries, besides: omissions, topics: topics, masks: masks, isFromMyelin: isMyelin,
+                    entries, besides: omissions, until: expiries, topics: topics, masks: masks, isFromMyelin: isMyelin,
                     groups: groups, under: policy, in: &round)
             else { return }
             try await Self.carryOut(plan, in: &round, on: host)
@@ -62,7 +64,8 @@ struct AccessDuty: LinkDuty {
 
     /// The members are read after the rules, because a portal adds a member before it removes that user's own rules.
     private static func withTeamRoles(
-        _ entries: [AccessControlEntry], of source: any SourceCluster, in round: inout LinkRound
+        _ entries: [AccessControlEntry], _ expiries: inout [AccessControlEntry: AccessExpiry],
+        of source: any SourceCluster, in round: inout LinkRound
     ) async throws -> [AccessControlEntry]? {
         guard entries.contains(where: { $0.principal.teamOfRole != nil }) else { return entries }
         let roles = Dictionary(try await source.roleMembers().map { ($0.name, $0.roles) }) { $1 }
@@ -70,9 +73,10 @@ struct AccessDuty: LinkDuty {
         // The portal may have replaced a role by its members' own rules between the two readings.
         let held = Set(roles.values.joined())
         if entries.contains(where: { $0.principal.teamOfRole != nil && !held.contains($0.principal.name) }),
-            case .listed(let later, _) = try await source.accessRules()
+            case .listed(let later, _, let laterExpiries) = try await source.accessRules()
         {
             entries = Array(Set(entries).union(later))
+            expiries.merge(laterExpiries) { $1 }
         }
         if let rules = TeamRoleRules(entries, rolesByUser: roles, in: round.image.security) { return rules.entries }
         round.fails(
@@ -90,19 +94,21 @@ struct AccessDuty: LinkDuty {
             round.lacks("acl:allows", "the link copies no more allows while this cluster refuses a deny")
             return try await remove(plan.removals.filter { $0.permission == .allow }, in: &round, on: host)
         }
-        _ = try await add(plan.additions.filter { $0.permission == .allow }, in: &round, on: host)
+        _ = try await add(plan.additions.filter { $0.permission == .allow }, until: plan.expiries, in: &round, on: host)
         try await remove(plan.removals, in: &round, on: host)
         try await host.disown(plan.lost, .acls, of: round.link)
     }
 
     /// - Returns: Whether all were added.
-    private static func add(_ rules: [AccessControlEntry], in round: inout LinkRound, on host: LinkHost) async throws
-        -> Bool
-    {
+    private static func add(
+        _ rules: [AccessControlEntry], until expiries: [AccessControlEntry: AccessExpiry] = [:],
+        in round: inout LinkRound, on host: LinkHost
+    ) async throws -> Bool {
         var addedCount = 0
         for batch in rules.batches(of: batchCount) {
             var done: [LinkChange] = []
-            for (rule, result) in zip(batch, try await host.cluster.command(AlterAccessEntries(adding: batch)).added) {
+            let command = AlterAccessEntries(adding: batch, until: batch.map { expiries[$0] })
+            for (rule, result) in zip(batch, try await host.cluster.command(command).added) {
                 switch result {
                 case .success: done.append(LinkChange(rule.resource, "add: \(rule.told)"))
                 case .failure(let refusal):

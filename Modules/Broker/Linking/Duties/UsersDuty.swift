@@ -43,7 +43,7 @@ struct UsersDuty: LinkDuty {
         }
         let copiesRules = round.link.parts.contains(.acls)
         let rules = try await Self.rules(of: source, areCopied: copiesRules)
-        if case .listed(let entries, _) = rules { check.rules = entries }
+        if case .listed(let entries, _, _) = rules { check.rules = entries }
         if case .refused(let fault) = rules {
             if !check.knowsPasswordUsers, round.link.parts.contains(.users) {
                 return round.fails(

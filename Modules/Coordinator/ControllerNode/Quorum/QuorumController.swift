@@ -119,6 +119,8 @@ public final class QuorumController {
     private var featureLevels: [String: Int16] = [:]
     var isFencing = false
     var fencingNotBefore = Instant(nanoseconds: 0)
+    /// Is in the far future while a command that expires ACLs is under way.
+    var accessExpiryNotBefore = Instant(nanoseconds: 0)
     var leavingNotBefore = Instant(nanoseconds: 0)
     /// After this process was stalled, timeouts are postponed until this time, so that waiting messages are read first.
     private var graceEnd = Instant(nanoseconds: 0)
@@ -223,6 +225,7 @@ public final class QuorumController {
             deadline = min(deadline, max(expiry, fencingNotBefore))
         }
         if speculation != nil, upkeep != nil { deadline = min(deadline, upkeepDeadline) }
+        if let accessExpiryDeadline { deadline = min(deadline, accessExpiryDeadline) }
         return deadline
     }
 
@@ -323,6 +326,7 @@ public final class QuorumController {
         if let fault = store.fault { return fail(.disk(fault)) }
         if advanceSnapshot(completions) { didWork = true }
         expireSessions()
+        expireAccessEntries()
         runMaintenance()
         if isActive, hasWork {
             decideWaiting()

@@ -56,6 +56,8 @@ private enum RecordType: UInt32 {
     case identityBound = 53
     case identityUnbound = 54
     case groupProviderSet = 55
+    case accessEntryExpirySet = 56
+    case accessEntryExpiriesCleared = 57
     case lifeSet = 60
 }
 
@@ -114,6 +116,8 @@ extension MetadataRecord {
         case .security(.scramCredentialChanged): .scramCredentialChanged
         case .security(.entryBound): .accessEntryBound
         case .security(.entriesUnbound): .accessEntriesUnbound
+        case .security(.entryExpirySet): .accessEntryExpirySet
+        case .security(.entryExpiriesCleared): .accessEntryExpiriesCleared
         case .security(.scramCredentialAdded): .scramCredentialAdded
         case .security(.roleGranted): .roleGranted
         case .security(.roleRevoked): .roleRevoked
@@ -242,6 +246,9 @@ extension MetadataRecord {
         case .accessEntryBound:
             .security(.entryBound(try AccessControlEntry(reading: fields), to: try fields.topicID(8)))
         case .accessEntriesUnbound: .security(.entriesUnbound)
+        case .accessEntryExpirySet:
+            .security(.entryExpirySet(try AccessControlEntry(reading: fields), try AccessExpiry(reading: fields)))
+        case .accessEntryExpiriesCleared: .security(.entryExpiriesCleared)
         case .scramCredentialChanged:
             .security(
                 .scramCredentialChanged(

@@ -10,7 +10,12 @@ extension SecurityRecord {
         case .entryBound(let entry, let topic):
             entry.write(into: &fields)
             fields.id(8, high: topic.high, low: topic.low)
-        case .entriesUnbound: break
+        case .entryExpirySet(let entry, let expiry):
+            entry.write(into: &fields)
+            guard let expiry else { return }
+            fields.integer(8, expiry.time.rawValue)
+            if expiry.leavesDeny { fields.integer(9, 1) }
+        case .entriesUnbound, .entryExpiriesCleared: break
         case .scramCredentialChanged(let user, let mechanism, nil):
             fields.text(1, user)
             fields.text(2, mechanism.rawValue)
@@ -53,6 +58,13 @@ extension ExternalIdentity {
 
     init(reading fields: FieldReader) throws(DecodeError) {
         self.init(try fields.word(1), issuer: try fields.text(2), subject: try fields.text(3))
+    }
+}
+
+extension AccessExpiry {
+    init?(reading fields: FieldReader) throws(DecodeError) {
+        guard fields.has(8) else { return nil }
+        self.init(at: Timestamp(try fields.integer(8, default: nil)), leavesDeny: fields.has(9))
     }
 }
 

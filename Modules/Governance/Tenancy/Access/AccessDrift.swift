@@ -10,6 +10,8 @@ internal import Primitives
 public struct AccessDrift: Hashable, Sendable {
     /// The rules to add.
     public let missing: [AccessRule]
+    /// The rules that the cluster has with another end.
+    public let rescheduled: [AccessRule]
     /// The portal's rules to remove.
     public let surplus: [AccessRule]
     /// What operators have added for the portal's applications and roles.
@@ -25,7 +27,8 @@ public struct AccessDrift: Hashable, Sendable {
 
     /// What settles the drift.
     public var change: AccessChange {
-        AccessChange(added: missing, removed: surplus, joined: missingMemberships, left: surplusMemberships)
+        AccessChange(
+            added: missing + rescheduled, removed: surplus, joined: missingMemberships, left: surplusMemberships)
     }
 
     /// - Parameters:
@@ -39,7 +42,8 @@ public struct AccessDrift: Hashable, Sendable {
             wanted = Set(wanted.subtracting(unsupported).map { AccessRule($0.entry) })
         }
         // The cluster has each entry once. Adding a bound rule binds an equal one, and nothing unbinds it.
-        let (wantedEntries, foundEntries) = (Set(wanted.map(\.entry)), Set(found.rules.map(\.entry)))
+        let wantedEntries = Set(wanted.map(\.entry))
+        let present = Dictionary(found.rules.map { ($0.entry, $0) }) { $1 }
         let added = Set(done.added)
         let others = found.rules.filter { rule in
             !wantedEntries.contains(rule.entry)
@@ -48,8 +52,12 @@ public struct AccessDrift: Hashable, Sendable {
         let own = others.filter { added.contains($0) || derived.owns($0, bindsRules: found.bindsRules) }
         missing =
             wanted.filter { rule in
-                guard let topicID = rule.topicID else { return !foundEntries.contains(rule.entry) }
-                return !found.rules.contains(rule) && !derived.endingTopics.contains(topicID)
+                guard let topicID = rule.topicID else { return present[rule.entry] == nil }
+                return present[rule.entry]?.topicID != topicID && !derived.endingTopics.contains(topicID)
+            }.sortedByEntry
+        rescheduled =
+            wanted.filter { rule in
+                present[rule.entry].map { $0.topicID == rule.topicID && $0.expiry != rule.expiry } ?? false
             }.sortedByEntry
         surplus = own.filter { derived.mayRemove($0, isJustAdded: added.contains($0)) }.sortedByEntry
         extra = others.subtracting(own).sortedByEntry

@@ -30,7 +30,10 @@ extension AccessControl {
         among change: AccessChange, of team: String, in environment: String, at now: Timestamp
     ) throws -> AccessChange {
         var repairs = change
-        repairs.added = try change.added.filter { try !isFirstRule($0, in: environment, at: now) }
+        repairs.added = try change.added.filter {
+            try !isFirstRule($0, in: environment, at: now) && !followsSchedule($0, in: environment, at: now)
+        }
+        repairs.removed = try change.removed.filter { try !followsSchedule($0, in: environment, at: now) }
         guard !change.joined.isEmpty || !change.left.isEmpty else { return repairs }
         // A role without rules changes no rights, so a migration moves nothing but its members.
         let scope = AccessScope(environment: environment, team: team)
@@ -38,6 +41,18 @@ extension AccessControl {
             (repairs.joined, repairs.left) = ([], [])
         }
         return repairs
+    }
+
+    /// Whether the rule differs because a grant of its team has just ended, or because the grant's masking was announced
+    /// or withdrawn. No operation settles the rules for these.
+    private func followsSchedule(_ rule: AccessRule, in environment: String, at now: Timestamp) throws -> Bool {
+        guard rule.topicID != nil, let team = AccessScope.team(of: rule.entry.principal) else { return false }
+        let held = try grants(in: AccessScope(environment: environment, topic: rule.entry.pattern.name))
+            .filter { AccessScope.team(ofUser: $0.application) == team }
+        if rule.entry.operation == .readMasked, held.contains(where: { $0.right == .read && $0.product != nil }) {
+            return true
+        }
+        return try held.contains { try scheduled([$0], at: now).isEmpty }
     }
 
     /// Whether the rule is for a topic that a client has just made. The cluster cannot have had it, so adding it is no

@@ -8,10 +8,13 @@ public struct AccessRule: Hashable, Sendable {
     public var entry: AccessControlEntry
     /// The cluster removes the rule together with this topic. Nil if the rule goes by the name alone.
     public var topicID: TopicID?
+    /// Nil if the rule lasts until it is removed.
+    public var expiry: AccessExpiry?
 
-    public init(_ entry: AccessControlEntry, topicID: TopicID? = nil) {
+    public init(_ entry: AccessControlEntry, topicID: TopicID? = nil, expiry: AccessExpiry? = nil) {
         self.entry = entry
         self.topicID = topicID
+        self.expiry = expiry
     }
 }
 
@@ -50,6 +53,8 @@ public struct FoundAccess: Sendable {
     public var bindsRules: Bool
     /// False while the cluster's metadata level is so low that an older portal may run.
     public var usesTeamRoles: Bool
+    /// The time by which the cluster expires rules; nil while its metadata level is too low for that.
+    public var expiryTime: Timestamp?
 
     public init(
         _ rules: Set<AccessRule>, memberships: Set<RoleMembership> = [], bindsRules: Bool = true,

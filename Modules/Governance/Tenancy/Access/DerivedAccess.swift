@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ClusterSecurity
-internal import Primitives
+public import Primitives
 
 /// The access rules that a cluster should have for the portal's applications, as they follow from the rows.
 ///
@@ -10,6 +10,8 @@ public struct DerivedAccess: Sendable {
     public fileprivate(set) var rules: Set<AccessRule> = []
     public fileprivate(set) var memberships: Set<RoleMembership> = []
     let scope: AccessScope
+    /// The cluster's time; nil if it cannot expire rules.
+    fileprivate let expiryTime: Timestamp?
     /// The applications, including those that are being deleted, and the roles of teams.
     fileprivate(set) var principals: Set<Principal> = []
     /// The rules that are the portal's to remove although they are bound to no topic.
@@ -34,15 +36,16 @@ extension AccessControl {
     /// - Parameters:
     ///   - usesTeamRoles: If false, each application gets its own copy of the rules of its team's role.
     ///   - holders: The principals that have rules in the scope.
+    ///   - expiryTime: The cluster's time. Nil if the cluster cannot expire rules, and then no rule has an end.
     /// - Complexity: Proportional to the rows of the scope.
     public func derivedAccess(
-        in scope: AccessScope, usesTeamRoles: Bool, holders: Set<Principal> = []
+        in scope: AccessScope, usesTeamRoles: Bool, holders: Set<Principal> = [], at expiryTime: Timestamp? = nil
     ) throws -> DerivedAccess {
         let grants = try grants(in: scope)
         let applications = try applications(in: scope, with: grants, holders: holders)
         let topics = try ScopeTopics(self.topics(in: scope, with: grants), workerTopics(in: scope), in: rows)
         let grantsOf = Dictionary(grouping: grants, by: \.application)
-        var access = DerivedAccess(scope: scope)
+        var access = DerivedAccess(scope: scope, expiryTime: expiryTime)
         access.endingTopics = Set(
             topics.named.values.filter { $0.state == .removing || $0.isLeftBehind == true }.compactMap(\.topicID))
         access.mirrors = Set(try topics.named.values.filter { try find(TopicMirror.self, $0.id) != nil }.map(\.name))
@@ -114,7 +117,7 @@ extension AccessControl {
         }
         guard application.state != .removing else { return }
         guard !application.isDerived else {
-            access.rules.formUnion(try rows.derived.rules(of: application, in: scope))
+            access.rules.formUnion(try rows.derived.rules(of: application, in: scope, at: access.expiryTime))
             return
         }
         let claims = team.holdsName ? application.claims : []
@@ -139,11 +142,16 @@ extension AccessControl {
                 access.rules.formUnion(topic.rules(forOwner: .user(user), with: claims))
             }
         }
-        let usable = grants.filter { !application.isBarred(from: $0.operation, $0.topic) }
+        let usable = try scheduled(grants, at: access.expiryTime).filter {
+            !application.isBarred(from: $0.operation, $0.topic)
+        }
         let granted = Dictionary(
             grouping: usable.filter { $0.opens(topics.named[$0.topic]) && isOpen($0.topic) }, by: \.topic)
-        for grant in granted.values.joined() {
-            access.rules.formUnion(grant.entries.map { AccessRule($0, topicID: topics.named[grant.topic]?.topicID) })
+        for (name, grants) in granted {
+            // Under the application's own prefix, only a deny ends the access.
+            let isTaken = topics.named[name]?.tenant != tenant && claims.cover(.topic, name)
+            let rules = grants.flatMap { $0.rules(on: topics.named[name]?.topicID, leaveDenies: isTaken) }
+            access.rules.formUnion(rules.longestLasting)
         }
         // A worker keeps its storage topics when they get another owner.
         for topic in team.unevenlyTaken
@@ -259,6 +267,11 @@ extension WorkerTopic {
 extension TopicAccess {
     /// Quix Streams asks for the settings of each topic that it opens. The portal shows them to a grant's holder too.
     fileprivate var entries: [AccessControlEntry] { [entry, entry(allowing: .describeConfigs)] }
+
+    fileprivate func rules(on topic: TopicID?, leaveDenies: Bool) -> [AccessRule] {
+        let expiry = expiresAt.map { AccessExpiry(at: $0, leavesDeny: leaveDenies && !isMasked) }
+        return entries.map { AccessRule($0, topicID: topic, expiry: expiry) }
+    }
 
     private var entry: AccessControlEntry {
         switch right {

@@ -112,9 +112,11 @@ extension TopicAccess {
     /// `isMasked`, or nil for a grant to write.
     public var maskedIfReading: Bool? { operation == .read ? isMasked : nil }
 
-    /// Takes the place of the stored grant of the same id. The cluster's rules have to change only if the right does.
+    /// Takes the place of the stored grant of the same id. The cluster's rules have to change only if the right or
+    /// the end does.
     mutating func replace(_ earlier: TopicAccess) {
-        (state, trouble) = right == earlier.right ? (earlier.state, earlier.trouble) : (.requested, nil)
+        let isSame = right == earlier.right && expiresAt == earlier.expiresAt
+        (state, trouble) = isSame ? (earlier.state, earlier.trouble) : (.requested, nil)
         wasFull = isMasked && (earlier.right == .read || earlier.wasFull == true) ? true : nil
     }
 

@@ -4,33 +4,57 @@ internal import ClusterSecurity
 internal import Primitives
 
 extension DerivedTopics {
-    /// All that the application of a derived topic may do within a scope.
-    func rules(of application: ClientApplication, in scope: AccessScope) throws -> [AccessRule] {
+    /// All that the application of a derived topic may do within a scope. On another team's topic, each right ends with
+    /// the last grant that gives it.
+    ///
+    /// - Parameter expiryTime: The cluster's time; nil if it cannot expire rules.
+    func rules(of application: ClientApplication, in scope: AccessScope, at expiryTime: Timestamp?) throws
+        -> [AccessRule]
+    {
         guard let derived = try find(DerivedTopic.self, application.id) else { return [] }
-        func rule(_ operation: AccessOperation, _ pattern: ResourcePattern, _ topicID: TopicID? = nil) -> AccessRule {
-            AccessRule(AccessControlEntry(.allow, operation, on: pattern, to: .user(derived.user)), topicID: topicID)
+        func entry(_ operation: AccessOperation, _ pattern: ResourcePattern) -> AccessControlEntry {
+            AccessControlEntry(.allow, operation, on: pattern, to: .user(derived.user))
         }
         var rules: [AccessRule] = []
-        func allow(_ operation: AccessOperation, on topic: OwnedTopic) {
+        func allow(_ operation: AccessOperation, on topic: OwnedTopic, until end: Timestamp?) {
             guard let id = topic.topicID, topic.name == scope.topic ?? topic.name else { return }
-            rules += [operation, .describeConfigs].map { rule($0, ResourcePattern(.topic, topic.name), id) }
+            rules += [operation, .describeConfigs].map {
+                AccessRule(
+                    entry($0, ResourcePattern(.topic, topic.name)), topicID: id,
+                    expiry: end.map { AccessExpiry(at: $0) })
+            }
+        }
+        func scheduledGrants(for topic: OwnedTopic) throws -> [TopicAccess] {
+            try rows.access.scheduled(grants(for: topic, at: nil), at: expiryTime)
         }
         for source in derived.definition.sources {
             guard let topic = try topic(source.topic, withID: source.topicID, in: derived.environment),
-                let right = try right(of: derived.tenant, to: topic, at: nil)
+                try right(of: derived.tenant, to: topic, at: nil) != nil
             else { continue }
-            allow(right == .read ? .read : .readMasked, on: topic)
+            if topic.tenant == derived.tenant {
+                allow(.read, on: topic, until: nil)
+                continue
+            }
+            let held = try scheduledGrants(for: topic).filter { $0.application.hasPrefix("\(derived.tenant).") }
+            let full = held.filter { $0.right == .read }
+            for grant in full { allow(.read, on: topic, until: grant.expiresAt) }
+            for grant in held where grant.isMasked && full.allSatisfy(grant.outlasts) {
+                allow(.readMasked, on: topic, until: grant.expiresAt)
+            }
         }
         for name in derived.writtenTopics {
-            guard let topic = try topic(name, withID: derived.writtenIDs[name], in: derived.environment),
-                try mayWrite(topic, derived, at: nil)
+            guard let topic = try topic(name, withID: derived.writtenIDs[name], in: derived.environment)
             else { continue }
-            allow(.write, on: topic)
+            if topic.tenant == derived.tenant { allow(.write, on: topic, until: nil) }
+            for grant in try scheduledGrants(for: topic)
+            where grant.application == derived.user && grant.right == .write {
+                allow(.write, on: topic, until: grant.expiresAt)
+            }
         }
-        guard scope.topic == nil else { return rules }
-        return rules + [
-            rule(.read, ResourcePattern(.group, derived.group)),
-            rule(.write, ResourcePattern(.transactionalID, derived.transactionalIDPrefix, .prefixed)),
+        guard scope.topic == nil else { return rules.longestLasting }
+        return rules.longestLasting + [
+            AccessRule(entry(.read, ResourcePattern(.group, derived.group))),
+            AccessRule(entry(.write, ResourcePattern(.transactionalID, derived.transactionalIDPrefix, .prefixed))),
         ]
     }
 

@@ -107,7 +107,7 @@ extension DerivedTopics {
             .inUse, "topic '\(topic.name)' is written by the derived topic '\(derived.name)': delete that first")
     }
 
-    private func grants(for topic: OwnedTopic, at now: Timestamp?) throws -> [TopicAccess] {
+    func grants(for topic: OwnedTopic, at now: Timestamp?) throws -> [TopicAccess] {
         try rows.access.grants(in: AccessScope(environment: topic.environment, topic: topic.name)).filter { grant in
             if let now, let end = grant.expiresAt, end <= now { return false }
             return grant.opens(topic)

@@ -69,9 +69,11 @@ extension ClusterEnvironment {
 extension FoundAccess {
     fileprivate mutating func add(_ list: Admin.AccessListResponse) {
         for rule in list.rules {
-            if let entry = AccessControlEntry(rule) { rules.insert(AccessRule(entry, topicID: rule.topicID)) }
+            guard let entry = AccessControlEntry(rule) else { continue }
+            let expiry = rule.expiresAt.map { AccessExpiry(at: $0, leavesDeny: rule.leavesDeny) }
+            rules.insert(AccessRule(entry, topicID: rule.topicID, expiry: expiry))
         }
-        (bindsRules, usesTeamRoles) = (list.bindsRules, list.usesTeamRoles)
+        (bindsRules, usesTeamRoles, expiryTime) = (list.bindsRules, list.usesTeamRoles, list.expiryTime)
     }
 }
 
@@ -84,6 +86,7 @@ extension AccessRule {
                 entry.pattern.match.word, entry.principal.description, entry.host
             )
             ($0.operation, $0.permission, $0.topicID) = (entry.operation.word, entry.permission.word, topicID)
+            ($0.expiresAt, $0.leavesDeny) = (expiry?.time, expiry?.leavesDeny ?? false)
         }
     }
 }

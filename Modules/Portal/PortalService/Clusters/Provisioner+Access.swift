@@ -8,6 +8,8 @@ extension Provisioner {
     /// What `settleAccess` has done.
     struct Settlement {
         var change = AccessChange()
+        /// The rules of `change` that the cluster had already, with another end.
+        var rescheduled: [AccessRule] = []
         /// Whether rules have moved between a team's role and its members.
         var isMigration = false
         /// Why a rule for reads has to wait, if one does.
@@ -33,7 +35,8 @@ extension Provisioner {
         try await store.catchUp()
         let holders = Set(found.rules.map(\.entry.principal))
         let derived = try await store.read {
-            try $0.access.derivedAccess(in: scope, usesTeamRoles: found.usesTeamRoles, holders: holders)
+            try $0.access.derivedAccess(
+                in: scope, usesTeamRoles: found.usesTeamRoles, holders: holders, at: found.expiryTime)
         }
         return AccessDrift(of: found, from: derived, after: done)
     }
@@ -62,6 +65,7 @@ extension Provisioner {
                 from: &change.added, in: scope, of: environment)
             settled.delay = try await withholdEarlyMaskedReads(from: &change.added, in: environment) ?? unprotected
             settled.isMigration = settled.isMigration || drift.isMigration
+            settled.rescheduled += drift.rescheduled
             guard !change.isEmpty else { break }
             do throws(RPCError) {
                 try await environment.carryOut(change)

@@ -122,6 +122,10 @@ public struct DescribeAclsResponse: ProtocolResponse, ThrottledResponse {
         public var host: String = ""
         public var operation: Int8 = 0
         public var permissionType: Int8 = 0
+        /// In versions from 2, as a tagged field.
+        public var expiresAtMs: Int64 = -1
+        /// In versions from 2, as a tagged field.
+        public var leavesDeny: Bool = false
 
         public init() {}
 
@@ -131,7 +135,17 @@ public struct DescribeAclsResponse: ProtocolResponse, ThrottledResponse {
             host = try reader.readString(flexible: flexible)
             operation = try reader.readInt8()
             permissionType = try reader.readInt8()
-            if flexible { try reader.skipTaggedFields() }
+            if flexible {
+                for _ in 0..<(try reader.readTaggedFieldCount()) {
+                    let tagged = try reader.readTag()
+                    switch tagged.tag {
+                    case 10000 where version >= 2: expiresAtMs = try reader.readInt64()
+                    case 10001 where version >= 2: leavesDeny = try reader.readBool()
+                    default: try reader.skip(tagged.end - reader.position)
+                    }
+                    try reader.checkTagEnd(tagged.end)
+                }
+            }
         }
 
         package func encode(into writer: inout ByteWriter, version: Int16) {
@@ -140,7 +154,22 @@ public struct DescribeAclsResponse: ProtocolResponse, ThrottledResponse {
             writer.writeString(host, flexible: flexible)
             writer.writeInt8(operation)
             writer.writeInt8(permissionType)
-            if flexible { writer.writeUInt8(0) }
+            if flexible {
+                var tagCount: UInt32 = 0
+                if version >= 2, expiresAtMs != -1 { tagCount += 1 }
+                if version >= 2, leavesDeny { tagCount += 1 }
+                writer.writeUnsignedVarint32(tagCount)
+                if version >= 2, expiresAtMs != -1 {
+                    var tagValue = ByteWriter()
+                    tagValue.writeInt64(expiresAtMs)
+                    writer.writeTagged(10000, tagValue)
+                }
+                if version >= 2, leavesDeny {
+                    var tagValue = ByteWriter()
+                    tagValue.writeBool(leavesDeny)
+                    writer.writeTagged(10001, tagValue)
+                }
+            }
         }
     }
 }

@@ -32,8 +32,8 @@ class Team:
     def application(self, name):
         return Application(self, answered(self.account.post(f"tenants/{self.name}/applications", {"name": name}), 201))
 
-    def grant(self, application, topic, operation="read"):
-        wish = {"application": application.name, "operation": operation, "purpose": "Reports"}
+    def grant(self, application, topic, operation="read", **terms):
+        wish = {"application": application.name, "operation": operation, "purpose": "Reports", **terms}
         request = answered(application.team.account.post(f"topics/{topic}/access", wish), 202)["request"]
         answered(self.account.post(f"requests/{request}/approve"))
         return request

@@ -23,6 +23,7 @@ let sourceID = TopicID(high: 7, low: 8)
 final class LinkedPair: Sendable {
     struct State {
         var rules: [AccessControlEntry] = []
+        var expiries: [AccessControlEntry: AccessExpiry] = [:]
         var fenced: Set<String> = []
         /// The offset of the group `billing` here. At the source it is 7.
         var committed: Offset?
@@ -176,7 +177,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func accessRules() throws(RemoteFault) -> SourceRules {
         pair.state.withLock { if $0.losesFences { $0.fenced = [] } }
         if pair.state.withLock({ $0.withholdsRules($0.fenced) }) { throw RemoteFault(.timedOut, "no answer") }
-        return .listed(pair.state.withLock { $0.rules }, omissions: [])
+        return pair.state.withLock { .listed($0.rules, omissions: [], expiries: $0.expiries) }
     }
 
     func call<Request, Response>(_: UnaryMethod<Request, Response>, _: Request, withinMilliseconds: Int64)

@@ -35,6 +35,7 @@ private let clusterCommands: [any ControllerCommand] = [
     AllocateProducerIDs(broker: one, epoch: epoch),
     AlterAccessEntries(
         adding: [sampleEntry, sampleEntry], boundTo: [nil, partitionID.topic],
+        until: [nil, AccessExpiry(at: Timestamp(5), leavesDeny: true)],
         removing: [
             AccessFilter(
                 kind: .group, name: "g", match: .covering, principal: .everybody, host: "::1", operation: .read,
@@ -59,6 +60,7 @@ private let clusterCommands: [any ControllerCommand] = [
         ]),
     LowerSecurity([.rpcTLS], undo: true, validateOnly: true),
     RevokeCertificates([sampleRevocation], validateOnly: true),
+    ExpireAccessEntries(),
     AlterIdentities([.init(user: "ann", adding: [sampleIdentity], removing: [sampleIdentity])], validateOnly: true),
     RotateStoreToken(seen: .max, claims: true),
     ConfirmStoreUse(by: NodeID(4), in: FolderMark(files: .max, mount: .min), graceMilliseconds: 5),

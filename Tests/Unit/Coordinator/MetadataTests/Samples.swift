@@ -133,6 +133,14 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
             .entryBound(
                 AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "pay"), to: .user("ann")), to: topicID))
     ),
+    (
+        "access-entry-expiry-set",
+        .security(
+            .entryExpirySet(
+                AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "pay"), to: .user("ann")),
+                AccessExpiry(at: Timestamp(5), leavesDeny: true)))
+    ),
+    ("access-entry-expiries-cleared", .security(.entryExpiriesCleared)),
     ("access-entries-unbound", .security(.entriesUnbound)),
     ("scram-credential-added", .security(.scramCredentialAdded(user: "ann", .scramSHA256, labeledCredential))),
     ("scram-credential-signing", .security(.scramCredentialAdded(user: "ann", .scramSHA256, signingCredential))),

@@ -122,6 +122,14 @@ struct DerivedTopicTests {
         }
     }
 
+    @Test("its right to read ends with the grant of its team")
+    mutating func expiry() throws {
+        try world.grant(until: 5_000)
+        try create("other", reading: "pay.orders")
+        #expect(try world.ends(of: "web.other") == ["describe-configs until 5000", "read until 5000"])
+        #expect(try world.ends(of: "web.other", at: 5_000).isEmpty)
+    }
+
     @Test("a later topic of the same name is neither read nor written", arguments: ["pay.refunds", "web.big"])
     mutating func namesake(topic: String) throws {
         try world.see(topic, id: 999)

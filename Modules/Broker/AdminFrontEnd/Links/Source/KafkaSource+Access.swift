@@ -22,6 +22,7 @@ extension KafkaSource {
             return .refused(RemoteFault(code: response.errorCode, "to list its ACLs"))
         }
         var (entries, omissions): ([AccessControlEntry], [ForeignRule]) = ([], [])
+        var expiries: [AccessControlEntry: AccessExpiry] = [:]
         for resource in response.resources {
             for rule in resource.acls {
                 var fields = CreateAclsRequest.AclCreation()
@@ -30,7 +31,10 @@ extension KafkaSource {
                 (fields.operation, fields.permissionType) = (rule.operation, rule.permissionType)
                 fields.resourcePatternType = resource.patternType
                 do throws(AdminRefusal) {
-                    entries.append(try AccessControlEntry(fields))
+                    let entry = try AccessControlEntry(fields)
+                    entries.append(entry)
+                    guard rule.expiresAtMs >= 0 else { continue }
+                    expiries[entry] = AccessExpiry(at: Timestamp(rule.expiresAtMs), leavesDeny: rule.leavesDeny)
                 } catch {
                     omissions.append(
                         ForeignRule(
@@ -42,7 +46,7 @@ extension KafkaSource {
                 }
             }
         }
-        return .listed(entries, omissions: omissions)
+        return .listed(entries, omissions: omissions, expiries: expiries)
     }
 
     func mayAllowWithoutRules() async throws(RemoteFault) -> Bool {

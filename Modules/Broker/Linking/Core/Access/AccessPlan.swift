@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 package import ClusterSecurity
 package import Metadata
 internal import Primitives
@@ -11,6 +12,9 @@ package struct AccessPlan {
     let lost: [CopiedItem]
     /// The mirrors that no rule will cover; none if this cluster has no authorizer.
     let unruled: [String]
+    /// The ends of the rules that the link wants here.
+    package let expiries: [AccessControlEntry: AccessExpiry]
+    /// The rules that are missing, or that have another end than at the source.
     private let added: [AccessControlEntry]
     private let removed: [AccessControlEntry]
 
@@ -29,7 +33,8 @@ package struct AccessPlan {
     ///   - groups: Nil if this cluster takes no tokens.
     ///   - policy: This cluster's; nil if it has no authorizer.
     package init?(
-        _ source: [AccessControlEntry], besides omissions: [ForeignRule] = [], topics: SourceTopics,
+        _ source: [AccessControlEntry], besides omissions: [ForeignRule] = [],
+        until sourceExpiries: [AccessControlEntry: AccessExpiry] = [:], topics: SourceTopics,
         masks: SourceSettings = [:], isFromMyelin: Bool = false, groups: StandbyGroups? = nil,
         under policy: AccessPolicy?, in round: inout LinkRound
     ) {
@@ -75,10 +80,14 @@ package struct AccessPlan {
         let ownFences = Set(isFromMyelin ? [] : names.map(\.0).filter { copied.remove(CopiedItem(fenceOf: $0)) != nil })
         let wasSource = copied.remove(.formerSource) != nil
         let echoes = wasSource || round.hasSwappedRoles ? Self.echoes(among: wanted, copied: copied, in: image) : []
+        let expiries = Self.supported(
+            rules.expiries(from: sourceExpiries).filter { wanted.contains($0.key) }, in: &round)
+        // The deny that this cluster will put in the place of an expired copy is the link's too.
+        let comingDenies = Set(expiries.filter(\.value.leavesDeny).keys.map(\.denied))
         let plan = CopyPlan(
             wanted: Dictionary(uniqueKeysWithValues: wanted.subtracting(echoes).map { ($0, true) }),
             present: Dictionary(uniqueKeysWithValues: image.security.entries().map { ($0, true) }),
-            copied: copied, adopts: round.hasSwappedRoles, isFrozen: isFrozen,
+            copied: copied, adopts: round.hasSwappedRoles, isFrozen: { isFrozen($0) || comingDenies.contains($0) },
             fingerprint: CopiedItem.init)
         round.checkedCount = wanted.count + rules.untranslated.count
         Self.report(rules, sharedCount: plan.shared.count, in: &round)
@@ -112,13 +121,37 @@ package struct AccessPlan {
         if wasSource || round.hasSwappedRoles {
             Self.reportFormerRules(on: followed, beyond: wanted, copied: copied, in: &round)
         }
-        // A rule that a portal here has bound since is the portal's.
-        (added, removed) = (plan.writes.map(\.key), plan.removals.filter { image.security.topicID(of: $0) == nil })
-        (gained, lost) = (plan.gained + (round.hasSwappedRoles && !wasSource ? [.formerSource] : []), plan.lost)
+        // A rule that a portal here has bound since is the portal's, unless that portal has moved to the source.
+        let hasSwappedRoles = round.hasSwappedRoles
+        let moved = wanted.filter { rule in
+            image.security.expiries[rule] != expiries[rule] && image.security.contains(rule)
+                && (hasSwappedRoles || copied.contains(CopiedItem(rule)) && image.security.topicID(of: rule) == nil)
+        }
+        self.expiries = expiries
+        added = plan.writes.map(\.key) + moved.sorted()
+        removed = plan.removals.filter { image.security.topicID(of: $0) == nil }
+        let coming = Set(comingDenies.filter { !image.security.contains($0) }.map(CopiedItem.init))
+        gained =
+            plan.gained + coming.subtracting(copied).sorted() + (hasSwappedRoles && !wasSource ? [.formerSource] : [])
+        lost = plan.lost.filter { !coming.contains($0) }
+    }
+
+    /// Returns no ends, and reports that, while this cluster cannot store them.
+    private static func supported(
+        _ expiries: [AccessControlEntry: AccessExpiry], in round: inout LinkRound
+    ) -> [AccessControlEntry: AccessExpiry] {
+        guard !expiries.isEmpty, !round.image.supports(.accessExpiry) else { return expiries }
+        round.lacks(
+            "acl:expiry", "this cluster's metadata level is too low to expire the copies of the source's grants",
+            remedy: "Run 'myelin cluster upgrade --finalize' here.")
+        return [:]
     }
 
     func reportChanges(in round: inout LinkRound) {
-        for rule in added { round.lags(rule.findingName, "the rule to \(rule.told) is missing") }
+        for rule in added {
+            let lack = round.image.security.contains(rule) ? "has another end at the source" : "is missing"
+            round.lags(rule.findingName, "the rule to \(rule.told) \(lack)")
+        }
         for rule in removed { round.lags(rule.findingName, "the rule to \(rule.told) is gone at the source") }
     }
 

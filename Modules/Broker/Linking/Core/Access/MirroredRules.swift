@@ -154,6 +154,22 @@ package struct MirroredRules {
         return Set(granting.map(\.principal)).subtracting([.everybody])
     }
 
+    /// The ends of the source's rules, for their copies among `entries`.
+    func expiries(from source: [AccessControlEntry: AccessExpiry]) -> [AccessControlEntry: AccessExpiry] {
+        let patterns = Dictionary(grouping: narrowed, by: \.principal)
+        var expiries: [AccessControlEntry: AccessExpiry] = [:]
+        for (rule, expiry) in source where rule.canExpire {
+            guard let mirror = standby.mirrors[rule.pattern.name] else { continue }
+            let copy = rule.on(ResourcePattern(.topic, mirror))
+            // The copy may also stand for a pattern of the source, which has no end.
+            let isLasting = patterns[rule.principal, default: []].contains {
+                $0.pattern.covers(rule.pattern.name) && $0.on(rule.pattern) == rule
+            }
+            if entries.contains(copy), !isLasting { expiries[copy] = expiry }
+        }
+        return expiries
+    }
+
     private func restrictions(of rule: AccessControlEntry) -> [ForeignRule] {
         rule.permission == .allow ? foreignDenies.filter { $0.mayRestrict(rule) } : []
     }

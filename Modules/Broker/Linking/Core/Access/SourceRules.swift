@@ -8,13 +8,13 @@ package enum SourceRules: Sendable {
     /// It has no authorizer.
     case disabled
     case refused(RemoteFault)
-    case listed([AccessControlEntry], omissions: [ForeignRule])
+    case listed([AccessControlEntry], omissions: [ForeignRule], expiries: [AccessControlEntry: AccessExpiry] = [:])
 
     /// Reports a standby that would let every client do what the source's rules forbid.
     ///
     /// - Parameter policy: This cluster's; nil if it has no authorizer.
     package func checkEnforcement(by policy: AccessPolicy?, in round: inout LinkRound) {
-        guard case .listed(let entries, let omissions) = self else { return }
+        guard case .listed(let entries, let omissions, _) = self else { return }
         let hasRules = !entries.allSatisfy(\.isFence) || !omissions.isEmpty
         if let policy, !policy.isRehearsal {
             guard hasRules, policy.hasGuests else { return }

@@ -49,7 +49,9 @@ extension TenantService {
             logger.info("moved the ACLs of team '\(team)' in cluster '\(name)' between its role and its applications")
             return settled.delay == nil
         }
-        let repaired = try await store.read { [change = settled.change] rows in
+        // An end moves with the rows, and with the cluster's metadata level, so a moved end is no sign of tampering.
+        let change = settled.change.subtracting(AccessChange(added: settled.rescheduled))
+        let repaired = try await store.read { rows in
             try rows.access.repairs(among: change, of: team, in: name, at: rows.now)
         }
         for principal in repaired.principals.sorted() {

@@ -48,6 +48,46 @@ struct ReconciliationTests {
         }
     }
 
+    @Test("a round gives the rules of a grant their end, and that is no repair")
+    func expiry() async throws {
+        try await TestPortal.with { portal, root in
+            try await fill(portal, by: root)
+            let (client, end) = (portal.node.client, portal.service.clock.now.advanced(byMilliseconds: 86_400_000))
+            func rules() async throws -> [Admin.AccessRule] {
+                try await client.accessRules(
+                    .with { ($0.principal, $0.resourceName) = ("User:web.shop", "pay.orders") }
+                )
+                .rules
+            }
+            _ = try await portal.service.requests.requestAccess(
+                to: "pay.orders", for: "web.shop", .read, in: nil, purpose: "Totals", expiresAt: end, by: root)
+            var endless = try await rules()
+            #expect(endless.map(\.expiresAt) == [end, end])
+            // This is what a cluster has after its metadata level was raised.
+            for index in endless.indices { endless[index].expiresAt = nil }
+            try await client.alterAccess(adding: endless)
+            try await portal.run(.reconciliation)
+            #expect(try await rules().map(\.expiresAt) == [end, end])
+            #expect(try await portal.rows(AccessRepair.self).isEmpty)
+        }
+    }
+
+    @Test("the cluster ends a grant while no job of the portal runs")
+    func expiryWithoutJobs() async throws {
+        try await TestPortal.with { portal, root in
+            try await fill(portal, by: root)
+            let end = portal.service.clock.now.advanced(byMilliseconds: 3_000)
+            _ = try await portal.service.requests.requestAccess(
+                to: "pay.orders", for: "web.shop", .read, in: nil, purpose: "Totals", expiresAt: end, by: root)
+            while try await portal.resources(of: "web.shop").contains("pay.orders") {
+                try await Task.sleep(for: .milliseconds(100))
+            }
+            try await portal.run(.reconciliation)
+            #expect(try await !portal.resources(of: "web.shop").contains("pay.orders"))
+            #expect(try await portal.rows(AccessRepair.self).isEmpty)
+        }
+    }
+
     @Test("the rules follow the metadata level to the applications and back, and that is no repair")
     func migration() async throws {
         try await TestPortal.with { portal, root in

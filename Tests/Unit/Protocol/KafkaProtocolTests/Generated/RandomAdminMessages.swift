@@ -372,6 +372,8 @@ extension DescribeAclsResponse.AclDescription: RandomStructure {
         host = random.string()
         operation = random.integer()
         permissionType = random.integer()
+        if version >= 2 { expiresAtMs = random.integer() }
+        if version >= 2 { leavesDeny = random.bool() }
     }
 }
 

@@ -61,12 +61,14 @@ extension TouchedNames {
     private static func teamKinds(with features: [any FeatureRules]) -> [String] {
         [ClientApplication.kind, DerivedTopic.kind] + features.flatMap(\.accessRows).map { $0.kind }
     }
+    /// Their ids are names of products. They announce when the grants for a product end.
+    private static let productKinds = [Product.kind, PublishedTerms.kind]
     /// Administrators change these seldom, and they bear on every team.
     private static let platformKinds = [Pattern.kind, PersonalDataRule.kind]
 
     /// The kinds of rows on which the catalogue, the access rules and the protection depend.
     static func rowKinds(with features: [any FeatureRules]) -> [String] {
-        topicKinds + teamKinds(with: features) + platformKinds + [Tenant.kind, Retirement.kind]
+        topicKinds + teamKinds(with: features) + productKinds + platformKinds + [Tenant.kind, Retirement.kind]
     }
 
     /// What changed rows have touched. Those of other environments count, because a mirror follows its source.
@@ -89,6 +91,9 @@ extension TouchedNames {
                 let found = try stored.rows.ids(OwnedTopic.kind, beginningWith: OwnedTopic.id(environment, claim.name))
                 topics.formUnion(found.map { String($0.dropFirst(OwnedTopic.id(environment, "").count)) })
             }
+        }
+        for name in Set(Self.productKinds.flatMap { ids[$0, default: []] }) {
+            topics.formUnion(try stored.find(Product.self, name)?.topics ?? [])
         }
         for case let retirement? in try ids[Retirement.kind]?.map({ try stored.find(Retirement.self, $0) }) ?? [] {
             topics.formUnion([retirement.topic, retirement.archive])
