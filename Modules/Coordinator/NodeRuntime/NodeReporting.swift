@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
+internal import ClusterSecurity
 package import Primitives
 internal import Transport
 package import WireProtocol
@@ -16,6 +17,7 @@ extension Admin.NodeReport {
             .with {
                 ($0.kind, $0.file, $0.subject, $0.endsAt) = (item.kind.rawValue, item.file, item.subject, item.endsAt)
                 ($0.refusal, $0.missingHosts) = (item.refusal ?? "", item.missingHosts)
+                ($0.issuer, $0.serialNumber) = (item.id?.issuer ?? "", item.id?.serialNumber ?? "")
             }
         }
     }

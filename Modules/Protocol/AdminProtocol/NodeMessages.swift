@@ -113,6 +113,9 @@ extension Admin {
         public var refusal = ""  // field 5
         /// The node's advertised hosts that the certificate does not name.
         public var missingHosts: [String] = []  // field 6
+        /// As in a `Revocation`. Both are empty for a revocation list, and from a node of release 0.6.0.
+        public var issuer = ""  // field 7
+        public var serialNumber = ""  // field 8
         public init() {}
     }
 

@@ -210,6 +210,7 @@ def test_a_tenant_keeps_its_login_and_trust_through_a_failover_and_the_return(pa
 
     first.run("myelin", "certs", "issue", "gone", "--dir", "production/certs")
     first.tool("certs", "revoke", "gone", "--dir", "production/certs")
+    until(lambda: "CN=gone" in second.tool("certs", "revoked"), "the link copies the revocation")
     (first.path / "revoked.json").write_text(first.tool("certs", "revoked", "--output", "json"))
     assert "CN=gone" in second.tool("certs", "revoke-listed", "revoked.json", "--yes")
     second.until_passes("link", "drill", "dr")

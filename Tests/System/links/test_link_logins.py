@@ -2,6 +2,7 @@
 """How a link proves itself to its source, and what its login may do there."""
 
 import json
+import subprocess
 import time
 from contextlib import closing
 
@@ -9,6 +10,7 @@ import pytest
 
 from harness import links
 from harness.links import PASSWORD, Site, assert_same, until_trouble
+from harness.node import BINARIES, clean_environment
 from harness.ports import free_ports
 from harness.protocol import cluster_wire, key_wire, wire
 from harness.waiting import until
@@ -145,3 +147,18 @@ def test_a_kafka_port_serves_only_the_calls_of_links_and_only_with_their_rights(
         assert not refusal(ann, QUOTA_LIST)
         assert b"does not serve" in refusal(ann, CLUSTER_INFO)
     until(lambda: "QuotaList" in node.myelin("audit", "tail", "--output", "json", check=False).stdout, "the refusal is audited")
+
+
+def test_a_link_copies_revocations_but_none_that_would_cut_off_a_node(own_site, topic):
+    source, target = own_site("eu-west", secure=True), own_site("eu-north", secure=True)
+    links.create(source, topic)
+    links.link(target, source, "dr", topic)
+    # The source revokes two certificates that the standby accepts, as it can where both share a CA.
+    subprocess.run([BINARIES / "myelin", "certs", "issue", "shop", "--dir", target.folder], check=True, env=clean_environment())
+    for name in ("broker", "shop"):
+        source.myelin("certs", "revoke", "-", "--cut-off-nodes", "--dir", str(source.folder), input=(target.folder / f"{name}.pem").read_text())
+    until(lambda: links.tool(target, "certs", "revoked")["revocations"], "the link copies a revocation")
+    assert [one["subject"] for one in links.tool(target, "certs", "revoked")["revocations"]] == ["CN=shop"]
+    proof = {"MYELIN_CA": str(target.folder / "ca.pem"), "MYELIN_CERTIFICATE": str(target.folder / "shop.pem")}
+    assert "revoked" in target.myelin("topic", "list", environment=proof, check=False).stderr
+    assert "on which a broker of this cluster depends" in " ".join(target.myelin("link", "drill", "dr", check=False).stdout.split())

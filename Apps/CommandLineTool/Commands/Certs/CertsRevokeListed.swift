@@ -10,14 +10,14 @@ import WireProtocol
 struct CertsRevokeListed: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "revoke-listed",
-        abstract: "Repeats the revocations of another cluster, such as a standby's primary.",
+        abstract: "Repeats the revocations of another cluster, which no link copies.",
         discussion: """
             It needs no certificate files. It cannot be undone, and a node that uses a listed certificate is cut off. \
             Asks for confirmation; without a terminal it needs --yes.
 
             EXAMPLES:
               myelin certs revoked --profile production --output json > revoked.json
-              myelin certs revoke-listed revoked.json --profile standby
+              myelin certs revoke-listed revoked.json --profile staging
             """)
 
     private struct Listing: Decodable {

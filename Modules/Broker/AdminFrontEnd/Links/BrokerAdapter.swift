@@ -82,6 +82,11 @@ extension BrokerAdapter: LinkProcess {
 
     var acceptedLogins: Admin.AcceptedLogins { Admin.AcceptedLogins(broker.settings) }
 
+    func nodeReports() async -> [Admin.NodeReport] {
+        let list = await NodeListService(node: node, process: ProcessFacts()).nodeList(Admin.NodeListRequest())
+        return list.nodes + list.lakeWorkers
+    }
+
     func mechanisms(of listener: BrokerListener) -> [String] {
         guard listener.securityProtocol.demandsLogin else { return [] }
         return broker.settings.mechanisms(of: listener.securityProtocol).map(\.rawValue)

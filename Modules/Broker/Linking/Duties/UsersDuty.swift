@@ -11,7 +11,7 @@ internal import Settings
 internal import WireProtocol
 
 /// Copies the users of a Myelin source with their passwords, identities and roles, so that applications log in to the
-/// standby as they do to the source.
+/// standby as they do to the source. It also copies the revocations of certificates.
 ///
 /// Of any source it names the users that cannot, also if the link copies none.
 struct UsersDuty: LinkDuty {
@@ -24,13 +24,17 @@ struct UsersDuty: LinkDuty {
     /// The groups that have roles, as of the last export.
     private var groups: [Admin.ExportedUser] = []
     private var sourceHasOnlyPasswords = false
-    private var revocations = RevocationCheck()
+    private var revocations = RevocationCopy()
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         let (source, settings) = (try host.source(of: round.link), host.broker.settings)
         var check = LoginCheck()
         check.linkUser = source.loginName
         let isMyelin = try await source.isMyelin()
+        // Revocations come first, so that no fault in the rest keeps a certificate valid.
+        if isMyelin, settings.asksForClientCertificates || settings[.rpcEncryption].isServed {
+            try await revocations.run(&round, from: source, on: host)
+        }
         let copies = isMyelin && round.link.parts.contains(.users)
         do throws(RemoteFault) {
             if copies { try await read(from: source) } else { check.passwordUsers = try await source.passwordUsers() }
@@ -63,9 +67,6 @@ struct UsersDuty: LinkDuty {
         check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
         if !isMyelin, case .listed = rules, let policy = settings.accessPolicy {
             check.reportRightless(under: policy, in: &round)
-        }
-        if isMyelin, settings.asksForClientCertificates || settings[.rpcEncryption].isServed {
-            await compareRevocations(with: source, in: &round)
         }
     }
 
@@ -107,20 +108,6 @@ struct UsersDuty: LinkDuty {
             request = request.continued(after: last)
         }
         throw RemoteFault(.malformed, "the source lists more users than a cluster can have")
-    }
-
-    private mutating func compareRevocations(with source: any SourceCluster, in round: inout LinkRound) async {
-        do throws(RemoteFault) {
-            revocations.take(try await source.call(Admin.securityDescribe, revocations.request))
-            revocations.report(in: &round)
-        } catch {
-            // An earlier release stores none.
-            if case .callFailed(let refusal) = error.kind, refusal.code == .notSupported { return }
-            guard round.link.parts.contains(.users) else {
-                return round.notes("", "the source's revocations are not compared: \(error.message)")
-            }
-            round.fails(error, needing: "Describe", for: .users)
-        }
     }
 
     /// - Parameter areCopied: Whether the access duty runs, which fails for the same fault.

@@ -89,6 +89,9 @@ package protocol LinkProcess: Sendable {
     /// How clients can log in to this broker.
     var acceptedLogins: Admin.AcceptedLogins { get }
 
+    /// What the brokers, controllers, portals and lake workers of this cluster say of themselves.
+    func nodeReports() async -> [Admin.NodeReport]
+
     /// The SASL mechanisms that one of this broker's listeners offers.
     func mechanisms(of listener: BrokerListener) -> [String]
 

@@ -2,6 +2,7 @@
 
 internal import COpenSSL
 internal import Certificates
+package import ClusterSecurity
 package import Primitives
 
 /// A certificate or a revocation list that the process has loaded.
@@ -21,6 +22,8 @@ package struct TLSMaterial: Hashable, Sendable {
     package let subject: String
     /// For a revocation list, its next update.
     package let endsAt: Timestamp
+    /// Nil for a revocation list.
+    package let id: CertificateID?
     /// Why the process does not use what the files hold today; set on one item of a context.
     package var refusal: String?
     /// The hosts at which peers reach the process, and which this certificate does not name.
@@ -29,8 +32,8 @@ package struct TLSMaterial: Hashable, Sendable {
     /// A file with more authorities is a public bundle. It always has some that end soon, and no peer uses those.
     private static let authorityCountMax = 20
 
-    init(_ kind: Kind, in file: String, _ subject: String, endsAt: Timestamp) {
-        (self.kind, self.file, self.subject, self.endsAt) = (kind, file, subject, endsAt)
+    init(_ kind: Kind, in file: String, _ subject: String, endsAt: Timestamp, id: CertificateID? = nil) {
+        (self.kind, self.file, self.subject, self.endsAt, self.id) = (kind, file, subject, endsAt, id)
     }
 
     /// What an `SSL_CTX` holds, with this end's certificate first. The system's authorities are left out.
@@ -58,7 +61,9 @@ package struct TLSMaterial: Hashable, Sendable {
         }
         func items(_ kind: Kind, _ certificates: [Certificate], in file: String?) -> [TLSMaterial] {
             guard let file else { return [] }
-            return certificates.map { TLSMaterial(kind, in: file, $0.subject.description, endsAt: $0.endsAt) }
+            return certificates.map {
+                TLSMaterial(kind, in: file, $0.subject.description, endsAt: $0.endsAt, id: CertificateID($0))
+            }
         }
         let ownFile = settings.inline.certificate == nil ? settings.certificatePath : inlineCertificate
         let trustFile = settings.inline.trust == nil ? settings.trustPath : inlineAuthorities

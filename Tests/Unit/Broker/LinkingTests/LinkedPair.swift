@@ -97,6 +97,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func source(of link: Link) -> any SourceCluster { self }
     func mechanisms(of listener: BrokerListener) -> [String] { [] }
     func probe(_ listener: BrokerListener, as name: String, like link: Link) -> [String] { [] }
+    func nodeReports() -> [Admin.NodeReport] { [] }
     func log(_ message: String, isWarning: Bool) {}
     func pass(_ report: Admin.PortalReportRequest, to brokers: [NodeID], in image: MetadataImage) {}
     func batchHeader(of partition: TopicPartition, at offset: Offset) -> SharedBytes { .empty }

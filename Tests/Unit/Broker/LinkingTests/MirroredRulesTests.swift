@@ -295,21 +295,22 @@ struct LoginCheckTests {
         #expect(found == ["user:bob"])
     }
 
-    @Test("a certificate that only the source has revoked is a loss")
+    @Test("a revocation is copied, unless it may cut off a node of this cluster")
     func revocations() throws {
-        let (pair, ids) = (try LinkedPair(), ["0A", "0B"].map { CertificateID(issuer: "CN=ca", serialNumber: $0) })
-        var (link, image, check) = (pair.link, pair.image, RevocationCheck())
-        link.parts.append(.users)
-        try image.replay(.security(.certificateRevoked(RevokedCertificate(ids[0], subject: "", revokedAt: .none))))
-        check.take(
-            .with {
-                $0.revocations = ids.map { id in .with { ($0.issuer, $0.serialNumber) = (id.issuer, id.serialNumber) } }
-            })
-        // The next answer leaves out what the link knows.
-        check.take(Admin.SecurityDescribeResponse())
-        var round = LinkRound(of: "users", link, .compare, isOnDemand: false, image: image)
-        check.report(in: &round)
-        #expect(lacks(in: round) == ["certificate:0b"])
+        let revoked = [("0A", "CN=shop"), ("0B", "CN=anybody"), ("0C", "CN=broker-1"), ("0D", "CN=broker-2")].map {
+            RevokedCertificate(CertificateID(issuer: "CN=ca", serialNumber: $0), subject: $1, revokedAt: .none)
+        }
+        let node = Admin.NodeReport.with {
+            $0.material = [
+                .with { ($0.subject, $0.issuer, $0.serialNumber) = ("CN=broker-1", "CN=ca", "0B") },
+                // A node of the release before tells no serial number.
+                .with { $0.subject = "CN=broker-2" },
+            ]
+        }
+        var round = try LinkedPair().round
+        let plan = RevocationPlan(for: revoked, besides: [node], in: &round)
+        #expect(plan.copies.map(\.id.serialNumber) == ["0A", "0C"])
+        #expect(lacks(in: round) == ["certificate:0b", "certificate:0d"])
     }
 
     @Test("a user with rules alone is a loss only if the source may take certificates or tokens, and this cluster none")
