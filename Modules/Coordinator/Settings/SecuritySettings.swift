@@ -83,7 +83,8 @@ extension BrokerSetting {
         meaning: "Serve PLAIN and OAUTHBEARER without TLS too. An eavesdropper can then read passwords and tokens.")
     public static let reauthenticationMilliseconds = BrokerKey<Int>(
         "connections.max.reauth.ms", .long, default: "0", .atLeast(0), .milliseconds,
-        meaning: "Time after which a client must authenticate again (KIP-368), or its connection is closed. 0: never.")
+        meaning: "Time after which a client must authenticate again (KIP-368), or its connection is closed. 0: when "
+            + "its token or ticket expires.")
     public static let tokenKeysURL = BrokerKey<String?>(
         "sasl.oauthbearer.jwks.endpoint.url", .string, default: nil, .beginning(["https://", "file://"]),
         meaning: "Location of the keys that verify tokens: an https URL, or file:// and a path.")

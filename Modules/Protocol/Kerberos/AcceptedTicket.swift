@@ -17,6 +17,8 @@ public struct AcceptedTicket: Sendable {
     public let principal: String
     /// Nil if no rule maps the principal.
     public let user: String?
+    /// From the ticket's verification to its end, with the clock skew that Kerberos allows.
+    public let lifetimeMilliseconds: Int64
     /// What to send to the client; nil once it is authenticated.
     public private(set) var challenge: [UInt8]?
     private let protection: any MessageProtection
@@ -25,10 +27,11 @@ public struct AcceptedTicket: Sendable {
     /// - Parameter reply: Empty unless the client asked for mutual authentication, as librdkafka does and Java does
     ///   not.
     package init(
-        principal: String, user: String?, reply: [UInt8], protection: any MessageProtection
+        principal: String, user: String?, lifetimeMilliseconds: Int64, reply: [UInt8], protection: any MessageProtection
     ) throws(KerberosFault) {
         self.principal = principal
         self.user = user
+        self.lifetimeMilliseconds = lifetimeMilliseconds
         self.protection = protection
         state = reply.isEmpty ? .offered : .replied
         challenge = reply.isEmpty ? try SecurityLayer.offer(by: protection) : reply

@@ -35,12 +35,14 @@ public final class KerberosAcceptor: @unchecked Sendable {
 
     private func accept(_ token: [UInt8]) throws(KerberosFault) -> AcceptedTicket {
         let context = GSSContext()
-        let (client, server, reply) = try context.accept(token, with: credentials)
+        let (client, server, reply, lifetimeSeconds) = try context.accept(token, with: credentials)
         // A KDC may give such a ticket to anybody (RFC 8062).
         guard !client.hasPrefix("WELLKNOWN/ANONYMOUS@") else { throw KerberosFault(.invalidTicket, "it is anonymous") }
         // A container often has no krb5.conf.
         let realm = defaultRealm ?? KerberosName(server)?.realm ?? ""
         let user = rules.user(of: client, defaultRealm: realm).flatMap { Principal.user($0).isOneUser ? $0 : nil }
-        return try AcceptedTicket(principal: client, user: user, reply: reply, protection: context)
+        return try AcceptedTicket(
+            principal: client, user: user, lifetimeMilliseconds: Int64(lifetimeSeconds) * 1_000, reply: reply,
+            protection: context)
     }
 }

@@ -143,6 +143,24 @@ def test_after_version_0_of_the_handshake_the_tokens_have_no_headers(realm: Real
 
 
 @pytest.mark.usefixtures("tickets")
+def test_a_session_ends_with_its_ticket(realm: Realm) -> None:
+    client = Initiator(BROKER)
+    with wire.Connection(realm.port) as connection:
+        def exchange(token: bytes) -> tuple[bytes, int]:
+            """The broker's token, and the lifetime of the session in milliseconds."""
+            answer = connection.ask(SASL_AUTHENTICATE, 1, wire.byte_string(token))
+            assert answer.int16() == 0
+            answer.string()
+            return answer.rest[4:-8], int.from_bytes(answer.rest[-8:], "big")
+
+        assert connection.ask(SASL_HANDSHAKE, 1, wire.string("GSSAPI")).int16() == 0
+        client.step(exchange(client.step())[0])
+        exchange(b"")
+        # The ticket lasts an hour, and Kerberos allows five minutes for the clocks.
+        assert 0 < exchange(client.wrap(NO_LAYER))[1] <= (3_600 + 300) * 1_000
+
+
+@pytest.mark.usefixtures("tickets")
 def test_a_refused_ticket_has_its_cause_in_the_metrics_the_audit_and_the_log(realm: Realm) -> None:
     realm.kdc.keytab("kafka/elsewhere")
     used = Initiator(BROKER).step()

@@ -11,6 +11,7 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 import urllib.error
 import urllib.request
 from pathlib import Path
@@ -238,6 +239,26 @@ def test_certificates_change_under_load_without_an_error(secured):
     assert errors == []
     assert counts[0] == counts[1] > 100
     assert len(served) == 2
+
+
+def test_a_connection_ends_with_its_certificate(secured):
+    def openssl(*words):
+        subprocess.run(["openssl", *words, "-config", "openssl.cnf"], cwd=secured.certificates, check=True, capture_output=True)
+
+    openssl("req", "-new", "-key", "client.key", "-subj", "/CN=brief", "-out", "brief.csr")
+    end = time.strftime("%Y%m%d%H%M%SZ", time.gmtime(time.time() + briefly(6)))
+    openssl("ca", "-batch", "-notext", "-cert", "ca.pem", "-keyfile", "ca.key", "-enddate", end, "-in", "brief.csr", "-out", "brief.pem")
+    with (secured.certificates / "brief.pem").open("a") as file:
+        file.write((secured.certificates / "client.key").read_text())
+    with secured.connect("brief.pem") as brief, secured.connect() as other:
+        # Asks for the versions of all APIs.
+        request = bytes.fromhex("0000000a" "0012" "0000" "00000001" "ffff")
+        brief.sendall(request)
+        assert brief.recv(1)
+        while brief.recv(1 << 16):
+            pass
+        other.sendall(request)
+        assert other.recv(1)
 
 
 def test_a_revoked_certificate_ends_its_connections(secured):

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 package import Kerberos
 package import NodeRuntime
+internal import Primitives
 package import Settings
 package import Shard
 internal import Transport
@@ -49,7 +50,7 @@ extension KerberosAcceptor {
 }
 
 extension LoginHandler {
-    /// Handles one message of GSSAPI. As on Kafka, the session does not end with the ticket.
+    /// Handles one message of GSSAPI. The session ends with the ticket.
     ///
     /// - Parameter ticket: Nil for the first message, which has the ticket.
     func authenticate(
@@ -90,6 +91,7 @@ extension LoginHandler {
         }
         var checked = LoginWorker.Answer(step: .authenticated(.user(ticket.user ?? ticket.principal), message: []))
         checked.external = ExternalLogin(ExternalIdentity(.kerberos, subject: ticket.principal))
+        checked.expiresAt = shard.wallClock.advanced(byMilliseconds: ticket.lifetimeMilliseconds)
         checked.needsBinding = ticket.user == nil
         proceed(checked, .gssapi, connection, answer)
     }

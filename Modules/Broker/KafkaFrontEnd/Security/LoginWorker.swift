@@ -17,7 +17,7 @@ package actor LoginWorker {
         var step: SaslServer.Step
         /// The credential that the password matched.
         var credential: ScramCredential.ID?
-        /// When the verified token expires.
+        /// When the verified token or ticket expires.
         var expiresAt: Timestamp?
         /// What the token or ticket proved.
         var external: ExternalLogin?

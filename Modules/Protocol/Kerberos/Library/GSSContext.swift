@@ -16,11 +16,11 @@ internal import ClusterSecurity
 
     /// Verifies a client's ticket, which needs no KDC.
     ///
-    /// - Returns: The client's principal, the principal that the ticket is for, and the token for a client that asked
-    ///   for mutual authentication.
+    /// - Returns: The client's principal, the principal that the ticket is for, the token for a client that asked for
+    ///   mutual authentication, and how long the library would still accept the ticket.
     func accept(
         _ token: [UInt8], with credentials: GSSCredentials
-    ) throws(KerberosFault) -> (client: String, server: String, reply: [UInt8]) {
+    ) throws(KerberosFault) -> (client: String, server: String, reply: [UInt8], lifetimeSeconds: UInt32) {
         guard !token.isEmpty else { throw KerberosFault(.malformed, "the first message has no ticket") }
         // The tag of RFC 2743, 3.1. Without it, the library reports only an unspecified failure.
         guard token[0] == 0x60 else { throw KerberosFault(.invalidTicket, "the first message is not a GSSAPI token") }
@@ -30,10 +30,11 @@ internal import ClusterSecurity
                 &minor, &handle, credentials.handle, input, nil, &client.handle, nil, output, nil, nil, nil)
         }
         guard isComplete else { throw KerberosFault(.invalidTicket, "the token does not complete the context") }
+        var lifetimeSeconds: OM_uint32 = 0
         try KerberosFault.check {
-            unsafe gss_inquire_context(&$0, handle, nil, &server.handle, nil, nil, nil, nil, nil)
+            unsafe gss_inquire_context(&$0, handle, nil, &server.handle, &lifetimeSeconds, nil, nil, nil, nil)
         }
-        return (try client.text(), try server.text(), reply)
+        return (try client.text(), try server.text(), reply, lifetimeSeconds)
     }
 
     /// Makes the client's first token, and asks the KDC unless the cache has a ticket for `server`.

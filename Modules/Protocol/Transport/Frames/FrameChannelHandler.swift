@@ -62,6 +62,10 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
 
     func channelWritabilityChanged(context: ChannelHandlerContext) { connection.writabilityChanged() }
 
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if event is ChannelShouldQuiesceEvent { connection.drain() }
+    }
+
     /// NIO asks for the next read after each one. Not forwarding the request pauses reading.
     func read(context: ChannelHandlerContext) {
         if connection.mayRead { context.read() }

@@ -355,8 +355,11 @@ extension FrameConnection {
     }
 
     /// Tells the handler that the listener with `ledger` is closing.
-    func drain(of ledger: ConnectionLedger) {
-        guard ledger === self.ledger, closeReason == nil else { return }
+    func drain(of ledger: ConnectionLedger) { if ledger === self.ledger { drain() } }
+
+    /// Tells the handler to answer what it has received, and to close.
+    func drain() {
+        guard closeReason == nil else { return }
         handler?.draining()
         loop.roundHasWork()
     }

@@ -128,6 +128,12 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         release()
     }
 
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        if event is ChannelShouldQuiesceEvent {
+            (owner as? RPCServerLink)?.leave(reason: "the certificate has expired")
+        }
+    }
+
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         if let fault = error as? TLSFault {
             connection.end(RPCError(.untrusted, "\(fault)", remedy: "Compare the certificates of both ends."))

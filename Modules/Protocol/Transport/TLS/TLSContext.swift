@@ -10,7 +10,7 @@ internal import Synchronization
 /// The certificate and the trusted authorities for one end of TLS connections.
 ///
 /// It checks its files for changes about once a second. New connections use the new files. Open connections continue,
-/// unless the peer's certificate has been revoked. What it has loaded is listed in the process's `TLSInventory`.
+/// unless the peer's certificate is revoked or expires. What it has loaded is listed in the process's `TLSInventory`.
 public final class TLSContext: Sendable {
     /// An event that an operator should know about.
     public enum Event: Sendable {

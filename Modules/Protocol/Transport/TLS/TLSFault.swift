@@ -32,6 +32,7 @@ public enum TLSFault: Error, Hashable, Sendable {
     /// In OpenSSL's words.
     static let revocation = "certificate revoked"
     static let revoked = peer(revocation)
+    static let expired = peer("certificate has expired")
 }
 
 extension TLSFault: CustomStringConvertible {

@@ -13,7 +13,8 @@ enum TLSRole: Hashable, Sendable {
 /// Encrypts the traffic between a socket and the later handlers.
 ///
 /// Later handlers see `channelActive` when the handshake is complete, and `certificate` is known from then on. If the
-/// handshake fails, they see `errorCaught` with a `TLSFault` and then `channelInactive`, but no `channelActive`.
+/// handshake fails, they see `errorCaught` with a `TLSFault` and then `channelInactive`, but no `channelActive`. When a
+/// client's certificate expires, the server's handlers get a `ChannelShouldQuiesceEvent`.
 final class TLSHandler: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -22,6 +23,11 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// Time for the whole handshake.
     static let handshakeMilliseconds: Int64 = 10_000
+
+    /// Time for the answers that a client is still owed when its certificate expires.
+    private static let expiryGraceMilliseconds: Int64 = 10_000
+    /// Ten years. A certificate can end later than a timer can hold.
+    private static let lifetimeMillisecondsMax: Int64 = 3_650 * 86_400_000
 
     /// The bytes to encrypt before yielding to the loop's other connections.
     private static let turnByteCount = 1 << 20
@@ -41,6 +47,7 @@ final class TLSHandler: ChannelDuplexHandler {
     private let receiver: FrameReceiver?
     private var session: TLSSession?
     private var isOpen = false
+    /// Ends the handshake, and later the connection of a client whose certificate has expired.
     private var deadline: Scheduled<Void>?
     private var lastRead = Result<TLSSession.Step, TLSFault>.success(.done)
     private var output = TLSOutput()
@@ -83,9 +90,23 @@ final class TLSHandler: ChannelDuplexHandler {
         certificate = session.peerCertificate
         // The lists may have changed since the handshake began.
         if tls.hasRevokedPeer(of: session) { throw .revoked }
+        if role == .server, let end = session.peerChainEnd { expire(at: end, context) }
         isOpen = true
         context.fireChannelActive()
         send(context)
+    }
+
+    /// Has the later handlers finish their requests and close, so that the client connects with a renewed certificate.
+    private func expire(at end: Timestamp, _ context: ChannelHandlerContext) {
+        let milliseconds = min(end.rawValue - SteadyClock.systemTime.rawValue, Self.lifetimeMillisecondsMax)
+        let loop = context.eventLoop.assumeIsolated()
+        deadline = loop.scheduleTask(in: .milliseconds(max(0, milliseconds))) {
+            self.deadline = loop.scheduleTask(in: .milliseconds(Self.expiryGraceMilliseconds)) {
+                self.session?.end()
+                self.fail(.expired, context)
+            }
+            context.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
+        }
     }
 
     private func heard(_ change: TLSContext.Change, _ context: ChannelHandlerContext) {

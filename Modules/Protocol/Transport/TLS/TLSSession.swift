@@ -3,6 +3,7 @@
 internal import COpenSSL
 internal import Certificates
 internal import NIOCore
+internal import Primitives
 
 /// One end of a TLS connection. It works on memory buffers, never blocks and has no socket.
 @safe final class TLSSession {
@@ -174,6 +175,14 @@ internal import NIOCore
     var peerCertificate: PeerCertificate? {
         guard let certificate = unsafe SSL_get0_peer_certificate(session) else { return nil }
         return unsafe PeerCertificate(Certificate(sharing: certificate))
+    }
+
+    /// When the first certificate of the peer's chain expires; nil when the peer showed none.
+    var peerChainEnd: Timestamp? {
+        guard let chain = unsafe SSL_get0_verified_chain(session) else { return nil }
+        return unsafe (0..<OPENSSL_sk_num(chain)).map { index in
+            unsafe Certificate(sharing: OpaquePointer(OPENSSL_sk_value(chain, index))).endsAt
+        }.min()
     }
 
     var isRevokedByCluster: Bool { unsafe ClusterRevocations.containAny(of: SSL_get0_verified_chain(session)) }

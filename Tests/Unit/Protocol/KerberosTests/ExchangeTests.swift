@@ -18,7 +18,8 @@ struct ExchangeTests {
     private let offer: [UInt8] = [0xee, 1, 0, 0, 0]
 
     private func ticket(reply: [UInt8] = []) throws -> AcceptedTicket {
-        try AcceptedTicket(principal: "ann@A", user: "ann", reply: reply, protection: Signature())
+        try AcceptedTicket(
+            principal: "ann@A", user: "ann", lifetimeMilliseconds: 1, reply: reply, protection: Signature())
     }
 
     @Test("librdkafka gets the server's proof, and the offer only after an empty message")

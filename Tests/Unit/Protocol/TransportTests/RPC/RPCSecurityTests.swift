@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminProtocol
+import Certificates
 import ClusterSecurity
+import Foundation
 import Primitives
 import Synchronization
 import TestServer
@@ -86,6 +88,31 @@ struct RPCSecurityTests {
     }
 
     private static let broker = Hello.node(NodeID(2), role: .broker, clusterID: "c")
+
+    @Test("a caller is served until its certificate expires")
+    func expiry() async throws {
+        func text(_ name: String) throws -> String {
+            try String(contentsOfFile: TestCertificates.path(name), encoding: .utf8)
+        }
+        let (group, key) = (ShardLoopGroup(count: 1), try PrivateKey())
+        let server = try await RPCServer.bind(
+            host: "127.0.0.1", port: 0, group: group, hello: .node(NodeID(1), role: .broker, clusterID: "c"),
+            service: Self.service(), security: RPCServerSecurity(tls: try Self.tls("node.pem"), isRequired: true))
+        let certificate = try Certificate(
+            for: key, subject: DistinguishedName(commonName: "brief"), purpose: .client, startsAt: Timestamp(0),
+            endsAt: SteadyClock.processTime.advanced(byMilliseconds: 6_000),
+            issuer: (try Certificate.all(in: text("ca.pem"))[0], try PrivateKey(pem: text("ca.key"))))
+        try (certificate.pem + key.pem).write(
+            toFile: TestCertificates.path("brief.pem"), atomically: true, encoding: .utf8)
+        let own = ShardLoopGroup(count: 1, credentials: RPCCredentials(tls: try Self.tls("brief.pem")))
+        let client = RPCClient(address: server.address, hello: .client(), loop: own.loops[0])
+        #expect(try await client.call(Self.whoAmI, Note()).text == "User:CN=brief")
+        while (try? await client.call(Self.whoAmI, Note())) != nil { try await Task.sleep(for: .milliseconds(100)) }
+        await client.close()
+        await own.shutDown()
+        await server.drain(withinMilliseconds: 100)
+        await group.shutDown()
+    }
 
     @Test("where TLS is required, callers are known by certificate or password, and nobody else is served")
     func required() async throws {
