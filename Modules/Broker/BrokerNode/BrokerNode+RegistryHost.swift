@@ -61,6 +61,11 @@ extension BrokerNode {
         }
     }
 
+    /// Why the broker refuses changes that it could not audit; nil if it can.
+    public func auditObstacle() async throws -> String? {
+        try await shards.run(on: BrokerShard.controllerShard) { $0.auditing?.obstacle }
+    }
+
     /// Writes to the audit. For a change it returns when the record is stored.
     public func audit(
         _ action: String, by client: ClientIdentity, on resources: [String], _ outcome: AuditEvent.Outcome,

@@ -134,6 +134,11 @@ extension RequestContext {
         _ reader: inout ByteReader, to handle: (Request, RequestContext) -> Void
     ) throws(DecodeError) {
         var request: Request = try decode(&reader)
+        if act?.isRefused(self, on: connection.shard) == true {
+            var context = self
+            context.act = nil
+            return context.respond(request.refusal(.notEnoughReplicas, version: version))
+        }
         guard let gate = gate(on: connection.shard) else { return handle(request, self) }
         let passage = request.pass(gate, version: version)
         gate.tell()

@@ -39,4 +39,7 @@ public protocol RegistryHost: Sendable {
         _ action: String, by client: ClientIdentity, on resources: [String], _ outcome: AuditEvent.Outcome,
         detail: String
     ) async
+
+    /// Why the broker refuses changes that it could not audit; nil if it can.
+    func auditObstacle() async throws -> String?
 }

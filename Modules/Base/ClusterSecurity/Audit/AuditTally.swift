@@ -36,6 +36,22 @@ public struct AuditTally: Sendable {
 
     /// - Returns: The event to report now; nil if it was aggregated.
     public mutating func record(_ event: AuditEvent, at now: Instant) -> AuditEvent? {
+        let (source, event) = classified(event)
+        guard counts[source] != nil else {
+            counts[source] = Count(startingAt: now)
+            return event
+        }
+        counts[source]?.add(event)
+        return nil
+    }
+
+    /// Aggregates the event even if it is the first of its source, for a writer that has no room for it now.
+    public mutating func hold(_ event: AuditEvent, at now: Instant) {
+        let (source, event) = classified(event)
+        counts[source, default: Count(startingAt: now)].add(event)
+    }
+
+    private func classified(_ event: AuditEvent) -> (Source, AuditEvent) {
         var event = event
         event.resources = event.resources.prefix(Self.resourceCountMax).map { AuditText.shortened($0) }
         let isProved = event.client.proof != .none
@@ -48,13 +64,7 @@ public struct AuditTally: Sendable {
             (event.client, event.accountID) = (ClientIdentity(host: "", listener: ""), nil)
             event.detail = "from more clients than are told apart"
         }
-        guard counts[source] != nil else {
-            let pause = Self.pauseMillisecondsMin
-            counts[source] = Count(pauseMilliseconds: pause, due: now.advanced(byMilliseconds: pause))
-            return event
-        }
-        counts[source]?.add(event)
-        return nil
+        return (source, event)
     }
 
     /// Removes and returns the aggregated events that are due, oldest first.
@@ -77,10 +87,15 @@ public struct AuditTally: Sendable {
 }
 
 extension AuditTally.Count {
+    fileprivate init(startingAt now: Instant) {
+        let pause = AuditTally.pauseMillisecondsMin
+        self.init(pauseMilliseconds: pause, due: now.advanced(byMilliseconds: pause))
+    }
+
     fileprivate mutating func add(_ other: AuditEvent) {
         guard var event else { return event = other }
         event.count += other.count
-        event.endTime = other.time
+        event.endTime = other.endTime ?? other.time
         // For failed logins, also list the user names that were tried.
         let names = other.client.principal == event.client.principal ? [] : ["user:\(other.client.principal.name)"]
         for resource in names + other.resources where event.resources.count < AuditTally.resourceCountMax {

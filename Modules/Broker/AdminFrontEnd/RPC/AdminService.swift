@@ -56,7 +56,10 @@ package struct AdminService: Sendable {
     /// Every admin method with the permissions it needs, logins, and the native client's sessions.
     package var rpcService: RPCService {
         var service = RPCService()
-        if node.identity.settings.isAudited { service.afterChange = AuditService(node: node).audit }
+        if node.identity.settings.isAudited {
+            let audit = AuditService(node: node)
+            (service.refusalOfChange, service.afterChange) = (audit.refusal, audit.audit)
+        }
         var methods = GuardedMethods(service, on: node)
         for subject in subjects { subject.register(in: &methods) }
         service = methods.service

@@ -11,6 +11,14 @@ internal import WireProtocol
 
 /// Writes the audit events of RPC calls, and those that a portal reports.
 struct AuditService: RPCSubject {
+    /// What an operator may need to make `__audit` writable again, or to recover from a disaster or a leaked key.
+    private static let repairs: Set<MethodID> = [
+        Admin.configAlter.id, Admin.topicAlter.id, Admin.topicDelete.id, Admin.topicTrim.id, Admin.partitionMove.id,
+        Admin.leaderElect.id, Admin.balance.id, Admin.brokerDrain.id, Admin.brokerStop.id, Admin.brokerUnregister.id,
+        Admin.voterChange.id, Admin.linkTakeOver.id, Admin.linkSupersede.id, Admin.linkFailback.id,
+        Admin.clusterRestore.id, Admin.tierClaim.id, Admin.certificateRevoke.id,
+    ]
+
     let node: NodeHandle
 
     func register(in methods: inout GuardedMethods) {
@@ -32,7 +40,9 @@ struct AuditService: RPCSubject {
             throw RPCError(.invalidRequest, "a request can have at most \(countMax) actions", remedy: "Send several.")
         }
         guard node.identity.settings.isAudited else { return Admin.AuditAppendResponse() }
-        let now = await node.ask { $1($0.wallClock) }
+        let (now, obstacle) = await node.ask { $1(($0.wallClock, $0.auditing?.obstacle)) }
+        // The portal keeps the actions in its own spool.
+        if let obstacle { throw RPCError(.unavailable, obstacle) }
         let events = try request.actions.flatMap { try $0.events(reportedBy: client, at: now) }
         await node.ask { shard, reply in
             // Anybody can cause refusals, so they are tallied like the broker's own.
@@ -40,6 +50,18 @@ struct AuditService: RPCSubject {
             shard.audit(events.filter { $0.outcome == .done }) { reply(()) }
         }
         return .with { $0.isAudited = true }
+    }
+
+    /// Refuses a change whose record the broker could not keep, and audits the refusal.
+    func refusal(of method: MethodDescriptor, _ request: any Message, by client: ClientIdentity) async -> RPCError? {
+        guard client.node != .broker, !Self.repairs.contains(method.id),
+            (request as? any AuditedCall)?.validateOnly != true
+        else { return nil }
+        return await node.ask { shard, reply in
+            guard let obstacle = shard.auditing?.obstacle else { return reply(nil) }
+            shard.audit(AuditEvent(method.name, by: client, at: shard.wallClock, .failed, detail: obstacle))
+            reply(RPCError(.refused, obstacle))
+        }
     }
 
     /// Audits the permissions that a client lacks while the ACLs are not enforced.

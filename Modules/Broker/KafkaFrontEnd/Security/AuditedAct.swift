@@ -36,6 +36,18 @@ final class AuditedAct {
         (validateOnly, isRoutine) = (request.validateOnly, request.isRoutine)
     }
 
+    /// Whether the broker must refuse the request, because it could not keep its record. It audits the refusal.
+    func isRefused(_ request: RequestContext, on shard: BrokerShard) -> Bool {
+        guard let obstacle = shard.auditing?.obstacle, !validateOnly, !isRoutine, !request.api.isRepair else {
+            return false
+        }
+        shard.audit(
+            AuditEvent(
+                request.api.name, by: request.connection.client, at: shard.wallClock, on: parts.map(\.resource),
+                .failed, detail: obstacle))
+        return true
+    }
+
     /// Audits the outcome of a request.
     ///
     /// - Parameter done: Called when the client may be answered.

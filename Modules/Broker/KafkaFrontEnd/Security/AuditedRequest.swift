@@ -51,6 +51,16 @@ extension APIKey {
         default: false
         }
     }
+
+    /// Whether an operator may need it to make `__audit` writable again, so that a full audit must not refuse it.
+    var isRepair: Bool {
+        switch self {
+        case .deleteTopics, .deleteRecords, .alterConfigs, .incrementalAlterConfigs, .electLeaders,
+            .alterPartitionReassignments, .unregisterBroker, .addRaftVoter, .removeRaftVoter:
+            true
+        default: false
+        }
+    }
 }
 
 extension OffsetCommitRequest: AuditedRequest {

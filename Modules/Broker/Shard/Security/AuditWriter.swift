@@ -14,13 +14,9 @@ internal import WireProtocol
 
 /// Writes the audit records of this run of the broker to the leader of `__audit`, one batch at a time.
 ///
-/// A batch that is not acknowledged is sent again, so a record may be duplicated but is not lost.
+/// A batch that is not acknowledged is sent again, so a record may be duplicated but is not lost. Meanwhile the records
+/// wait in the `AuditSpool`, and the next run sends what is left there.
 final class AuditWriter {
-    private struct Record {
-        let bytes: SharedBytes
-        let link: AuditLink
-    }
-
     /// A caller that waits for its record to be stored.
     private struct Waiter {
         let sequence: Int64
@@ -29,9 +25,13 @@ final class AuditWriter {
     }
 
     private static let batchByteCountMax = 256 << 10
-    /// The most bytes of queued records. Further events go to the broker's log instead.
-    private static let queueByteCountMax = 16 << 20
-    /// How long admin requests wait for a stalled audit before they proceed without it, as they must in an outage. The
+    /// From this many queued bytes on, logins and refusals are only counted. Any client can cause them.
+    private static let routineByteCountMax = 8 << 20
+    /// From this many on, the broker refuses changes.
+    private static let changeByteCountMax = 16 << 20
+    /// The rest is for the changes that are never refused, such as repairs. Beyond it, they are counted too.
+    private static let queueByteCountMax = 32 << 20
+    /// How long admin requests wait for a stalled audit before the spool is enough, as it must be in an outage. The
     /// time counts from the oldest queued record, so only the first requests are held up.
     private static let stallMillisecondsMax: Int64 = 2_000
     private static let retryMillisecondsMin: Int64 = 50
@@ -39,13 +39,20 @@ final class AuditWriter {
 
     private unowned let shard: BrokerShard
     private var chain: AuditChain
-    private var queue: Deque<Record> = [] {
+    private var queue: Deque<AuditRecord> = [] {
         didSet { shard.metrics.waitingAuditRecordCount = queue.count }
     }
     private var queueByteCount = 0
     private var waiters: Deque<Waiter> = []
-    /// The number of events that went to the broker's log since the queue became full.
-    private var lostCount = 0
+    /// The events for which the queue has had no room.
+    private var held = AuditTally()
+    private var spool = AuditSpool()
+    /// The number of records at the end of the queue that the spool lacks.
+    private var unspooledCount = 0
+    /// Why the spool lacks records that have waited too long.
+    private var spoolFault: DiskFault?
+    /// What the shards were last told.
+    private var toldObstacle: String?
     private var isSending = false
     private var retryMilliseconds = AuditWriter.retryMillisecondsMin
     private let waitTimer = DeadlineTimer()
@@ -54,45 +61,74 @@ final class AuditWriter {
 
     init(shard: BrokerShard) {
         self.shard = shard
-        chain = AuditChain(
-            writer: "\(shard.node.id)-\(shard.node.incarnation)", continuing: AuditHead.read(from: shard.disk))
-        write(ownEvent(AuditEvent.start))
+        let head = AuditHead.read(from: shard.disk)
+        var (spool, left) = (AuditSpool(), [AuditRecord]())
+        do throws(DiskFault) {
+            left = try spool.recover(from: shard.disk, after: head)
+        } catch {
+            shard.logger.error("\(AuditSpool.file) cannot be used: \(error)")
+            try? shard.disk.rename(AuditSpool.file, to: "\(AuditSpool.file).\(shard.node.incarnation)")
+        }
+        chain = AuditChain(writer: "\(shard.node.id)-\(shard.node.incarnation)", continuing: left.last?.link ?? head)
+        (self.spool, queue, queueByteCount) = (spool, Deque(left), left.reduce(0) { $0 + $1.bytes.count })
+        deadline = shard.now.advanced(byMilliseconds: Self.stallMillisecondsMax)
+        add(ownEvent(AuditEvent.start))
+        watch()
+        send()
     }
 
     /// Records that the broker is stopping.
-    func end(then done: @escaping () -> Void) { write(ownEvent(AuditEvent.stop), then: done) }
+    func end(then done: @escaping () -> Void) {
+        for event in held.takeAll() { add(event) }
+        store(ownEvent(AuditEvent.stop), then: done)
+    }
 
-    /// - Parameter done: Called when the record is stored or the wait has timed out. Nil if the caller does not wait.
+    /// - Parameter done: Called when the record is in `__audit`, or durable in the spool. Nil if the caller does not
+    ///   wait.
     func write(_ event: AuditEvent, then done: (() -> Void)? = nil) {
-        guard queueByteCount < Self.queueByteCountMax else {
-            lostCount += 1
-            shard.logger.error("the audit is full; \(event.line)")
-            done?()
-            return
+        guard queueByteCount >= (done == nil ? Self.routineByteCountMax : Self.queueByteCountMax) else {
+            return store(event, then: done)
         }
-        if queue.isEmpty { deadline = shard.now.advanced(byMilliseconds: Self.stallMillisecondsMax) }
-        if lostCount > 0 {
-            add(ownEvent("Lost", count: lostCount, detail: "only in the log of the broker"))
-            lostCount = 0
+        held.hold(event, at: shard.now)
+        guard let done else { return }
+        shard.logger.error("the audit is full; \(event.line)")
+        done()
+    }
+
+    /// Why the broker must refuse changes, with the remedy; nil while it can keep their records.
+    private var obstacle: String? {
+        if let spoolFault {
+            return "the audit log cannot be written, and neither can \(AuditSpool.file) of broker \(shard.node.id): "
+                + "\(spoolFault). Free some space"
         }
+        guard queueByteCount >= Self.changeByteCountMax else { return nil }
+        return "the audit log cannot be written, and broker \(shard.node.id) has no room for more of its records. "
+            + "Start the brokers that hold \(InternalTopic.audit.name)"
+    }
+
+    private func store(_ event: AuditEvent, then done: (() -> Void)?) {
         add(event)
-        if let done { waiters.append(Waiter(sequence: chain.head.sequence, event: event, done: done)) }
-        if shard.now >= deadline { giveUpWaiting() } else { watch() }
+        if let done {
+            waiters.append(Waiter(sequence: chain.head.sequence, event: event, done: done))
+            // The change has been made, so its record must outlast a crash of the process from now on.
+            try? fillSpool(durably: false)
+            tellObstacle()
+        }
+        watch()
         send()
     }
 
     private func add(_ event: AuditEvent) {
+        if queue.isEmpty { deadline = shard.now.advanced(byMilliseconds: Self.stallMillisecondsMax) }
         let bytes = SharedBytes(chain.add(event, encodedBy: Self.encode))
-        queue.append(Record(bytes: bytes, link: chain.head))
+        queue.append(AuditRecord(bytes: bytes, link: chain.head))
         queueByteCount += bytes.count
+        unspooledCount += 1
     }
 
-    private func ownEvent(_ action: String, count: Int = 1, detail: String = "") -> AuditEvent {
+    private func ownEvent(_ action: String) -> AuditEvent {
         let client = ClientIdentity(.user("broker \(shard.node.id)"), host: "", listener: "", node: .broker)
-        var event = AuditEvent(
-            action, by: client, at: shard.wallClock, on: ["broker:\(shard.node.id)"], detail: detail)
-        event.count = count
-        return event
+        return AuditEvent(action, by: client, at: shard.wallClock, on: ["broker:\(shard.node.id)"])
     }
 
     private static func encode(_ entry: AuditEntry) -> [UInt8] {
@@ -107,30 +143,58 @@ final class AuditWriter {
 
     // MARK: Waiting
 
+    /// After the deadline the timer fires in the next round, so that the records of one round share a synchronize.
     private func watch() {
-        waitTimer.follow(waiters.isEmpty ? nil : deadline, on: shard) { [weak self] in self?.giveUpWaiting() }
+        let isDue = !waiters.isEmpty || unspooledCount > 0 || spoolFault != nil
+        waitTimer.follow(isDue ? deadline : nil, on: shard) { [weak self] in self?.giveUpWaiting() }
     }
 
     private func giveUpWaiting() {
-        let waiting = waiters
-        waiters = []
-        for waiter in waiting {
-            shard.logger.error("the audit is behind; \(waiter.event.line)")
-            waiter.done()
+        let waiting = exchange(&waiters, with: [])
+        do throws(DiskFault) {
+            try fillSpool(durably: !waiting.isEmpty || spoolFault != nil)
+            spoolFault = nil
+        } catch {
+            spoolFault = error
+            shard.dataDirectory.noteIfFull(error)
+            for waiter in waiting { shard.logger.error("the audit is behind; \(waiter.event.line)") }
         }
+        tellObstacle()
+        for waiter in waiting { waiter.done() }
+    }
+
+    private func fillSpool(durably: Bool) throws(DiskFault) {
+        if spool.byteCount > 2 * Self.queueByteCountMax {
+            try spool.replace(with: queue, on: shard.blockingDisk)
+        } else {
+            try spool.append(
+                queue.suffix(unspooledCount), durably: durably, on: durably ? shard.blockingDisk : shard.disk)
+        }
+        unspooledCount = 0
+    }
+
+    private func tellObstacle() {
+        let obstacle = obstacle
+        guard obstacle != exchange(&toldObstacle, with: obstacle) else { return }
+        if let obstacle { shard.logger.error("changes are refused, because \(obstacle)") }
+        shard.askAll({ shard, reply in
+            shard.auditing?.obstacle = obstacle
+            reply(())
+        }) { (_: [Void]) in }
     }
 
     // MARK: Sending
 
     private func send() {
-        guard !isSending, !queue.isEmpty else { return }
+        guard !isSending, let writer = queue.first?.link.writer else { return }
         isSending = true
         var (records, byteCount): ([SharedBytes], Int) = ([], 0)
-        for record in queue.prefix(AuditVerification.repeatCountMax) where byteCount < Self.batchByteCountMax {
+        for record in queue.prefix(AuditVerification.repeatCountMax) {
+            guard byteCount < Self.batchByteCountMax, record.link.writer == writer else { break }
             records.append(record.bytes)
             byteCount += record.bytes.count
         }
-        append(records, of: chain.head.writer) { [weak self] isKept in
+        append(records, of: writer) { [weak self] isKept in
             self?.answered(isKept, records.count)
         }
     }
@@ -139,6 +203,7 @@ final class AuditWriter {
         guard isKept else {
             shard.schedule(afterMilliseconds: retryMilliseconds) { [weak self] in
                 self?.isSending = false
+                self?.watch()
                 self?.send()
             }
             return retryMilliseconds = min(2 * retryMilliseconds, Self.retryMillisecondsMax)
@@ -148,8 +213,17 @@ final class AuditWriter {
         for record in queue.prefix(count) { queueByteCount -= record.bytes.count }
         queue.removeFirst(count)
         deadline = shard.now.advanced(byMilliseconds: Self.stallMillisecondsMax)
-        AuditHead.write(last.link, on: shard)
-        while let waiter = waiters.first, waiter.sequence <= last.link.sequence {
+        // Otherwise a power loss would have the next run repeat more than one batch from the spool.
+        AuditHead.write(last.link, durably: spool.isDurable, on: shard)
+        if queue.count <= unspooledCount {
+            unspooledCount = queue.count
+            // If the file stays, a start skips its records.
+            try? spool.remove(from: shard.disk)
+        }
+        spoolFault = nil
+        if queueByteCount < Self.routineByteCountMax { for event in held.takeAll() { add(event) } }
+        tellObstacle()
+        while let waiter = waiters.first, last.link.writer == chain.head.writer, waiter.sequence <= last.link.sequence {
             waiters.removeFirst()
             waiter.done()
         }
@@ -187,14 +261,16 @@ private enum AuditHead {
         return try? JSONDecoder().decode(AuditLink.self, from: Data(bytes.array))
     }
 
-    static func write(_ link: AuditLink, on shard: BrokerShard) {
+    static func write(_ link: AuditLink, durably: Bool, on shard: BrokerShard) {
         do {
-            let disk = shard.disk
+            let disk = durably ? shard.blockingDisk : shard.disk
             let opened = try disk.open(temporary, .createOrOpen)
             defer { disk.close(opened) }
             try disk.truncate(opened, to: 0)
             try disk.write([SharedBytes([UInt8](try JSONEncoder().encode(link)))], to: opened, at: 0)
+            if durably { try disk.synchronize(opened) }
             try disk.rename(temporary, to: file)
+            if durably { try disk.synchronizeDirectory("") }
         } catch {
             shard.logger.error("\(file) cannot be written: \(error)", limitedBy: "audit head")
             shard.dataDirectory.noteIfFull(error)

@@ -15,6 +15,8 @@ package final class Auditing {
     private var isWatching = false
     /// Present on the controller's shard only.
     fileprivate let writer: AuditWriter?
+    /// Why the broker refuses changes that it could not record, with the remedy. Repairs are never refused.
+    package internal(set) var obstacle: String?
 
     /// Returns nil if auditing is off.
     init?(shard: BrokerShard) {
@@ -68,7 +70,7 @@ extension BrokerShard {
 
     /// Audits a change to the cluster.
     ///
-    /// - Parameter done: Called when the record is stored or the wait has timed out. The client may then be answered.
+    /// - Parameter done: Called when the record is stored or spooled. The client may then be answered.
     package func audit(_ event: AuditEvent, then done: @escaping () -> Void) {
         guard auditing != nil else { return done() }
         write(event, then: done)

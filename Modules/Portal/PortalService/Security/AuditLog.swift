@@ -27,34 +27,57 @@ package struct PortalAction: Sendable {
     }
 }
 
+/// The portal refuses an action, because it could not keep the action's audit entry.
+package struct AuditUnavailable: Error, CustomStringConvertible {
+    package let description: String
+}
+
 /// Writes to the audit log of the portal's first cluster.
 ///
-/// An entry that the cluster does not take goes to the portal's own log. If the cluster is only away, the entry also
-/// waits here and is sent later. The request is answered all the same, because its change is stored by then.
+/// An entry that the cluster does not take waits in the `AuditBacklog`, and is sent later. Its request is answered all
+/// the same. While the backlog has no room, the portal refuses changes, and reads that it has to record.
 package actor AuditLog {
-    /// A few megabytes. Further entries are only in the portal's log.
-    private static let waitingCountMax = 10_000
+    /// From this many waiting entries on, refusals are only counted. Anybody can cause them.
+    private static let refusalCountMax = 1_000
+    /// From this many on, the portal refuses actions. They are a few megabytes.
+    private static let actionCountMax = 10_000
+    /// The rest is for the requests that were under way, and for jobs. Beyond it, their entries are counted too.
+    private static let waitingCountMax = 2 * actionCountMax
     private static let batchCount = 50
 
     private let admin: AdminClient
     private let monitor: HealthMonitor
     private let clock: PortalClock
     private let logger: Logger
-    /// Oldest first. While there are any, no request waits for the cluster.
-    private var waiting: [Admin.AuditedAction] = []
+    /// While it has entries, no request waits for the cluster.
+    private var backlog: AuditBacklog
+    /// The entries for which the backlog has had no room.
+    private var omittedCount = 0
+    /// Why the cluster has not taken the last entries that it was sent.
+    private var cause = "the cluster takes no writes"
 
     init(in environment: ClusterEnvironment, logger: Logger) {
         (admin, monitor, clock, self.logger) = (environment.admin, environment.monitor, environment.clock, logger)
+        let backlog = AuditBacklog(in: environment.dataDirectory)
+        for path in backlog.unreadable { logger.error("\(path) cannot be used: it is not an audit entry") }
+        self.backlog = backlog
     }
 
-    package func write(_ entry: PortalAction) async {
-        let action = Admin.AuditedAction.with {
-            ($0.person, $0.personID, $0.host, $0.action) = (entry.person, entry.personID, entry.host, entry.action)
-            ($0.resources, $0.outcome, $0.detail) = (entry.resources, entry.outcome.rawValue, entry.detail)
-            $0.time = clock.now.rawValue
+    /// Nil while the portal can keep the entries of further actions.
+    package var obstacle: AuditUnavailable? {
+        guard let lack = backlog.fault ?? (backlog.count < Self.actionCountMax ? nil : "its spool is full") else {
+            return nil
         }
+        return AuditUnavailable(
+            description: "the audit log cannot be written (\(cause)), and the portal cannot keep more of its entries "
+                + "(\(lack)): an operator has to repair the cluster, with 'myelin doctor'")
+    }
+
+    /// If the entry may be lost, the request's trail gets the obstacle, so that no data is handed out.
+    package func write(_ entry: PortalAction) async {
         var metadata = entry.metadata
-        if waiting.isEmpty, monitor.writeObstacle == nil {
+        let action = message(for: entry)
+        if backlog.count == 0, monitor.writeObstacle == nil {
             do {
                 // A client that hangs up cancels its request, which must not keep the entry from being written.
                 let isKept = try await Task { [admin, monitor] in
@@ -65,21 +88,43 @@ package actor AuditLog {
                 }
                 return
             } catch {
-                metadata["cause"] = "\(error)"
+                cause = "\(error)"
+                metadata["cause"] = "\(cause)"
             }
         }
         logger.warning("the audit log cannot be written now, so this is recorded here", metadata: metadata)
-        // Anybody can cause refusals, which must leave room for changes.
-        let countMax = entry.outcome == .done ? Self.waitingCountMax : Self.waitingCountMax / 10
-        if waiting.count < countMax { waiting.append(action) }
+        let isRefusal = entry.outcome == .denied || entry.outcome == .failed && entry.personID.isEmpty
+        if backlog.count < (isRefusal ? Self.refusalCountMax : Self.waitingCountMax) {
+            backlog.append(action)
+        } else {
+            omittedCount += 1
+        }
+        if let obstacle { RequestTrail.note { $0.auditObstacle = obstacle } }
+    }
+
+    private func message(for entry: PortalAction) -> Admin.AuditedAction {
+        .with {
+            ($0.person, $0.personID, $0.host, $0.action) = (entry.person, entry.personID, entry.host, entry.action)
+            ($0.resources, $0.outcome, $0.detail) = (entry.resources, entry.outcome.rawValue, entry.detail)
+            $0.time = clock.now.rawValue
+        }
     }
 
     /// Only the job calls it, so the oldest entries are still the same after a wait.
     fileprivate func sendWaiting() async throws {
-        while !waiting.isEmpty {
-            let batch = Array(waiting.prefix(Self.batchCount))
-            _ = try await admin.appendAudit(batch)
-            waiting.removeFirst(batch.count)
+        backlog.save()
+        while case let batch = backlog.first(Self.batchCount), !batch.isEmpty {
+            do {
+                _ = try await admin.appendAudit(batch)
+            } catch {
+                cause = "\(error)"
+                throw error
+            }
+            backlog.removeFirst(batch.count)
+            guard omittedCount > 0, backlog.count < Self.refusalCountMax else { continue }
+            var summary = PortalAction(host: "", action: "Omitted", outcome: .failed)
+            summary.detail = "\(exchange(&omittedCount, with: 0)) further entries are only in the portal's log"
+            backlog.append(message(for: summary))
         }
     }
 }
@@ -97,5 +142,7 @@ extension PortalAction {
 
 extension Job {
     /// Sends the entries that the audit log could not take at their time.
-    package static let lateAudit = Job.repeating("audit", seconds: 1) { try await $0.service.auditLog.sendWaiting() }
+    package static let lateAudit = Job.repeating("audit", seconds: 1, needs: .nothing) {
+        try await $0.service.auditLog.sendWaiting()
+    }
 }

@@ -25,6 +25,8 @@ package final class RequestTrail: Sendable {
         package var isRetry = false
         /// Whether the request hands out unmasked records, and is therefore recorded although it only reads.
         package var isDisclosure = false
+        /// Set if an audit entry of the request may be lost.
+        package var auditObstacle: AuditUnavailable?
         /// What a form that was shown again was refused with.
         package var refusal: TenancyRefusal?
         /// The fields of the request's body, as far as they may be recorded.

@@ -106,6 +106,8 @@ extension Problem {
         case let refusal as RetryRefusal: self.init(refusal)
         case let overload as RequestOverload:
             self.init(.serviceUnavailable, "\(overload)", headers: ["retry-after": "5"])
+        case let obstacle as AuditUnavailable:
+            self.init(.serviceUnavailable, "\(obstacle)", headers: ["retry-after": "5"])
         case let hold as StandingBy:
             self.init(.serviceUnavailable, code: .standingBy, "\(hold)", headers: ["retry-after": "5"])
         case let trouble as ClusterTrouble:

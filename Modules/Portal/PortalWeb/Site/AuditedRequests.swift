@@ -10,6 +10,8 @@ internal import Text
 internal import Transport
 
 /// Writes every change, sign-in and refusal to the audit log before it is answered, whatever its route or form.
+///
+/// While the portal could not keep the entry, it refuses a change, and withholds the data of a read that it records.
 struct AuditedRequests: RouterMiddleware {
     typealias Context = PortalContext
 
@@ -54,6 +56,18 @@ struct AuditedRequests: RouterMiddleware {
     func handle(
         _ request: Request, context: PortalContext, next: (Request, PortalContext) async throws -> Response
     ) async throws -> Response {
+        do {
+            return try await record(request, context: context, next: next)
+        } catch let obstacle as AuditUnavailable {
+            return try Problem(obstacle, of: request, logger: service.logger).response()
+        }
+    }
+
+    /// - Throws: `AuditUnavailable` in place of a response.
+    func record(
+        _ request: Request, context: PortalContext, next: (Request, PortalContext) async throws -> Response
+    ) async throws -> Response {
+        if !request.isSafe, let obstacle = await service.auditLog.obstacle { throw obstacle }
         let (result, facts) = await RequestTrail.following { try await next(request, context) }
         let status = (try? result.get().status.code) ?? 500
         if let route = context.endpointPath, route.hasPrefix("/"), let outcome = outcome(of: request, status, facts) {
@@ -75,7 +89,11 @@ struct AuditedRequests: RouterMiddleware {
                 [facts.isSignIn ? call : nil, emergency, answer, retry, environment].compactMap(\.self) + facts.fields
             action.detail = Self.short(parts.joined(separator: ", "), to: Self.detailLengthMax)
             await service.auditLog.write(action)
+            let handsOutData = status < 400 && facts.rows.isEmpty && (tool != nil || facts.isDisclosure)
+            if handsOutData, let obstacle = await service.auditLog.obstacle { throw obstacle }
         }
+        // A change that is stored has to be reported as done.
+        if let obstacle = facts.auditObstacle, facts.rows.isEmpty { throw obstacle }
         return try result.get()
     }
 

@@ -19,6 +19,9 @@ public struct RPCService: Sendable {
     /// The methods that have a handler.
     public var methods: [MethodDescriptor] { handlers.values.map(\.method).sorted { $0.id < $1.id } }
 
+    /// Called before the handler of a mutating method, which does not run if this returns an error. It takes effect
+    /// together with `afterChange`.
+    public var refusalOfChange: (@Sendable (MethodDescriptor, any Message, ClientIdentity) async -> RPCError?)?
     /// Called after the handler of a mutating method and before the caller is answered. Set it before registering
     /// handlers.
     public var afterChange: (@Sendable (RPCChange) async -> Void)?
@@ -41,9 +44,11 @@ public struct RPCService: Sendable {
         _ body: @escaping @Sendable (Request, RPCContext) async throws -> Response
     ) {
         let afterChange = method.descriptor.isMutating ? afterChange : nil
+        let refusalOfChange = refusalOfChange
         let answer: @Sendable (Payload, RPCContext) async throws -> Response = { payload, context in
             let request: Request = try payload.decodedRequest()
             guard let afterChange else { return try await body(request, context) }
+            if let refusal = await refusalOfChange?(method.descriptor, request, context.client) { throw refusal }
             let result: Result<Response, any Error>
             do { result = .success(try await body(request, context)) } catch { result = .failure(error) }
             await afterChange(

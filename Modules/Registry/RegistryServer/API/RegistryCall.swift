@@ -30,7 +30,13 @@ struct RegistryCall: Sendable {
         _ subject: SubjectName,
         _ decide: @escaping @Sendable (RegistryImage, WorkBudget) throws(RegistryRefusal) -> RegistryChange<Answer>
     ) async throws -> Answer {
-        let change = try await service.log.change(until: deadline, decide)
+        let obstacle = try await service.host.auditObstacle()
+        let change = try await service.log.change(until: deadline) { image, budget throws(RegistryRefusal) in
+            let change = try decide(image, budget)
+            // Producers register schemas that exist, which changes nothing and must keep working.
+            if let obstacle, !change.records.isEmpty { throw RegistryRefusal(code: 503, obstacle) }
+            return change
+        }
         if !change.records.isEmpty {
             await service.host.audit(
                 action, by: access.client,

@@ -17,13 +17,14 @@ extension RegistryCall {
     ) async throws -> Answer {
         // The registry's name has the id of the topic, which this broker knows once it has read the topic.
         _ = try await keys()
-        let facts = try await service.host.keyFacts()
+        let (facts, obstacle) = (try await service.host.keyFacts(), try await service.host.auditObstacle())
         let change = try await service.keys.change(until: deadline) { image, _ throws(RegistryRefusal) in
             let change = try decide(image, facts.storage)
             guard facts.storesKeys || change.records.isEmpty else {
                 throw .notPermitted(
                     "The key registry needs level 14 of myelin.metadata. Run: myelin cluster upgrade --finalize")
             }
+            if let obstacle, !change.records.isEmpty { throw RegistryRefusal(code: 503, obstacle) }
             return change
         }
         if !change.records.isEmpty {

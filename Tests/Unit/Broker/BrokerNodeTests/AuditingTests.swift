@@ -3,6 +3,7 @@
 import ClusterControl
 import ClusterSecurity
 import Foundation
+import KafkaAdminProtocol
 import KafkaProtocol
 import Metadata
 import Primitives
@@ -34,15 +35,21 @@ private struct AuditedCluster {
         return cluster.now.milliseconds(since: start)
     }
 
-    func entries() throws -> [(entry: AuditEntry, bytes: [UInt8])] {
+    func verification() throws -> AuditVerification {
+        var verification = AuditVerification(hasBeginning: true)
+        for (place, found) in try entries().enumerated() {
+            verification.verify(found.entry, found.bytes, at: Int64(place))
+        }
+        verification.finish()
+        return verification
+    }
+
+    /// - Parameter count: Nil for all.
+    func entries(last count: Int? = nil) throws -> [(entry: AuditEntry, bytes: [UInt8])] {
         var partition = FetchRequest.FetchPartition()
         partition.partitionMaxBytes = 1 << 20
-        var topic = FetchRequest.FetchTopic()
-        (topic.topic, topic.partitions) = ("__audit", [partition])
-        var request = FetchRequest()
-        request.topics = [topic]
-        let answer = try cluster.ask(request, version: 11).responses.first?.partitions.first
-        guard case .inline(let run)? = answer?.records else { return [] }
+        if let count { partition.fetchOffset = try fetch(partition)?.highWatermark.advanced(by: -count) ?? 0 }
+        guard case .inline(let run)? = try fetch(partition)?.records else { return [] }
         var batches = Batches(run)
         var found: [(AuditEntry, [UInt8])] = []
         while let batch = try batches.next() {
@@ -52,7 +59,15 @@ private struct AuditedCluster {
                 found.append((try JSONDecoder().decode(AuditEntry.self, from: Data(bytes)), bytes))
             }
         }
-        return found
+        return found.suffix(count ?? found.count)
+    }
+
+    private func fetch(_ partition: FetchRequest.FetchPartition) throws -> FetchResponse.PartitionData? {
+        var topic = FetchRequest.FetchTopic()
+        (topic.topic, topic.partitions) = ("__audit", [partition])
+        var request = FetchRequest()
+        request.topics = [topic]
+        return try cluster.ask(request, version: 11).responses.first?.partitions.first
     }
 }
 
@@ -98,14 +113,54 @@ struct AuditingTests {
         audited.cluster.broker(NodeID(2)).isPaused = false
         audited.cluster.run(milliseconds: 20_000)
         #expect(try audited.act(before: 9) < 100)
-        var verification = AuditVerification(hasBeginning: true)
-        for (place, found) in try audited.entries().enumerated() {
-            verification.verify(found.entry, found.bytes, at: Int64(place))
-        }
-        verification.finish()
+        let verification = try audited.verification()
         #expect(verification.findings.isEmpty)
         // The start and four acts.
         #expect(verification.chains.values.map(\.last.sequence) == [4])
+    }
+
+    @Test("records that wait in an outage outlast a crash, and the chains stay whole")
+    func crash() throws {
+        let audited = try AuditedCluster()
+        let (cluster, second) = (audited.cluster, audited.cluster.broker(NodeID(2)))
+        cluster.publish([.partitionChanged(PartitionChangeRecord(id: audited.topic, leader: NodeID(2)))])
+        cluster.run(milliseconds: 1_000)
+        second.isPaused = true
+        for offset: Int64 in [3, 5] { _ = try audited.act(before: offset) }
+        cluster.restartFromHistory(1)
+        let election = PartitionChangeRecord(id: audited.topic, leader: NodeID(1))
+        cluster.publish([cluster.broker(NodeID(1)).registration, .partitionChanged(election)])
+        second.isPaused = false
+        cluster.run(milliseconds: 20_000)
+        let verification = try audited.verification()
+        #expect(verification.findings.isEmpty)
+        // The start and two acts of the first run, and the start of the second.
+        #expect(verification.chains.values.map(\.last.sequence).sorted() == [0, 2])
+    }
+
+    @Test("a full spool refuses changes but no repair, and logins are counted meanwhile")
+    func full() throws {
+        let audited = try AuditedCluster()
+        let cluster = audited.cluster
+        let shard: BrokerShard = cluster.broker(NodeID(1)).shard
+        func createTopic() throws -> Int16 {
+            try cluster.ask(CreateTopicsRequest.sample("new", .zero, version: 7), version: 7).firstErrorCode
+        }
+        cluster.broker(NodeID(2)).isPaused = true
+        let client = ClientIdentity(host: "192.0.2.1", listener: "")
+        let names = Array(repeating: "topic:" + String(repeating: "x", count: 290), count: 100)
+        while shard.auditing?.obstacle == nil {
+            shard.audit(AuditEvent("Large", by: client, at: shard.wallClock, on: names)) {}
+            cluster.run(milliseconds: 1)
+        }
+        #expect(try createTopic() == ErrorCode.notEnoughReplicas.rawValue)
+        _ = try audited.act(before: 3)
+        shard.audit(AuditEvent(AuditEvent.login, by: client, at: shard.wallClock))
+        cluster.broker(NodeID(2)).isPaused = false
+        cluster.run(milliseconds: 20_000)
+        #expect(shard.auditing?.obstacle == nil)
+        let last = try audited.entries(last: 3).map(\.entry.action)
+        #expect(Set(last) == ["DeleteRecords", "CreateTopics", "Login"])
     }
 
     @Test("a start goes on from where the one before it had come to")

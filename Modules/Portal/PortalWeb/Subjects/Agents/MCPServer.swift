@@ -186,7 +186,7 @@ struct MCPServer: Sendable {
         let (request, context) = tool.request(with: arguments, in: context)
         var answer: JSONValue = [:]
         let audit = AuditedRequests(service: api.service, tool: tool.name)
-        let response = try? await audit.handle(request, context: context) { request, context in
+        let response = try? await audit.record(request, context: context) { request, context in
             RequestTrail.note { $0.account = caller.account }
             do {
                 try tool.check(arguments)
@@ -198,6 +198,7 @@ struct MCPServer: Sendable {
                 return try problem.response()
             }
         }
+        if response == nil { answer = ["detail": "The portal cannot write this call to the audit log now."] }
         return [
             "content": [["type": "text", "text": .string(answer.text)]], "structuredContent": answer,
             "isError": .boolean(response?.status != .ok),
