@@ -58,7 +58,8 @@ struct MirroredExpiryTests {
 
     @Test("ends that this cluster cannot store are a loss")
     func level() async throws {
-        _ = pair.cluster.run(UpdateFeatures([.init(name: Features.metadata.name, level: 14, direction: .safeDowngrade)]))
+        _ = pair.cluster.run(
+            UpdateFeatures([.init(name: Features.metadata.name, level: 14, direction: .safeDowngrade)]))
         #expect(try await copy([read], until: end(after: 60_000)).contains("acl:expiry"))
     }
 }

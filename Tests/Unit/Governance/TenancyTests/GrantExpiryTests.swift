@@ -73,7 +73,9 @@ struct GrantExpiryTests {
     func deprecation() throws {
         var world = try TenancyWorld.withProduct()
         let end = 400 * TermsWorld.day
-        try world.act(as: .admin) { try $0.products.deprecate("pay.sales", until: Timestamp(end), successor: nil, by: $1) }
+        try world.act(as: .admin) {
+            try $0.products.deprecate("pay.sales", until: Timestamp(end), successor: nil, by: $1)
+        }
         #expect(try world.ends() == ["describe-configs until \(end)", "read until \(end)"])
     }
 
