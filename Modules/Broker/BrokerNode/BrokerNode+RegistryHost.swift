@@ -27,6 +27,12 @@ extension BrokerNode {
         return (Authorizer(policy, image.security), { image.topic(named: $0) != nil })
     }
 
+    /// The masked fields of each topic, as they are now.
+    public func maskedFields() async throws -> @Sendable (_ topic: String) -> [String] {
+        let image = try await shards.run(on: BrokerShard.controllerShard) { $0.image }
+        return { image.protection(of: $0).maskedFields }
+    }
+
     /// What the key registry needs of the metadata.
     public func keyFacts() async throws -> (
         storage: KeyStorage, storesKeys: Bool, origins: @Sendable (String, (String) -> Bool) -> [String]

@@ -15,6 +15,8 @@ public struct TopicFields: Row, Equatable {
     public var environment: String
     /// The registry's ids of the schemas that the names are from, ascending.
     public var schemas: [Int32]
+    /// The masks under which the names were read; nil if there were none.
+    public var masks: [String]?
     /// Sorted.
     public var names: [String]
     /// The later words of the names in camel case, which the search would not find by themselves.

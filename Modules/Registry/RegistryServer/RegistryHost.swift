@@ -15,6 +15,9 @@ public protocol RegistryHost: Sendable {
     /// The access rules as they are now, and which topics exist; nil: every client may do everything.
     func accessRules() async throws -> (authorizer: Authorizer, hasTopic: @Sendable (String) -> Bool)?
 
+    /// The masked fields of each topic, as they are now.
+    func maskedFields() async throws -> @Sendable (_ topic: String) -> [String]
+
     /// What the key registry needs of the broker's metadata.
     ///
     /// - Returns: `origins` gives the topics whose unchanged records a topic holds, through any number of copies.

@@ -96,7 +96,8 @@ public final class RegistryService: Sendable {
         }
         let call = RegistryCall(
             service: self, access: SubjectAccess(client: client, rules: try await host.accessRules()),
-            action: route.action, pathContext: context, parameters: parameters, query: query, bodyBytes: request.body)
+            masks: try await host.maskedFields(), action: route.action, pathContext: context, parameters: parameters,
+            query: query, bodyBytes: request.body)
         do {
             return try await route.answer(call)
         } catch let refusal as RegistryRefusal where refusal.status == 403 {

@@ -43,6 +43,15 @@ struct SubjectAccess: Sendable {
         return rights.mayRead(version, in: image)
     }
 
+    /// The topics of a subject that the client reads only masked. A writer needs the exact text to find a schema's id.
+    func maskedTopics(of subject: SubjectName, in image: RegistryImage) -> [String] {
+        guard let authorizer = rules?.authorizer else { return [] }
+        return ([topic(of: subject)] + image.associations(of: subject).map(\.topic)).filter { topic in
+            authorizer.grants(client, .readMasked, .topic, topic)
+                && ![AccessOperation.read, .write].contains { authorizer.grants(client, $0, .topic, topic) }
+        }
+    }
+
     /// Whom an association that this client makes depends on.
     var sponsor: String? {
         guard let authorizer = rules?.authorizer, client.node == nil else { return nil }

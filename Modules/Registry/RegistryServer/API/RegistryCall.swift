@@ -10,6 +10,8 @@ internal import Transport
 struct RegistryCall: Sendable {
     let service: RegistryService
     let access: SubjectAccess
+    /// The masked fields of a topic.
+    let masks: @Sendable (_ topic: String) -> [String]
     let action: String
     /// Of a path that begins with `/contexts/{context}`; nil for any other.
     let pathContext: ContextName?
@@ -146,8 +148,17 @@ struct RegistryCall: Sendable {
 
     // MARK: Answers
 
+    /// A version's definition as the client may see it.
+    func definition(of version: SchemaVersion, in image: RegistryImage, _ budget: WorkBudget) -> SchemaDefinition {
+        version.definition.withoutKeys(
+            maskedBy: access.maskedTopics(of: version.subject, in: image).flatMap(masks), budget)
+    }
+
     /// The text of a version in the `format` that the query asks for.
     func text(of version: SchemaVersion, in image: RegistryImage) async throws(RegistryRefusal) -> String {
+        if version.definition.format == .json, !access.maskedTopics(of: version.subject, in: image).isEmpty {
+            return try await WorkLane.answer { definition(of: version, in: image, $0).text }
+        }
         guard let format = self["format"]?.lowercased(), !format.isEmpty else { return version.definition.text }
         return try await WorkLane.answer { budget in
             switch (format, try image.parse(version, budget: budget)) {

@@ -62,7 +62,7 @@ extension Route {
         }
         return try call.page(versions, beginsAtCursor: last != nil) { version in
             let names = aliases[version.subject, default: []].filter { call.access.allows(.describe, $0) }
-            return version.json.adding(
+            return version.json(showing: call.definition(of: version, in: image, WorkBudget())).adding(
                 JSONValue(omittingEmpty: ["aliases": .array(names.map { .string($0.rawValue) })]))
         }
     }

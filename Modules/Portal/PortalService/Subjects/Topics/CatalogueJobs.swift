@@ -12,6 +12,7 @@ internal import SchemaRegistry
 internal import Synchronization
 internal import Tenancy
 internal import Text
+internal import Transport
 internal import UsageStore
 internal import WireProtocol
 
@@ -30,6 +31,25 @@ extension Job {
             .rawValue
     } update: { worker, environment, offsets in
         try await worker.copyFields(of: environment.topics.topics(withSchemasChangedIn: offsets), from: environment)
+    }
+
+    /// Copies a topic's fields again when its masks have changed, so that no search finds the keys in a masked object.
+    package static let maskedTopicFields = Job("masked fields", seconds: 2, in: .eachEnvironment, needs: .account) {
+        worker, environment in
+        var catalogue = RowFollower(of: [OwnedTopic.kind])
+        return { _ in
+            guard environment.health.answers else { return .zero }
+            let (names, follower) = try await worker.store.read { [catalogue, name = environment.name] rows in
+                let news = try catalogue.news(in: rows)
+                let outdated = try rows.catalogue.topics(named: news.names(in: name), in: name).filter { topic in
+                    try rows.find(TopicFields.self, topic.id).map { $0.masks ?? [] != topic.maskedFields } ?? false
+                }
+                return (Set(outdated.map(\.name)), news.follower)
+            }
+            if !names.isEmpty { try await worker.copyFields(of: names, from: environment) }
+            catalogue = follower
+            return .zero
+        }
     }
 
     /// A job that runs `update` whenever `position` has changed. After a run it rests twenty times as long, up to a
@@ -125,11 +145,10 @@ extension ClusterTopics {
 
     /// The names of the fields, each with its documentation, as far as a schema has them in its own text. Those of its
     /// references may be hidden from its readers.
-    fileprivate func fields(of version: SchemaVersion) async throws -> [String: String] {
+    fileprivate func fields(of version: SchemaVersion, under masks: [String]) async throws -> [String: String] {
+        let definition = try await WorkLane.run { version.definition.withoutKeys(maskedBy: masks, $0) }
         do {
-            return try await cluster.schemas.registry.parse(version.definition, in: version.subject.context) {
-                schema, budget in
-                let definition = version.definition
+            return try await cluster.schemas.registry.parse(definition, in: version.subject.context) { schema, budget in
                 func isOwn(_ text: String, _ budget: WorkBudget) -> Bool {
                     definition.references.isEmpty
                         || budget.spend(steps: 1 + definition.text.utf8.count / 16) && definition.text.contains(text)
@@ -167,15 +186,18 @@ extension PortalWorker {
         var changed: [TopicFields] = []
         for (topic, versions) in try await environment.topics.latestSchemas(of: topics) {
             let schemas = versions.map(\.id.rawValue).sorted()
-            let old = outdated.removeValue(forKey: OwnedTopic.id(environment.name, topic))
-            guard old?.schemas != schemas || old?.documentation == nil else { continue }
+            let id = OwnedTopic.id(environment.name, topic)
+            let old = outdated.removeValue(forKey: id)
+            let masks = try await store.read { try $0.find(OwnedTopic.self, id)?.maskedFields ?? [] }
+            guard old?.schemas != schemas || old?.documentation == nil || old?.masks ?? [] != masks else { continue }
             var fields: [String: String] = [:]
             for version in versions {
-                fields.merge(try await environment.topics.fields(of: version)) { $1.isEmpty ? $0 : $1 }
+                fields.merge(try await environment.topics.fields(of: version, under: masks)) { $1.isEmpty ? $0 : $1 }
             }
-            changed.append(
-                TopicFields(
-                    of: topic, in: environment.name, schemas: schemas, names: Set(fields.keys), documentation: fields))
+            var row = TopicFields(
+                of: topic, in: environment.name, schemas: schemas, names: Set(fields.keys), documentation: fields)
+            row.masks = masks.isEmpty ? nil : masks
+            changed.append(row)
         }
         var edits = (changed.map { (row: $0, isGone: false) } + outdated.values.map { ($0, true) })[...]
         while !edits.isEmpty {

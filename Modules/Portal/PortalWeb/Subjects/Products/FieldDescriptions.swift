@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import SchemaRegistry
-internal import Tenancy
 internal import Text
 internal import Transport
 
 /// Writes descriptions into a JSON Schema. It reaches the properties that the text spells out, and follows no `$ref`.
 struct FieldDescriptions {
-    private static let contentKeywords = ["properties", "items", "additionalProperties"]
-
     private let definition: SchemaDefinition
     /// Nil for another format.
     private let document: JSONValue?
@@ -29,18 +26,17 @@ struct FieldDescriptions {
 
     /// - Parameters:
     ///   - texts: By the paths of their fields.
-    ///   - mask: The fields that it hides keep their type, and lose what the schema says about their content.
-    func adding(_ texts: [[String]: String], closing mask: FieldMask) -> SchemaDefinition {
+    ///   - masks: The objects that they hide lose their keys.
+    func adding(_ texts: [[String]: String], closing masks: [String]) async throws -> SchemaDefinition {
         guard let document else { return definition }
         var described = definition
         let edited = Self.editing(document, at: []) { path, keywords in
-            if mask.hides(field: path) { keywords.removeAll { Self.contentKeywords.contains($0.name) } }
             guard let description = texts[path] else { return }
             keywords.removeAll { $0.name == "description" }
             keywords.append(JSONMember("description", .string(description)))
         }
         described.text = edited.indentedText
-        return described
+        return try await WorkLane.run { [described] in described.withoutKeys(maskedBy: masks, $0) }
     }
 
     /// - Parameters:

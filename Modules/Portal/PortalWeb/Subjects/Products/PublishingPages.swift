@@ -145,8 +145,8 @@ struct PublishingPages: SubjectPages {
         for field in schema.fields { texts[field.path] = visit.values.filled(Self.inputName(for: field.path)) }
         guard !texts.isEmpty || !schema.isRegistered else { return nil }
         // The keys within a masked object may be data, and only an inferred schema takes them from the records.
-        let mask = FieldMask(schema.isRegistered ? [] : FieldMasks.ticked(in: visit.values))
-        let definition = try await FieldDescriptions(of: schema.definition).adding(texts, closing: mask)
+        let masks = schema.isRegistered ? [] : FieldMasks.ticked(in: visit.values)
+        let definition = try await FieldDescriptions(of: schema.definition).adding(texts, closing: masks)
         let topic = candidate.topic
         let check = try await service.schemas.check(
             definition, as: .value, of: topic.name, in: topic.environment, by: visit.account)

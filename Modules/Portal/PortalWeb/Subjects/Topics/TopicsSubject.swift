@@ -9,7 +9,10 @@ enum TopicsSubject {
         api: TopicAPI.self, pages: TopicPages.self,
         contents: [TopicAlerts.self, AboutCard.self, LatestRecords.self, TopicPrograms.self, ArrivalView.self],
         styles: [PackageResources.topics_css],
-        jobs: [.reconciliation, .columnWatch, .storageTopics, .topicActivity, .topicFields, DerivedWatch.job],
+        jobs: [
+            .reconciliation, .columnWatch, .storageTopics, .topicActivity, .topicFields, .maskedTopicFields,
+            DerivedWatch.job,
+        ],
         provisionedRows: [OwnedTopic.self],
         indexedMembers: ["classification", "state", "takenFrom", "tenant"],
         searchedMembers: [

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Text
+
+extension SchemaDefinition {
+    /// The schema as a masked reader gets it, without the keys inside masked objects. Those can be data, such as the
+    /// names of diagnoses, which an inferred schema has taken from the records.
+    ///
+    /// The result accepts all that the schema does. Avro and Protobuf stay as they are, because a reader cannot decode
+    /// a record without all its fields, and so does a schema that refers to its own properties.
+    ///
+    /// - Parameter masks: A topic's masked fields.
+    package func withoutKeys(maskedBy masks: [String], _ budget: WorkBudget) -> SchemaDefinition {
+        guard format == .json, !masks.isEmpty, !text.contains("#/properties/") else { return self }
+        var shown = self
+        guard let document = try? JSONValue(parsing: text, budget: budget) else {
+            shown.text = "{}"
+            return shown
+        }
+        let closed = document.withoutKeys(at: masks.flatMap(FieldPath.readings))
+        if closed != document { shown.text = closed.indentedText }
+        return shown
+    }
+}
+
+extension JSONValue {
+    /// The keywords of JSON Schema that list an object's keys, or whose meaning depends on that list.
+    private static let keyKeywords = ["properties", "required", "additionalProperties"]
+
+    /// - Parameter paths: What is left of each mask at the place that this subschema describes.
+    fileprivate func withoutKeys(at paths: [FieldPath]) -> JSONValue {
+        guard case .object(var keywords) = self else { return self }
+        if paths.contains(where: \.isComplete), keywords.contains(where: { $0.name == "properties" }) {
+            keywords.removeAll { Self.keyKeywords.contains($0.name) }
+        }
+        for (index, keyword) in keywords.enumerated() {
+            switch (keyword.name, keyword.value) {
+            case ("items", let inner), ("additionalProperties", let inner):
+                keywords[index].value = inner.withoutKeys(at: paths)
+            case ("anyOf", .array(let parts)), ("allOf", .array(let parts)):
+                keywords[index].value = .array(parts.map { $0.withoutKeys(at: paths) })
+            case ("properties", .object(let properties)):
+                keywords[index].value = .object(
+                    properties.map { property in
+                        let steps = FieldPath.steps(ofMember: property.name)
+                        return JSONMember(
+                            property.name, property.value.withoutKeys(at: paths.map { $0.passing(steps) }))
+                    })
+            default: break
+            }
+        }
+        return .object(keywords)
+    }
+}
