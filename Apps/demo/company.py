@@ -144,7 +144,7 @@ class Company:
             path = f"products/{wish['product']}/access"
             request = self.lead(wish["application"]).call("POST", path, without(wish, "product", "isOpen"))["request"]
             if not wish.get("isOpen"):
-                self.lead(wish["product"]).call("POST", f"requests/{request}/approve")
+                self.lead(wish["product"]).call("POST", f"requests/{request}/approve", {"masked": wish.get("masked")})
 
     def finish(self) -> None:
         """Today's work. An older table would report the made-up records as missing."""

@@ -144,12 +144,12 @@ derivedTopics:
 
 access:
   - {application: inventory.counter, product: tills.sales, purpose: Count the stock down as it is sold}
-  - {application: fraud.detector, product: tills.sales, purpose: Find refunds that look wrong}
+  - {application: fraud.detector, product: tills.sales, masked: false, purpose: Find refunds that look wrong}
   - {application: fulfilment.picker, product: inventory.stock-levels, purpose: Choose a store that has the article}
   - {application: marketing.offers, product: inventory.stock-levels, purpose: Advertise only what is on the shelf}
   - {application: marketing.offers, product: tills.receipts, purpose: See what an offer brings}
-  - {application: marketing.offers, product: fulfilment.customers, masked: true, purpose: Count the customers of each store}
-  - {application: marketing.offers, product: tills.sales, masked: true, purpose: Move away from the receipts, isOpen: true}
+  - {application: marketing.offers, product: fulfilment.customers, purpose: Count the customers of each store}
+  - {application: marketing.offers, product: tills.sales, purpose: Move away from the receipts, isOpen: true}
 
 useCases:
   tills.takings:

@@ -56,6 +56,7 @@ public struct Promotion: Sendable {
         let masks = masked + source.maskedFields.filter { !masked.contains($0) }
         if masks != masked {
             edit.maskedFields = masks
+            edit.masksOfNextSchema = source.maskedFields.filter { !source.unmatchedMasks.contains($0) }
             note("maskedFields", from: masked.joined(separator: ", "), to: masks.joined(separator: ", "))
         }
         if source.partitionCount > target?.partitionCount ?? 0 {

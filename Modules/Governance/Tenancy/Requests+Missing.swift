@@ -33,12 +33,12 @@ extension Requests<Draft> {
                     expiresAt: nil, by: account)
             } else {
                 request = try requestAccess(
-                    id: id(), to: topic.name, for: user, operation, isMasked: wish.isMasked && operation == .read,
+                    id: id(), to: topic.name, for: user, operation, isMasked: operation == .read ? wish.isMasked : nil,
                     in: environment, purpose: wish.purpose, expiresAt: nil, by: account)
             }
             found.append(ProjectAccess(request: request, isNew: true))
         }
-        guard uses.contains(where: { $0.1 == .read }) || !wish.isMasked else {
+        guard uses.contains(where: { $0.1 == .read }) || wish.isMasked != true else {
             throw TenancyRefusal.invalid(
                 field: "masked", "is only for reading another team's topic: a team's applications read its own in full",
                 validValue: "")

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 extension Requests<Draft> {
     /// Tells those who decide an open request. Former deciders lose their notice.
     mutating func tellDeciders(of request: ApprovalRequest, delivering: Bool = true) throws {
@@ -28,11 +30,23 @@ extension Requests<Draft> {
         try draft.notices.announce(request.notice(.requestSettled, to: .party(request.tenant), text))
     }
 
-    /// Tells a tenant that its full access is masked from now on.
+    /// Tells a tenant that a decider has masked its access, or has unmasked it.
     mutating func tellOfMasking(_ request: ApprovalRequest, by account: Account) throws {
-        var text = "\(account.email) has masked the access of \(request.application ?? "") to \(request.topicName)"
+        let deed = request.access?.isMasked == true ? "masked" : "unmasked"
+        var text = "\(account.email) has \(deed) the access of \(request.application ?? "") to \(request.topicName)"
         if let reason = request.reason, !reason.isEmpty { text += ": \(reason)" } else { text += "." }
-        try draft.notices.announce(request.notice(.requestSettled, to: .team(request.tenant), text, step: "masked"))
+        try draft.notices.announce(
+            request.notice(.requestSettled, to: .team(request.tenant), text, step: "\(deed)-\(now.rawValue)"))
+    }
+
+    /// Tells a topic's administrators which full grants its new mask has masked, and how to take that back.
+    mutating func tell(ofMasked requests: [ApprovalRequest], byNewMaskOf topic: OwnedTopic) throws {
+        guard !requests.isEmpty else { return }
+        let readers = listing(requests.map { "\($0.application ?? "") (request \($0.id))" })
+        try draft.protections.tellAdmins(
+            of: topic, step: "grants",
+            "The masks of \(topic.name) now also apply to \(readers). If one of them needs the masked fields, confirm "
+                + "that on the request's page, or with 'myelin request unmask'.")
     }
 
     /// What a request is for. A read is called full only if there is something to mask.

@@ -17,6 +17,7 @@ public struct TopicAccess: ProvisionedRow {
 
     private enum CodingKeys: String, CodingKey {
         case environment, topic, product, topicID, application, request, expiresAt, asked, wasFull, state, trouble
+        case unmaskedFields
         case right = "operation"
     }
 
@@ -38,6 +39,9 @@ public struct TopicAccess: ProvisionedRow {
     public var asked: Right?
     /// True for a masked grant that has replaced a full one.
     public var wasFull: Bool?
+    /// The masks that the deciders of a full grant have lifted for it. Any other mask that a topic gains ends the full
+    /// access.
+    public var unmaskedFields: [String]?
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
 
@@ -114,9 +118,10 @@ extension Requests<Draft> {
     /// - Parameters:
     ///   - id: A unique id for the new request.
     ///   - application: Nil asks for the account itself, which reads in the portal and in the topic's table.
+    ///   - isMasked: False asks for the masked fields too. See `Grants.asking(_:isMasked:)`.
     public mutating func requestAccess(
         id: String, to topic: String, for application: String?, _ operation: TopicAccess.Operation,
-        isMasked: Bool = false, in environment: String, purpose: String, expiresAt: Timestamp?, by account: Account
+        isMasked: Bool? = nil, in environment: String, purpose: String, expiresAt: Timestamp?, by account: Account
     ) throws -> ApprovalRequest {
         guard let owned = try find(OwnedTopic.self, OwnedTopic.id(environment, topic)) else {
             throw TenancyRefusal.notFound("topic", name: topic)
@@ -127,10 +132,10 @@ extension Requests<Draft> {
         guard owned.state != .removing else { throw TenancyRefusal.conflict(.busy, "the topic is being deleted") }
         try requireNoRetirement(of: owned)
         if operation == .write { try draft.regions.requireNoMirror(owned, so: "ask to write to that") }
-        let access = TopicAccess(
-            environment: environment, topic: topic, topicID: owned.topicID, application: asker.user,
-            right: try TopicAccess.Right(operation, isMasked: isMasked || application == nil), request: id,
-            expiresAt: expiresAt)
+        let access = try rows.grants.asking(
+            TopicAccess(
+                environment: environment, topic: topic, topicID: owned.topicID, application: asker.user,
+                right: operation == .write ? .write : .read, request: id, expiresAt: expiresAt), isMasked: isMasked)
         let asked = try draft.access.openRequests(
             in: AccessScope(environment: environment, user: asker.user, topic: topic))
         return try open(
@@ -167,7 +172,11 @@ extension Requests<Draft> {
     mutating func submit(_ new: ApprovalRequest, by account: Account) throws -> ApprovalRequest {
         var request = new
         put(request)
-        if try decides(request, account) { try approve(&request, by: account, reason: nil) }
+        if try decides(request, account) {
+            // The account is both sides, so its request for the masked fields is also its confirmation.
+            request = try rows.grants.choosing(isMasked: request.access?.maskedIfReading, for: request)
+            try approve(&request, by: account, reason: nil)
+        }
         if request.state == .open { try tellDeciders(of: request) }
         return request
     }
@@ -186,12 +195,11 @@ extension Requests<Draft> {
         return try submit(request, by: account)
     }
 
-    /// - Parameter isMasked: The decider's choice for a request to read; nil grants what was asked for.
+    /// - Parameter isMasked: False confirms a request for the masked fields. See `Grants.choosing(isMasked:for:)`.
     public mutating func approve(_ id: String, isMasked: Bool? = nil, reason: String?, by account: Account) throws
         -> ApprovalRequest
     {
-        var request = try openRequest(id, for: account)
-        if let isMasked { request = try rows.grants.choosing(isMasked: isMasked, for: request) }
+        var request = try rows.grants.choosing(isMasked: isMasked, for: openRequest(id, for: account))
         try approve(&request, by: account, reason: reason)
         return request
     }

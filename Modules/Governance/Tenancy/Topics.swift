@@ -41,6 +41,8 @@ public struct OwnedTopic: ProvisionedRow {
     public var classification = Classification.internal
     /// The fields of its records whose values pages and masked grants hide.
     public var maskedFields: [String] = []
+    /// For each mask that the portal has compared with the schemas and the records, whether it has matched a field.
+    public var maskMatches: [String: Bool]?
     /// The desired partition count. 0 means the cluster's default for a new topic, and no change for an existing one.
     public var partitionCount: Int32 = 0
     /// The settings that users have set. An empty value means the cluster's default.
@@ -63,6 +65,7 @@ public struct OwnedTopic: ProvisionedRow {
         (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
         (seenAfter, isLeftBehind, inCluster) = (current.seenAfter, current.isLeftBehind, current.inCluster)
         isWorkerStorage = current.isWorkerStorage
+        maskMatches = current.maskMatches
     }
 
     /// All settings of the row are applied again after an edit, which must not undo what others have set in the
@@ -85,6 +88,8 @@ public struct TopicEdit: Codable, Hashable, Sendable {
     public var description: String?
     public var classification: OwnedTopic.Classification?
     public var maskedFields: [String]?
+    /// Those of `maskedFields` that name fields of a schema which the caller registers next.
+    public var masksOfNextSchema: [String]?
     /// The new partition count, which must exceed the current one.
     public var partitionCount: Int32?
     /// Only the settings to change. An empty value restores the cluster's default.

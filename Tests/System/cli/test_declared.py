@@ -145,15 +145,26 @@ def test_a_topic_that_needs_approval_keeps_its_masks(portal, person):
     assert mia.plan(text) == "nothing to do\n"
 
 
-def test_a_mask_that_hides_nothing_is_told(portal, person):
+def test_a_mask_that_hides_nothing_is_refused(portal, person):
     nora = person("nora@example.com")
     nora.apply("{tenants: [typo], topics: [typo.users]}")
     schema = {"type": "record", "name": "User", "fields": [{"name": "email", "type": "string"}]}
     portal.node.myelin("schema", "register", "typo.users-value", "-", input=json.dumps(schema))
     text = "topics: [{name: typo.users, maskedFields: [email, emial]}]"
-    assert "can escape its mask" in nora.myelin("apply", "-f", "-", "--dry-run", input=text)
-    for told in (nora.apply(text), nora.plan(text)):
-        assert re.findall(r"input:1: masked field '(\w+)' of topic 'typo.users' matches no field", told) == ["emial"]
+    for command in (("plan", "-f", "-"), ("apply", "-f", "-")):
+        assert "no field matches 'emial' (nearest: email)" in nora.myelin(*command, input=text, status=1)
+    new = {"name": "typo.guests", "maskedFields": ["emial"], "schemas": {"value": {"text": json.dumps(schema)}}}
+    assert "no field matches 'emial'" in nora.myelin("plan", "-f", "-", input=json.dumps({"topics": [new]}), status=1)
+
+    # A mask may come with the schema that has its field.
+    schema["fields"].append({"name": "phone", "type": "string", "default": ""})
+    both = json.dumps({"topics": [{"name": "typo.users", "maskedFields": ["phone"], "schemas": {"value": {"text": json.dumps(schema)}}}]})
+    assert "can escape its mask" in nora.apply(both)
+
+    # The portal learns of an operator's mask only afterwards.
+    portal.node.myelin("topic", "alter", "typo.users", "--append", "myelin.masked.fields=emial")
+    told = nora.plan("topics: [typo.users]")
+    assert re.findall(r"input:1: masked field '(\w+)' of topic 'typo.users' matches no field", told) == ["emial"]
 
 
 FLEET = """\

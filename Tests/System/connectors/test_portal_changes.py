@@ -37,7 +37,7 @@ def events(team: Team, **query: str) -> str:
 def test_a_change_event_is_its_row_with_and_without_masks(portal: Portal, form: str) -> None:
     team = replayed(portal, form)
     path, prefix = f"topics/{team.topic}/records", "payload." if form == "json" else ""
-    for masks in ([], ["name", "email", "value"]):
+    for masks in ([], ["name", "email", "value?"]):
         assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": masks}).ok
         until(lambda: events(team, field="id=10") == "c10", "the review of the columns, since none is called value")
         assert events(team, field="city=Bath") == events(team, field=f"{prefix}after.city=Bath") == "u1"

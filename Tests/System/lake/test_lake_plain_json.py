@@ -59,7 +59,7 @@ def test_plain_json_keeps_its_columns_and_its_protection(portal: Portal) -> None
     trim(portal.node, topic)
     assert "columns" in doubts(erase_and_wait(portal.node, topic, "ann-canary"))
     table.until(state="current", records=4)
-    answered(shop.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["card", "votes"]}))
+    answered(shop.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["card?", "votes?"]}))
     table.accept_loss()
     table.until(state="current")
     until(lambda: "card-" not in (files := stored(table.folder())) and "canary" not in files, "no file has the values")

@@ -6,10 +6,13 @@ import json
 from pathlib import Path
 from typing import Any
 
+import requests
+
 from harness.lake.workers import sql
 from harness.portal.api import Account, Pages, Portal
 from harness.portal.command_line import Tool, tool
-from harness.portal.tenant_clients import Team, answered
+from harness.portal.tenant_clients import Application, Team, answered
+from harness.waiting import PATIENCE, until
 
 ORDERS = [
     {"store": "Rome", "cents": 250, "card": {"issuer": "Acme", "digits": 4711}, "pin": 1234},
@@ -63,6 +66,26 @@ def test_the_inferred_schema_shows_no_more_than_the_records_do(portal: Portal) -
     assert properties(other.account, topic) == expected
     values = [json.loads(record["value"]) for record in other.get(f"topics/{topic}/records")["items"]]
     assert values == [ORDERS[1], {"store": "Rome", "cents": 250, "card": "•••", "pin": "•••"}]
+
+
+def test_a_schema_that_was_inferred_before_a_mask_shows_masked_readers_no_key_within_it(portal: Portal) -> None:
+    team, other = Team(portal, "shop"), Team(portal, "reports")
+    topic, reader = topic_of_orders(team), other.application("daily")
+    version = answered(team.account.post(f"topics/{topic}/schemas/value/versions", team.get(f"topics/{topic}/inferred-schema")), 201)
+    until(lambda: topic in str(other.get("search", q="issuer")), "the search finds the key")
+    answered(team.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["card"]}))
+    team.grant(reader, topic)
+
+    def from_registry(application: Application, path: str) -> str:
+        login = (application.name, application.config["sasl.password"])
+        return requests.get(f"{portal.node.registry}/{path}", auth=login, timeout=PATIENCE).text
+    own, by_id = team.application("audit"), f"schemas/ids/{version['id']}"
+    for path in (f"subjects/{topic}-value/versions/latest", by_id, f"{by_id}/schema", f"schemas?subjectPrefix={topic}"):
+        assert "cents" in (seen := from_registry(reader, path)) and "issuer" not in seen
+        assert "issuer" in from_registry(own, path)
+    for path in (f"topics/{topic}/schemas/value", f"topics/{topic}/schemas/value/versions/1"):
+        assert "issuer" not in str(other.get(path)) and "issuer" in str(team.get(path))
+    until(lambda: topic not in str(other.get("search", q="issuer")), "the search has forgotten the key")
 
 
 def test_publishing_registers_no_key_of_a_masked_object(portal: Portal) -> None:

@@ -36,9 +36,9 @@ class Company:
         answered(self.shop.account.call("PATCH", f"topics/{self.topic}", {"maskedFields": ["email"]}))
         answered(self.shop.account.call("PUT", f"topics/{self.topic}/objectives", {"completeness": {"percent": "99"}}))
         self.writer, self.reader = self.shop.application("till"), self.reports.application("daily")
-        self.shop.grant(self.reader, self.topic)
         orders = [{"key": str(number), "value": json.dumps({"id": number, "email": SECRET, "note": 400 * "x"})} for number in range(200)]
         assert not self.writer.write(self.topic, orders)
+        self.shop.grant(self.reader, self.topic)
         self.reader.read(self.topic, 200, "daily")
         until(lambda: self.shop.get(f"topics/{self.topic}/completeness")["verdict"] == "complete")
         until(lambda: self.reports.get(f"tenants/{self.reports.name}/usage")["total"]["recordsOut"] >= 200)

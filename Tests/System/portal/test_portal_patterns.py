@@ -240,7 +240,7 @@ def test_the_tool_adds_uses_replaces_and_removes_a_pattern(portal, team, tmp_pat
     assert "A nightly <b>export</b>" in myelin(team.account, "list") and "## When" in myelin(team.account, "show", "export")
     assert "would be created" in myelin(team.account, "use", "export", project, "--dry-run")
     source = Source(Team(portal, "tills"), "sales").name
-    assert "to read masked" in myelin(team.account, "use", "retries", project, "--from", source, "--masked", "--purpose", "x", "--dry-run")
+    assert "to read masked" in myelin(team.account, "use", "retries", project, "--from", source, "--purpose", "x", "--dry-run")
     (key,) = json.loads(myelin(team.account, "use", "export", project, "--output", "json"))["keys"]
     files = unpacked(f"{project}.zip")
     assert sorted(files) == ["README.md", "client.json", "myelin-ca.pem", "pattern.md", "schemas/change.avsc"]
@@ -307,7 +307,6 @@ def test_the_pages_lead_from_a_pattern_to_its_key_and_download(portal, team):
         browser.visit("patterns/iceberg-table/use")
         browser.fill("#name", "lake")
         browser.fill("[name='from.source']", source.name)
-        browser.run("document.querySelector('#masked').click()")
         browser.click("=Show the plan")
         browser.fill("#purpose", "Reports")
         browser.examine("patterns-source")

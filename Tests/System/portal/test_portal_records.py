@@ -484,7 +484,7 @@ def test_send_a_test_event_from_the_page(portal, browse):
 @pytest.mark.long
 def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
     owner, reader = Team(portal, maskedFields=["email"]), Team(portal)
-    owner.let_in(reader, "read")
+    owner.let_in(reader, "read", masked=False)
     reader.commit(owner.topic, f"{reader.name}.nightly")
     owner.register(record(ID, EMAIL))
     owner.produce(b"only ever written")

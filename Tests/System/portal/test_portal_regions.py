@@ -35,7 +35,7 @@ def test_a_reader_asks_for_a_copy_and_the_owner_grants_pays_and_ends_it(portal):
     orders = shop.topic("orders", description="Orders", classification="personal", maskedFields=["email"])
     till = shop.application("till")
     assert not till.write(orders, values(50))
-    shop.grant(reports.application("daily"), orders)
+    shop.grant(reports.application("daily"), orders, masked=False)
     assert offered(reports, orders) == [{"environment": "overseas", "region": "us-east"}]
     assert ask(stranger, orders).status_code == 403
     assert "only to us-east (overseas)" in answered(ask(reports, orders, "mars"), 422)["detail"]

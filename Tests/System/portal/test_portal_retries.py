@@ -98,7 +98,7 @@ def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
             call.body = {"to": "latest"}
         case "PATCH /topics/{topic}/schemas/{part}":
             call.body = {"validation": "id"}
-        case "POST /requests/{request}/mask":
+        case "POST /requests/{request}/mask" | "POST /requests/{request}/unmask":
             assert call.account.post(f"requests/{call.names['request']}/approve").ok
         case "POST /topics/{topic}/retirement/advance" | "POST /topics/{topic}/retirement/keep":
             assert call.account.post(f"topics/{call.names['topic']}/retirement").ok

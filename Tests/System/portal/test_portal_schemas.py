@@ -195,12 +195,13 @@ def test_events_with_a_schema_are_shown_as_json(portal):
     assert json.loads(decoded[0]["key"]) == {"email": "•••"} and broken["value"] == "•••"
 
 
-def test_masks_hold_in_plain_json_and_those_that_match_nothing_are_named(portal):
+def test_masks_hold_in_plain_json_and_those_that_match_nothing_are_refused(portal):
     team = Team(portal)
     team.register(record(ID, EMAIL))
     changed = team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["E-Mail, customer.phone"]})
-    assert changed.json()["unmatchedMaskedFields"] == ["customer.phone"]
-    assert team.account.get(f"topics/{team.topic}").json()["unmatchedMaskedFields"] == ["customer.phone"]
+    assert changed.status_code == 422 and "no field matches 'E-Mail, customer.phone'" in changed.json()["detail"]
+    assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["E-Mail", "customer.phone?"]}).ok
+    assert "unmatchedMaskedFields" not in team.account.get(f"topics/{team.topic}").json()
     team.produce(b'{"customer": {"Phone": "1", "id": 2}}', key=b'{"email": "a@b"}')
     [shown] = team.records()
     assert json.loads(shown["key"]) == {"email": "•••"}

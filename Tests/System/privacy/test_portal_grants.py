@@ -34,7 +34,7 @@ class Shop:
 
     def grant(self, **more: Any) -> str:
         request = self.ask(**more)["request"]
-        answered(self.tills.account.post(f"requests/{request}/approve"))
+        answered(self.tills.account.post(f"requests/{request}/approve", {"masked": more.get("masked")}))
         return request
 
     def gets_card(self) -> bool:
@@ -87,16 +87,18 @@ def test_the_portal_shows_and_finds_no_more_than_the_broker_gives(shop: Shop, ha
     assert len(shop.ads.get(path, header="trace=7f3a")["items"]) == 3
 
 
-def test_the_approver_chooses_and_the_broker_enforces_it(shop: Shop) -> None:
+def test_a_grant_is_masked_unless_both_sides_choose_otherwise(shop: Shop) -> None:
     owner, request = shop.tills.account, shop.ask()["request"]
     assert "masks" not in shop.ads.get(f"requests/{request}")
     assert re.search(rf"only in full\s+{shop.topic}: card", shop.tool(owner, "request", "describe", request))
-    assert "approved (masked)" in shop.tool(owner, "request", "approve", request, "--masked")
+    assert "has asked for masked access" in answered(owner.post(f"requests/{request}/approve", {"masked": False}), 409)["detail"]
+    assert f"reads {shop.topic} without card" in shop.tool(owner, "request", "approve", request)
     assert shop.operations() == ["read-masked"] and not shop.gets_card()
     assert [one["masked"] for one in shop.tills.get(f"topics/{shop.topic}")["access"]] == [True]
     until(lambda: any("access=masked" in str(one) and request in str(one) for one in shop.portal.audit()))
 
-    full = shop.grant()
+    full = shop.tool(shop.ads.account, "request", "access", shop.offers.name, shop.topic, "--unmasked", "--purpose", "Fraud").split()[1]
+    assert "in full, with card" in shop.tool(owner, "request", "approve", full, "--unmasked")
     assert shop.operations() == ["read"] and shop.gets_card()
     assert shop.ads.account.post(f"requests/{full}/mask").status_code == 403
     shop.tool(owner, "request", "mask", full)
@@ -108,10 +110,49 @@ def test_the_approver_chooses_and_the_broker_enforces_it(shop: Shop) -> None:
     assert f"in full: the cluster has the ACL 'allow read on topic {shop.tills.name}.*" in warning
 
 
+def test_a_new_mask_applies_to_a_full_grant_unless_the_owner_confirms_it(shop: Shop) -> None:
+    owner, request = shop.tills.account, shop.grant(masked=False)
+    shop.tool(owner, "request", "unmask", request, "--field", "phone")
+    answered(owner.call("PATCH", f"topics/{shop.topic}", {"maskedFields": ["card", "phone?"]}))
+    assert shop.operations() == ["read"]
+    answered(owner.call("PATCH", f"topics/{shop.topic}", {"maskedFields": ["card", "phone?", "name?"]}))
+    assert shop.operations() == ["read-masked"] and not shop.gets_card()
+    assert shop.ads.get(f"topics/{shop.topic}/records")["items"] and request in owner.get("notices").text
+    page = f"/requests/{request}"
+    Pages(shop.portal.address, owner).submit(page, f"{page}/unmask")
+    assert shop.operations() == ["read"] and shop.gets_card()
+
+
+def test_a_mask_that_matches_no_field_of_the_records_is_refused(shop: Shop) -> None:
+    topic, owner = shop.tills.topic("refunds"), shop.tills.account
+    value = {"card_number": CARD, "note": json.dumps({"pin": 1}), "tags": [{"key": "phone", "value": "5"}]}
+    assert not shop.till.write(topic, [{"value": json.dumps(value), "key": '{"who": 1}', "headers": {"ce_subject": "ann"}}])
+    refusal = answered(owner.call("PATCH", f"topics/{topic}", {"maskedFields": ["card"]}), 422)
+    assert "no field matches 'card' (nearest: card_number)" in refusal["detail"]
+    answered(owner.call("PATCH", f"topics/{topic}", {"maskedFields": ["cardNumber", "note.pin", "phone", "who", "subject", "iban?"]}))
+
+
+def test_masked_readers_wait_until_each_mask_has_matched_a_field(shop: Shop) -> None:
+    wrong = shop.tills.topic("refunds", maskedFields=["crad"])
+    right = shop.tills.topic("returns", maskedFields=["card"])
+    for shop.topic in (wrong, right):
+        assert "once each of its masks has matched" in shop.tills.get(f"requests/{shop.grant()}")["warnings"][0]
+        assert shop.operations() == []
+        assert not shop.till.write(shop.topic, [{"value": shop.sale}])
+    until(lambda: shop.operations() == ["read-masked"], "the first record has matched the mask")
+    assert not shop.gets_card()
+
+    shop.topic = wrong
+    until(lambda: "no field matches 'crad' (nearest: card)" in shop.tills.account.get("notices").text, "the owner is told")
+    assert shop.operations() == [] and shop.ads.account.get(f"topics/{wrong}/records").status_code == 409
+    request = shop.ask(application=None)["request"]
+    assert "no field matches 'crad'" in answered(shop.tills.account.post(f"requests/{request}/approve"), 409)["detail"]
+
+
 def test_the_forms_propose_masked(shop: Shop) -> None:
     asker, decider = Pages(shop.portal.address, shop.ads.account), Pages(shop.portal.address, shop.tills.account)
-    assert re.search(r'name="operation"[^>]*>\s*<option value="read-masked"', asker.text(f"/topics/{shop.topic}/access"))
-    page = f"/requests/{shop.ask()['request']}"
+    assert re.search(r'name="operation"[^>]*>\s*<option value="read"[^>]*>Read records, without', asker.text(f"/topics/{shop.topic}/access"))
+    page = f"/requests/{shop.ask(masked=False)['request']}"
     assert '<option value="true" selected>Masked' in decider.text(page) and f"card in {shop.topic}" in decider.text(page)
     assert f"card in {shop.topic}" not in asker.text(page)
     assert "It had asked for full access" in decider.submit(page, f"{page}/approve", masked="true")
@@ -133,13 +174,12 @@ def test_no_feature_of_the_portal_gives_a_masked_reader_the_card(shop: Shop) -> 
     assert ads.post(f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": 0}]}).status_code == 403
 
 
-def test_a_file_declares_a_masked_grant_for_a_product(shop: Shop, tmp_path: Path) -> None:
+def test_a_file_gets_a_masked_grant_for_a_product_and_renews_it_so(shop: Shop, tmp_path: Path) -> None:
     owner, file, product = shop.tills.account, tmp_path / "access.yaml", f"{shop.tills.name}.all"
     answered(shop.portal.administrator.call("PUT", "product-gate", {"factors": []}))
     answered(owner.post(f"tenants/{shop.tills.name}/products", {"name": "all", "topics": [shop.topic]}), 201)
     answered(owner.post(f"products/{product}/publish"))
-    # A later date alone keeps the grant masked.
-    for terms in ({"masked": True, "expires": "2098-12-31"}, {"expires": "2099-12-31"}):
+    for terms in ({"expires": "2098-12-31"}, {"expires": "2099-12-31"}):
         file.write_text(json.dumps({"access": [{"application": shop.offers.name, "product": product, "purpose": "Sums"} | terms]}))
         shop.tool(shop.ads.account, "apply", "-f", str(file))
         (request,) = shop.tills.get("requests", open="true")["items"]
@@ -152,7 +192,7 @@ def test_a_file_declares_a_masked_grant_for_a_product(shop: Shop, tmp_path: Path
 def test_a_topic_shows_where_its_data_is(shop: Shop) -> None:
     dead, sums = shop.tills.topic("dead"), shop.ads.topic("sums")
     answered(shop.tills.account.call("PATCH", f"topics/{shop.topic}", {"settings": {"myelin.schema.dead.letter.topic": dead}}))
-    shop.grant()
+    shop.grant(masked=False)
     assert shop.gets_card() and not shop.offers.write(sums, [{"value": "250"}])
     until(lambda: len(shop.tills.get(f"topics/{shop.topic}/places")["places"]) == 3)
     places = shop.tills.get(f"topics/{shop.topic}/places")["places"]
@@ -167,7 +207,7 @@ def test_a_topic_shows_where_its_data_is(shop: Shop) -> None:
 def test_a_cluster_that_only_rehearses_its_acls_gets_no_masked_grant() -> None:
     with closing(Portal(**{"myelin.authorizer.rehearsal": "true"})) as portal:
         shop = Shop(portal)
-        assert "only rehearses its ACLs" in shop.ask(409, masked=True)["detail"]
-        request = shop.ask()["request"]
+        assert "only rehearses its ACLs" in shop.ask(409)["detail"]
+        request = shop.ask(masked=False)["request"]
         assert "cannot enforce a masked grant" in shop.tills.get(f"requests/{request}")["warnings"][0]
-        assert shop.tills.account.post(f"requests/{request}/approve", {"masked": True}).status_code == 409
+        assert shop.tills.account.post(f"requests/{request}/approve").status_code == 409

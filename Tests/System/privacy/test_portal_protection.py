@@ -105,11 +105,11 @@ def test_the_topics_of_a_project_are_copies_of_its_source(portal: Portal) -> Non
     changelog = f"changelog__{shop.name}.join--{shop.name}.join-customers--join"
     portal.node.myelin("topic", "create", changelog)
     for source in ("pay", "join-customers", "bills"):
-        answered(shop.account.call("PATCH", f"topics/{shop.name}.{source}", PERSONAL))
+        answered(shop.account.call("PATCH", f"topics/{shop.name}.{source}", PERSONAL | {"maskedFields": ["email?"]}))
     for copy in ("pay-retry-1", "pay-retry-2", "pay-dead-letters", "pay-done", "join-enriched"):
-        assert in_catalogue(shop, f"{shop.name}.{copy}") == ("personal", "email")
-    until(lambda: in_cluster(portal, changelog) == ("personal", "email,encoded"))
-    until(lambda: in_cluster(portal, f"{shop.name}.bills-rejected") == ("personal", "email,cells,problem"))
+        assert in_catalogue(shop, f"{shop.name}.{copy}") == ("personal", "email?")
+    until(lambda: in_cluster(portal, changelog) == ("personal", "email?,encoded"))
+    until(lambda: in_cluster(portal, f"{shop.name}.bills-rejected") == ("personal", "email?,cells,problem"))
     for source in ("pay", "bills"):
         answered(shop.account.call("PATCH", f"topics/{shop.name}.{source}", {"settings": {SUBJECT: "key"}}))
 

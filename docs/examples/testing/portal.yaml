@@ -14,5 +14,4 @@ topics:
 access:
   - application: shop.reports
     topic: payments.orders
-    masked: true
     purpose: Reports of the day's sales

@@ -81,10 +81,18 @@ extension Comparison {
         return found
     }
 
-    /// Says whether a read is to be masked, unless it is and stays full.
+    /// Says whether a read is to be masked, if the file chooses that or the masks end a full grant.
     func fields(of access: DeclaredState.Access) -> [Change.Field] {
-        let (old, new) = (known.requests["\(access)"]?.masked, access.isMasked ?? false)
-        return new == old ?? false ? [] : [Change.Field("masked", from: old.map { "\($0)" }, to: "\(new)")]
+        let old = known.requests["\(access)"]?.masked
+        let topics = access.product.flatMap { known.products[$0]?.topics } ?? [access.topic]
+        let hasMasks = topics.contains { name in
+            (declared.topics.first { $0.name == name }?.maskedFields ?? known.topics[name]?.maskedFields)?.isEmpty
+                == false
+        }
+        guard access.operation == .read, let new = access.isMasked ?? (hasMasks ? true : nil), new != old else {
+            return []
+        }
+        return [Change.Field("masked", from: old.map { "\($0)" }, to: "\(new)")]
     }
 
     /// - Parameter owner: The tenant of the topic; empty if it has none.
@@ -98,7 +106,7 @@ extension Comparison {
         var change = Change(
             action: decides ? .create : .ask, subject: "\(access)", fields: fields(of: access),
             call: PortalCall.access(
-                of: "\(access.application)", to: access.topic, access.operation, isMasked: access.isMasked ?? false,
+                of: "\(access.application)", to: access.topic, access.operation, isMasked: access.isMasked,
                 purpose: access.purpose,
                 expires: access.expires, in: known.environment), place: access.place,
             notes: decides ? [] : ["the administrators of \(owner.isEmpty ? "the platform" : owner) decide"])
@@ -112,10 +120,10 @@ extension DeclaredState.Access {
         !outlasts(granted.expires) && (isMasked == nil || isMasked == granted.masked ?? false)
     }
 
-    /// So a later date does not ask for full access, and a change of `masked` does not ask for access without an end.
+    /// So a change of `masked` does not ask for access without an end.
     fileprivate func keepingWhatItOmits(of granted: RequestView?) -> Self {
         var access = self
-        (access.isMasked, access.expires) = (isMasked ?? granted?.masked, expires ?? granted?.expires?.text)
+        access.expires = expires ?? granted?.expires?.text
         return access
     }
 

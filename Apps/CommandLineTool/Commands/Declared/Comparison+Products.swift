@@ -105,7 +105,7 @@ extension Comparison {
         }
         let decides = role(in: owner) == .admin
         let wish = ProductAccessWish(
-            application: "\(access.application)", purpose: access.purpose, masked: access.isMasked == true ? true : nil)
+            application: "\(access.application)", purpose: access.purpose, masked: access.isMasked)
         var change = Change(
             action: decides ? .create : .ask, subject: "\(access)", fields: fields(of: access),
             call: PortalCall(ProductEndpoints.requestProduct, name, body: wish)

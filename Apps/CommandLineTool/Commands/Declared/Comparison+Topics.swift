@@ -44,7 +44,7 @@ extension Comparison {
                 topic.place, "topic '\(topic.name)' has \(live.partitions) partitions, and their number never falls",
                 advice: "Write 'partitions: \(live.partitions)', or leave it out.")
         }
-        let edit = try Edit(topic, from: found)
+        let edit = try Edit(topic, from: found, masksOfNextSchema: masksOfNextSchema(in: topic))
         var change = Change(
             action: .change, subject: "topic \(topic.name)", fields: edit.fields, calls: [], place: topic.place)
         if edit.fields.contains(where: {
@@ -114,6 +114,7 @@ extension Comparison {
                 advice: "Write '\(topic.owner).\(topic.name)', or create it before: myelin topic create \(topic.name)")
         }
         try check(.developer, in: topic.owner, at: topic.place)
+        try checkMasks(ofNew: topic)
         let edit = try Edit(topic, from: nil)
         let body = NewTopic(
             name: topic.name, partitions: edit.body.partitions, settings: edit.body.settings,
@@ -137,7 +138,7 @@ private struct Edit {
     private(set) var body = TopicChange()
 
     /// - Parameter found: nil for a topic that is to be made.
-    init(_ topic: DeclaredState.Topic, from found: TopicDetails?) throws {
+    init(_ topic: DeclaredState.Topic, from found: TopicDetails?, masksOfNextSchema: [String]? = nil) throws {
         let live = found?.live
         body.description = fields.changed("description", found?.description, topic.description) { $0 }
         body.classification = fields.changed("classification", found?.classification, topic.classification) {
@@ -146,6 +147,7 @@ private struct Edit {
         body.maskedFields = fields.changed("maskedFields", found?.maskedFields, topic.maskedFields) {
             $0.joined(separator: ", ")
         }
+        if body.maskedFields != nil { body.masksOfNextSchema = masksOfNextSchema }
         body.partitions = fields.changed("partitions", live.map { Int32(clamping: $0.partitions) }, topic.partitions) {
             "\($0)"
         }

@@ -204,7 +204,8 @@ extension RequestView {
     fileprivate var declaration: JSONValue {
         .declaration([
             "application": .optional(application), "topic": .string(topic), "product": .optional(product),
-            "operation": .optional(operation?.rawValue), "masked": masked == true ? true : .null,
+            "operation": .optional(operation?.rawValue),
+            "masked": masked == true ? true : unmaskedFields == nil ? .null : false,
             "purpose": .string(purpose), "expires": .optional(expires?.text),
         ])
     }

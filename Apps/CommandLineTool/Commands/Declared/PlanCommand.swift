@@ -109,7 +109,6 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
             for line in change.lines(on: context.terminal) { try? context.console.print(line) }
             try? context.console.flush()
         }
-        for warning in try await comparison.newUnmatchedMasks(at: portal) { context.console.tell(warning) }
         report.isApplied = true
         guard common.output == .table else { return try context.show(report, as: common.output) }
         for line in report.summary { try context.console.print(line) }

@@ -55,7 +55,7 @@ package struct StartDeclaration: Sendable {
             for change in waiting {
                 warn("\(change.place): \(change.subject) waits: \(change.notes.joined(separator: "; "))")
             }
-            for line in try await comparison.unmatchedMasks + comparison.newUnmatchedMasks(at: portal) { warn(line) }
+            comparison.unmatchedMasks.forEach(warn)
             comparison.grantsWithoutMasks.forEach(warn)
             if comparison.setsMasks { warn(MaskWarning.text) }
             return changes.count - waiting.count

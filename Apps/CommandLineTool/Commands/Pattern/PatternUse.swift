@@ -51,7 +51,7 @@ struct PatternUse: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin pattern use retries payments.charges --dry-run
               myelin pattern use retries payments.charges
-              myelin pattern use iceberg-table finance.lake --from tills.sales --masked --purpose "Monthly reports"
+              myelin pattern use iceberg-table finance.lake --from tills.sales --purpose "Monthly reports"
               myelin pattern use stream-table-join shop.both --from stream=shop.orders --from table=shop.customers
             """)
 
@@ -69,8 +69,8 @@ struct PatternUse: ParsableCommand, PortalCommand {
     @Option(help: "Why the project needs another tenant's topic.")
     var purpose: String?
 
-    @Flag(help: "Ask to read other tenants' topics without their masked fields.")
-    var masked = false
+    @Flag(help: "Ask for the masked fields of other tenants' topics too.")
+    var unmasked = false
 
     @Flag(name: .customLong("dry-run"), help: "Show the plan, change nothing.")
     var validateOnly = false
@@ -82,7 +82,7 @@ struct PatternUse: ParsableCommand, PortalCommand {
         let endpoint = validateOnly ? PatternEndpoints.planProject : PatternEndpoints.createProject
         let body = NewProject(
             name: name.name, environment: project.environment.environment, from: try await sources(at: portal),
-            purpose: purpose, masked: masked ? true : nil)
+            purpose: purpose, masked: unmasked ? false : nil)
         let view = try await portal.verbatim(PortalCall(endpoint, name.tenant, pattern, body: body))
         // The key comes first, because the portal does not give it again if the download fails.
         try context.show(view, as: common.output)

@@ -40,8 +40,8 @@ struct ProductAccess: ParsableCommand, PortalCommand {
     @Argument(help: "The product, as tenant.name.")
     var product: String
 
-    @Flag(help: "To read without the values of masked fields.")
-    var masked = false
+    @Flag(help: "Ask for the values of masked fields too.")
+    var unmasked = false
 
     @Option(help: "Why, for those who decide.")
     var purpose: String
@@ -52,7 +52,7 @@ struct ProductAccess: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let wish = ProductAccessWish(application: application.orMe, purpose: purpose, masked: masked ? true : nil)
+        let wish = ProductAccessWish(application: application.orMe, purpose: purpose, masked: unmasked ? false : nil)
         let state = try await portal.call(
             PortalCall(ProductEndpoints.requestProduct, product, body: wish)
                 .adding(unchecked: ["expires": .optional(expires)]))

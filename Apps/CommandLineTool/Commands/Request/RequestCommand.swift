@@ -16,8 +16,7 @@ struct RequestCommand: ParsableCommand {
             """,
         subcommands: [
             RequestList.self, RequestDescribe.self, RequestAccess.self, RequestCopy.self, RequestApprove.self,
-            RequestMask.self, RequestReject.self,
-            RequestRevoke.self,
+            RequestMask.self, RequestUnmask.self, RequestReject.self, RequestRevoke.self,
         ])
 }
 
@@ -92,11 +91,11 @@ struct RequestAccess: ParsableCommand, PortalCommand {
         commandName: "access", abstract: "Asks for access to a topic of another tenant, for an application or for you.",
         discussion: """
             The administrators of the tenant that owns the topic decide. A later --expires extends an access. \
-            Asking again with or without --masked changes it.
+            The access is without the values of masked fields, unless you ask with --unmasked and they confirm that.
 
             EXAMPLES:
               myelin request access shop.reports payments.orders --purpose 'daily sales'
-              myelin request access shop.reports payments.orders --masked --purpose sums
+              myelin request access shop.reports payments.orders --unmasked --purpose fraud
               myelin request access me payments.orders --purpose 'questions in SQL'
             """)
 
@@ -111,8 +110,8 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     @Flag(help: "To write to the topic; else to read it.")
     var write = false
 
-    @Flag(help: "To read it without the values of its masked fields.")
-    var masked = false
+    @Flag(help: "Ask for the values of its masked fields too.")
+    var unmasked = false
 
     @Option(help: "Why, for those who decide.")
     var purpose: String
@@ -126,7 +125,7 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let state = try await portal.call(
             .access(
-                of: application, to: topic, write ? .write : .read, isMasked: masked, purpose: purpose,
+                of: application, to: topic, write ? .write : .read, isMasked: unmasked ? false : nil, purpose: purpose,
                 expires: expires,
                 in: environment.environment))
         try context.show(RequestStateReport(requests: [state]), as: common.output)
@@ -140,12 +139,12 @@ extension String {
 
 extension PortalCall<RequestState> {
     static func access(
-        of application: String, to topic: String, _ operation: TopicAccess.Operation, isMasked: Bool, purpose: String,
+        of application: String, to topic: String, _ operation: TopicAccess.Operation, isMasked: Bool?, purpose: String,
         expires: String?,
         in environment: String?
     ) -> Self {
         let wish = AccessWish(
-            application: application.orMe, operation: operation, purpose: purpose, masked: isMasked ? true : nil)
+            application: application.orMe, operation: operation, purpose: purpose, masked: isMasked)
         return PortalCall(RequestEndpoints.requestAccess, topic, query: ["environment": environment], body: wish)
             .adding(unchecked: ["expires": .optional(expires)])
     }
@@ -156,7 +155,8 @@ struct RequestStateReport: Report {
 
     var document: JSONValue {
         let documents = requests.map { request -> JSONValue in
-            let document: JSONValue = ["request": .string(request.request), "state": .string(request.state.rawValue)]
+            var document: JSONValue = ["request": .string(request.request), "state": .string(request.state.rawValue)]
+            if let granted = request.granted { document = document.adding(["granted": .string(granted)]) }
             guard request.masked == true else { return document }
             return document.adding(["masked": true, "warnings": .strings(request.warnings ?? [])])
         }
@@ -164,9 +164,9 @@ struct RequestStateReport: Report {
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        requests.flatMap {
-            ["request \($0.request) is \($0.state)\($0.masked == true ? " (masked)" : "")".printable]
-                + ($0.warnings ?? []).asWarnings
+        requests.flatMap { request -> [String] in
+            let state = "request \(request.request) is \(request.state)\(request.masked == true ? " (masked)" : "")"
+            return [state, request.granted].compactMap { $0?.printable } + (request.warnings ?? []).asWarnings
         }
     }
 }
@@ -195,29 +195,22 @@ struct RequestApprove: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "approve", abstract: "Approves requests.",
         discussion: """
-            Without --masked or --full it grants what was asked for. 'request describe' shows the fields that \
-            make the difference.
+            A grant on a topic with masks is masked, unless the request is for unmasked access and you confirm that. \
+            'request describe' shows the fields that make the difference.
 
             EXAMPLES:
               myelin request approve fJ2bx7Kq
-              myelin request approve fJ2bx7Kq --masked
+              myelin request approve fJ2bx7Kq --unmasked
             """)
 
-    @Flag(help: "Let the application read without the values of masked fields.")
-    var masked = false
-
-    @Flag(help: "Let the application read the masked fields too.")
-    var full = false
+    @Flag(name: [.long, .customLong("full")], help: "Confirm a request for the values of masked fields.")
+    var unmasked = false
 
     @OptionGroup var decision: DecisionOptions
     @OptionGroup var common: CommonPortalOptions
 
-    func validate() throws {
-        if masked, full { throw ValidationError("Give only one of --masked and --full") }
-    }
-
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let approval = Approval(reason: decision.reason, masked: masked || full ? masked : nil)
+        let approval = Approval(reason: decision.reason, masked: unmasked ? false : nil)
         try await decision.decide(RequestEndpoints.approve, approval, at: portal, as: common.output, in: context)
     }
 }

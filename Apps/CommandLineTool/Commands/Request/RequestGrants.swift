@@ -52,7 +52,7 @@ struct RequestMask: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "mask", abstract: "Turns the full grants of approved requests into masked ones.",
         discussion: """
-            The applications keep reading, without the values of masked fields. To get them back, they ask again.
+            The applications keep reading, without the values of masked fields.
 
             EXAMPLES:
               myelin request mask fJ2bx7Kq --reason 'the sums are enough'
@@ -68,5 +68,30 @@ struct RequestMask: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let restriction = Restriction(reason: decision.reason, afterNotice: afterNotice ? true : nil)
         try await decision.decide(RequestEndpoints.mask, restriction, at: portal, as: common.output, in: context)
+    }
+}
+
+struct RequestUnmask: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "unmask", abstract: "Confirms that approved requests for full access include the masked fields.",
+        discussion: """
+            A new mask also applies to the applications that read its topic in full. This gives them the values \
+            back. With --field before you add the mask, they keep them without a gap.
+
+            EXAMPLES:
+              myelin request unmask fJ2bx7Kq
+              myelin request unmask fJ2bx7Kq --field phone --reason 'it calls the customers'
+            """)
+
+    @OptionGroup var decision: DecisionOptions
+
+    @Option(name: .customLong("field"), help: ArgumentHelp("A mask that the topic is yet to get.", valueName: "mask"))
+    var fields: [String] = []
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let unmasking = Unmasking(reason: decision.reason, fields: fields)
+        try await decision.decide(RequestEndpoints.unmask, unmasking, at: portal, as: common.output, in: context)
     }
 }

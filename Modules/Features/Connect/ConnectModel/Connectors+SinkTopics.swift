@@ -62,7 +62,7 @@ extension Connectors<Draft> {
     {
         let foreign = try inputs(of: sink).filter { $0.tenant != sink.tenant }
         let asked = ProjectWish(
-            isMasked: wish.isMasked ?? foreign.contains { !$0.maskedFields.isEmpty },
+            isMasked: wish.isMasked,
             purpose: wish.purpose
                 ?? "The connector \(sink.name) writes it to \(sink.system?.description ?? "a system").")
         var count = 0

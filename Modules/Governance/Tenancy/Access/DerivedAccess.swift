@@ -286,7 +286,7 @@ extension TopicAccess {
     }
 
     func opens(_ topic: OwnedTopic?) -> Bool {
-        guard let topic, state != .removing else { return false }
+        guard let topic, state != .removing, !awaitsMasks(of: topic) else { return false }
         return topicID == nil || topicID == topic.topicID
     }
 }

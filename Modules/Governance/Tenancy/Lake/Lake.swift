@@ -55,7 +55,8 @@ extension Lake {
 
     func readGrants(for topic: OwnedTopic, heldBy account: Account) throws -> [TopicAccess] {
         try rows.access.grants(in: AccessScope(environment: topic.environment, topic: topic.name)).filter {
-            try $0.operation == .read && $0.state == .ready && rows.grants.isHeld($0, by: account)
+            try $0.operation == .read && $0.isInEffect && !$0.awaitsMasks(of: topic)
+                && rows.grants.isHeld($0, by: account)
         }
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import Text
 
 /// Tells which fields of a schema a topic's masks hide. The records themselves are masked by `RecordPrivacy`.
@@ -26,6 +27,17 @@ package struct FieldMask: Sendable {
         return steps.isEmpty ? path.last ?? "*" : steps.joined(separator: ".")
     }
 
+    /// Whether a mask may match no field. People end it with `?` for a field that is rare, or that is yet to come.
+    /// Names are compared without punctuation, so it hides the same as without that mark.
+    private static func isOptional(_ entry: String) -> Bool { entry.hasSuffix("?") || entry == "*" }
+
+    /// The masks that `present` lacks, with or without a `?`.
+    static func additions(in masks: [String], to present: [String]) -> [String] {
+        func name(_ entry: String) -> Substring { entry.dropLast(entry.hasSuffix("?") ? 1 : 0) }
+        let known = Set(present.map(name))
+        return masks.filter { !known.contains(name($0)) }
+    }
+
     package var isEmpty: Bool { paths.isEmpty }
 
     /// Whether a field of a schema is hidden, by itself or with a field around it.
@@ -36,7 +48,7 @@ package struct FieldMask: Sendable {
         return paths.contains { $0.passing(steps).isComplete }
     }
 
-    /// The names and paths that hide none of a schema's fields.
+    /// The masks that are not optional, and have a name or path that hides none of the fields.
     ///
     /// - Parameter fields: For each field, the names that lead to it.
     package func unmatched(among fields: [[String]]) -> [String] {
@@ -44,6 +56,38 @@ package struct FieldMask: Sendable {
         func hides(_ path: FieldPath) -> Bool { fields.contains { path.passing($0).isComplete } }
         func isMatched(_ text: String) -> Bool { FieldPath.readings(of: text).contains(where: hides) }
         // An entry is either one name, which stays the same without its separators, or a list.
-        return entries.map(FieldPath.list).filter { !isMatched($0.joined()) }.joined().filter { !isMatched($0) }
+        return entries.filter { entry in
+            let parts = FieldPath.list(entry)
+            return !Self.isOptional(entry) && !isMatched(parts.joined())
+                && !parts.allSatisfy { Self.isOptional($0) || isMatched($0) }
+        }
+    }
+}
+
+extension FieldMask {
+    /// Says that masks match no field, and what to do about it, as a clause.
+    ///
+    /// - Parameter fields: Those whose names may be suggested, each as the names that lead to it.
+    package static func mismatch(of masks: [String], among fields: [[String]]) -> String {
+        let names = Set(fields.compactMap(\.last)).filter { $0.utf8.count <= 200 }.sorted()
+        let described = masks.map { mask in
+            let nearest = nearest(to: mask, among: names)
+            return "'\(mask)'" + (nearest.isEmpty ? "" : " (nearest: \(nearest.joined(separator: ", ")))")
+        }
+        return "no field matches \(listing(described)). Correct the name, or write '\(masks[0])?' for a field that is "
+            + "rare or yet to come"
+    }
+
+    /// Up to three names that are a misspelling of the mask's last name, or that contain it or are a part of it.
+    private static func nearest(to mask: String, among names: [String]) -> [String] {
+        func letters(_ name: some StringProtocol) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }
+        let typed = mask.split(whereSeparator: "./".contains).last.map(letters) ?? ""
+        let misspelled = Spelling.nearest(to: typed, among: names.map(letters))
+        let related = names.filter { name in
+            let known = letters(name)
+            return known != misspelled && min(known.count, typed.count) >= 3
+                && (known.contains(typed) || typed.contains(known))
+        }
+        return Array((names.filter { letters($0) == misspelled } + related).prefix(3))
     }
 }

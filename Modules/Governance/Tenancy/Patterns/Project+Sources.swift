@@ -2,10 +2,10 @@
 
 /// How a project asks for the topics of other tenants.
 public struct ProjectWish: Sendable {
-    public var isMasked: Bool
+    public var isMasked: Bool?
     public var purpose: String
 
-    public init(isMasked: Bool, purpose: String) { (self.isMasked, self.purpose) = (isMasked, purpose) }
+    public init(isMasked: Bool?, purpose: String) { (self.isMasked, self.purpose) = (isMasked, purpose) }
 }
 
 /// A request, open or approved, by which a project gets at another tenant's topic.

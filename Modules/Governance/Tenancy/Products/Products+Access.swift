@@ -6,16 +6,17 @@ public import Primitives
 extension Products<Draft> {
     /// Asks that an application may read all topics of a product, now and later. See `requestAccess(id:to:for:_:…)`.
     public mutating func requestAccess(
-        id: String, toProduct name: String, for application: String?, isMasked: Bool = false, purpose: String,
+        id: String, toProduct name: String, for application: String?, isMasked: Bool? = nil, purpose: String,
         expiresAt: Timestamp?,
         by account: Account
     ) throws -> ApprovalRequest {
         let product = try product(name, for: account)
         let asker = try draft.requests.asker(
             application, to: .read, name, of: product.tenant, in: product.environment, account)
-        let access = TopicAccess(
-            environment: product.environment, topic: "", product: name, application: asker.user,
-            right: isMasked || application == nil ? .readMasked : .read, request: id, expiresAt: expiresAt)
+        let access = try rows.grants.asking(
+            TopicAccess(
+                environment: product.environment, topic: "", product: name, application: asker.user, right: .read,
+                request: id, expiresAt: expiresAt), isMasked: isMasked)
         let granted = try request(like: access, .approved)?.access
         // A reader of a deprecated product may still extend its access, to have time for the move.
         guard product.state == .published || product.state == .deprecated && granted != nil else {
@@ -43,6 +44,14 @@ extension Products<Draft> {
             } else {
                 try alignGrants(of: request, with: topics)
             }
+        }
+    }
+
+    /// Masks the full readers of a product that gains a topic with masks. Call it before `alignGrants(of:)`.
+    mutating func maskReaders(of product: Product, after old: Product) throws {
+        for topic in try topics(of: product) where !old.topics.contains(topic.name) && !topic.maskedFields.isEmpty {
+            let granted = try liveRequests(for: product).filter { $0.state == .approved }.compactMap(\.access)
+            try draft.grants.mask(granted, forNew: topic.maskedFields, of: topic)
         }
     }
 

@@ -48,6 +48,7 @@ extension Products<Draft> {
         guard old.state != .retired else { throw TenancyRefusal.conflict(.wrongState, "product '\(name)' is retired") }
         let product = try apply(edit, to: old, by: account)
         if product.topics != old.topics {
+            try maskReaders(of: product, after: old)
             try alignGrants(of: product)
             try tellReaders(of: product, lost: old.topics.filter { !product.topics.contains($0) })
         }
@@ -159,7 +160,10 @@ extension Products<Draft> {
             throw TenancyRefusal.forbidden(
                 needs: "the role 'admin' in tenant '\(product.tenant)', since other teams would get the new topic")
         }
-        guard !edit.sharesRestricted, let topic = added.first(where: \.classification.isRestricted) else { return }
+        guard let topic = added.first(where: \.classification.isRestricted) else { return }
+        // The confirmation stands for an approval of each reader, which only a person can give.
+        try account.checkIsPerson()
+        guard !edit.sharesRestricted else { return }
         throw TenancyRefusal.invalid(
             field: "sharesRestricted",
             "has to confirm that \(tenants.listed(atMost: 10)) may read \(topic.name), which holds "

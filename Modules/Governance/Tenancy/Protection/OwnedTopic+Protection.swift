@@ -36,6 +36,9 @@ extension OwnedTopic {
     /// The value of `myelin.masked.columns`.
     public var knownColumns: String { inCluster?[Protection.knownColumnsName] ?? "" }
 
+    /// The masks that have matched no field so far. While there is one, masked readers get no records.
+    public var unmatchedMasks: [String] { maskedFields.filter { maskMatches?[$0] == false } }
+
     /// The topics whose records it holds.
     public var origins: [CopyOrigin] { CopyOrigin.list(setting(CopyOrigin.settingName)) }
 

@@ -53,7 +53,7 @@ extension Protections {
 
     private func readGrants(of topic: String, in environment: String) throws -> [TopicAccess] {
         try rows.access.grants(in: AccessScope(environment: environment, topic: topic))
-            .filter { $0.operation == .read && $0.state != .removing }
+            .compactMap { try find(TopicAccess.self, $0.id) }.filter { $0.operation == .read && $0.state != .removing }
     }
 
     /// Refuses settings by which a tenant would get round the catalogue, or tie its topic to a stranger's.
@@ -196,22 +196,43 @@ extension Protections<Draft> {
                 + "can end that by listing the columns in \(Protection.knownColumnsName).")
     }
 
-    /// Stores a topic's row. A new mask applies at once, so the teams that read the topic masked are told of it.
+    /// Notes for some masks of a topic whether each has matched a field. A mask that has matched stays so.
+    public mutating func note(maskMatches found: [String: Bool], of id: String) throws {
+        guard !found.isEmpty, var topic = try find(OwnedTopic.self, id) else { return }
+        let matches = found.merging(topic.maskMatches ?? [:]) { $0 || $1 }
+            .filter { topic.maskedFields.contains($0.key) }
+        guard matches != topic.maskMatches ?? [:] else { return }
+        topic.maskMatches = matches
+        put(topic)
+    }
+
+    /// Tells a topic's administrators why its masked readers get no records.
+    ///
+    /// - Parameter mismatch: A clause about the masks that match no field.
+    public mutating func tell(ofMismatch mismatch: String, in topic: OwnedTopic) throws {
+        try tellAdmins(
+            of: topic, step: "mismatch", "Masked readers get no records of \(topic.name), because \(mismatch).")
+    }
+
+    /// Stores a topic's row. A new mask applies at once, also to full grants, so the teams that read the topic masked
+    /// are told of it.
     ///
     /// The notice names no field, because not every user of a topic may see its schemas.
     mutating func put(_ topic: OwnedTopic, after old: OwnedTopic) throws {
         put(topic)
-        guard !Set(topic.maskedFields).isSubset(of: old.maskedFields),
-            try readGrants(of: topic.name, in: topic.environment).contains(where: \.isMasked)
-        else { return }
+        let added = FieldMask.additions(in: topic.maskedFields, to: old.maskedFields)
+        guard !added.isEmpty else { return }
+        try draft.grants.mask(readGrants(of: topic.name, in: topic.environment), forNew: added, of: topic)
+        guard try readGrants(of: topic.name, in: topic.environment).contains(where: \.isMasked) else { return }
         try draft.notices.announce(
             Notice(
                 .protectionChanged, key: "protection/masks/\(topic.id)", to: .topicUsers, about: topic.name,
-                text: "\(topic.name) masks more fields. Applications with masked access do not get their values.",
+                text: "\(topic.name) masks more fields. Only applications that its owner has confirmed for them get "
+                    + "their values.",
                 path: "/topics/\(topic.name)?environment=\(topic.environment)", topic: Notice.Topic(topic)))
     }
 
-    private mutating func tellAdmins(of topic: OwnedTopic, step: String, _ text: String) throws {
+    mutating func tellAdmins(of topic: OwnedTopic, step: String, _ text: String) throws {
         try draft.notices.announce(
             Notice(
                 .protectionChanged, key: "protection/\(step)/\(topic.id)", to: .admins(of: topic.tenant),

@@ -67,7 +67,7 @@ package struct NewProject: APIBody {
     package var from: [String: String]?
     /// Why the project needs another tenant's topic, for the people who decide on that.
     package var purpose: String?
-    /// Whether it asks to read other tenants' topics without their masked fields.
+    /// False asks for the masked fields of other tenants' topics too.
     package var masked: Bool?
 
     package init(name: String, environment: String?, from: [String: String]?, purpose: String?, masked: Bool?) {

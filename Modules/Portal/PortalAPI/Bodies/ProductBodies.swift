@@ -93,7 +93,7 @@ package struct ProductAccessWish: APIBody {
     package var purpose: String
     /// Absent: until it is revoked.
     package var expires: Moment?
-    /// True to read without the values of masked fields; absent: in full.
+    /// False asks for the values of masked fields too. Absent: masked, if a topic has masks or gets one.
     package var masked: Bool?
 
     package init(application: String?, purpose: String, expires: Moment? = nil, masked: Bool? = nil) {

@@ -14,7 +14,7 @@ package struct AccessWish: APIBody {
     package var purpose: String
     /// nil: until it is revoked.
     package var expires: Moment?
-    /// True to read without the values of masked fields; absent: in full.
+    /// False asks for the values of masked fields too. Absent: masked, if the topic has masks or gets one.
     package var masked: Bool?
 
     package init(
@@ -30,7 +30,7 @@ package struct AccessWish: APIBody {
         expires: Moment("2099-12-31"), masked: true)
     package static let rules: [String: JSONValue] = [
         "purpose": ["minLength": 1, "maxLength": 1_000],
-        "masked": ["description": "True to read the records without the values of their masked fields"],
+        "masked": ["description": "False asks for the values of masked fields too, which the approval has to confirm"],
     ]
 }
 
@@ -47,13 +47,24 @@ package struct Decision: APIBody {
 
 package struct Approval: APIBody {
     package var reason: String?
-    /// The choice for a request to read; absent: what was asked for.
+    /// False confirms a request for the values of masked fields. Absent: masked, if a topic has masks.
     package var masked: Bool?
 
     package init(reason: String?, masked: Bool?) { (self.reason, self.masked) = (reason, masked) }
 
     package static let example = Approval(reason: Decision.example.reason, masked: false)
     package static let rules = Decision.rules
+}
+
+package struct Unmasking: APIBody {
+    package var reason: String?
+    /// Masks that the topics are yet to get, and that the application is to be exempt from as well.
+    package var fields: [String]?
+
+    package init(reason: String?, fields: [String]?) { (self.reason, self.fields) = (reason, fields) }
+
+    package static let example = Unmasking(reason: Decision.example.reason, fields: ["phone"])
+    package static let rules: [String: JSONValue] = ["reason": .text(1_000), "fields": ["maxItems": 100]]
 }
 
 /// The fields of one topic that a masked grant hides, and a full one reveals.
@@ -71,14 +82,21 @@ package struct RequestState: APIBody {
     package var masked: Bool?
     /// How the application gets the masked fields in spite of that; absent if it does not.
     package var warnings: [String]?
+    /// What an approved request lets its application or person read, as a sentence.
+    package var granted: String?
 
-    package init(request: String, state: ApprovalRequest.State, masked: Bool? = nil, warnings: [String]? = nil) {
+    package init(
+        request: String, state: ApprovalRequest.State, masked: Bool? = nil, warnings: [String]? = nil,
+        granted: String? = nil
+    ) {
         (self.request, self.state, self.masked, self.warnings) = (request, state, masked, warnings)
+        self.granted = granted
     }
 
     package static let example = RequestState(
-        request: "fJ2bx7Kq", state: .open, masked: true,
-        warnings: ["Even with a masked grant, reports.daily can read payments.orders in full: it is a super user."])
+        request: "fJ2bx7Kq", state: .approved, masked: true,
+        warnings: ["Even with a masked grant, reports.daily can read payments.orders in full: it is a super user."],
+        granted: "reports.daily reads payments.orders without email.")
 }
 
 extension RequestState {
@@ -103,6 +121,8 @@ package struct RequestView: APIBody {
     package var operation: TopicAccess.Operation?
     /// Whether a read is masked or full: as asked for, and once it is approved, as granted.
     package var masked: Bool?
+    /// The masks that the deciders of a full grant have lifted for it.
+    package var unmaskedFields: [String]?
     /// What the choice between masked and full is about. Only for deciders, and not in lists.
     package var masks: [TopicMasks]?
     /// Why a masked grant would not hide those fields. Not in lists.
@@ -127,7 +147,8 @@ package struct RequestView: APIBody {
     package static let example = RequestView(
         id: "fJ2bx7Kq", request: "fJ2bx7Kq", environment: "production", state: .open, topic: "payments.orders",
         product: "payments.sales", application: "reports.daily", person: "ann@example.com",
-        operation: .read, masked: true, masks: [TopicMasks(topic: "payments.orders", fields: ["email"])],
+        operation: .read, masked: true, unmaskedFields: ["phone"],
+        masks: [TopicMasks(topic: "payments.orders", fields: ["email"])],
         warnings: RequestState.example.warnings, expires: .example, violations: ["has to be at most 12"],
         copyEnvironment: "overseas",
         copyRegion: "us-east", weakening: .example, identity: .example, tenant: "reports",
@@ -149,7 +170,7 @@ extension RequestView {
         case .access(let access):
             (topic, application, operation) = (access.topic, access.application, access.operation)
             if access.person != nil { (person, application, tenant) = (access.person, nil, "") }
-            (product, masked) = (access.product, access.maskedIfReading)
+            (product, masked, unmaskedFields) = (access.product, access.maskedIfReading, access.unmaskedFields)
             (environment, expires) = (access.environment, access.expiresAt.map(Moment.init))
         case .topic(let wanted, let violations):
             (environment, topic, self.violations) = (wanted.environment, wanted.name, violations)

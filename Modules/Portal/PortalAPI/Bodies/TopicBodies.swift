@@ -152,6 +152,8 @@ package struct TopicChange: APIBody {
     package var classification: OwnedTopic.Classification?
     /// Members of JSON records whose values the portal hides.
     package var maskedFields: [String]?
+    /// Those of them that name fields of a schema which the caller registers next.
+    package var masksOfNextSchema: [String]?
     /// Must be higher than the current count.
     package var partitions: Int32?
     /// Only those to change; an empty value takes the cluster's default.
@@ -168,9 +170,10 @@ package struct TopicChange: APIBody {
     package init(
         description: String? = nil, classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil,
         partitions: Int32? = nil, settings: [String: SettingText]? = nil, keepForEver: Bool? = nil,
-        expectedBytesPerDay: Int64? = nil, residency: String? = nil, reason: String? = nil
+        expectedBytesPerDay: Int64? = nil, residency: String? = nil, reason: String? = nil,
+        masksOfNextSchema: [String]? = nil
     ) {
-        self.reason = reason
+        (self.reason, self.masksOfNextSchema) = (reason, masksOfNextSchema)
         (self.description, self.classification, self.maskedFields) = (description, classification, maskedFields)
         (self.partitions, self.settings, self.keepForEver) = (partitions, settings, keepForEver)
         (self.expectedBytesPerDay, self.residency) = (expectedBytesPerDay, residency)
@@ -179,7 +182,7 @@ package struct TopicChange: APIBody {
     package static let example = TopicChange(
         description: "Orders as they come in", classification: .personal, maskedFields: ["email"], partitions: 12,
         settings: ["retention.ms": "86400000"], keepForEver: false, expectedBytesPerDay: 5_000_000_000,
-        residency: "eu-*", reason: "The addresses are no longer written")
+        residency: "eu-*", reason: "The addresses are no longer written", masksOfNextSchema: ["email"])
     package static let rules: [String: JSONValue] = [
         "reason": .text(1_000), "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000],
         "maskedFields": ["maxItems": 100],

@@ -11,9 +11,12 @@ package enum RequestEndpoints {
     package static let request = Endpoint<NoContent, RequestView>(
         .get, "requests/{request}", "One request", .viewer)
     package static let approve = Endpoint<Approval, RequestState>(
-        .post(retry: .resumed), "requests/{request}/approve", "Grant what was asked for, masked or in full", .admin)
+        .post(retry: .resumed), "requests/{request}/approve", "Grant a request, masked unless both sides say otherwise",
+        .admin)
     package static let mask = Endpoint<Restriction, RequestState>(
         .post(retry: .resumed), "requests/{request}/mask", "Turn a full grant into a masked one", .admin)
+    package static let unmask = Endpoint<Unmasking, RequestState>(
+        .post(retry: .resumed), "requests/{request}/unmask", "Confirm that a grant includes the masked fields", .admin)
     package static let reject = Endpoint<Decision, RequestState>(
         .post(retry: .resumed), "requests/{request}/reject", "Refuse what was asked for", .admin)
     package static let revoke = Endpoint<Restriction, RequestState>(

@@ -52,12 +52,12 @@ def until_copied(team, topic):
 
 
 def reader_overseas(team, owner, topic):
-    """An application of `team` that may read the topic's mirror."""
+    """An application of `team` that may read the topic's mirror in full."""
     wish = {"name": "abroad", "environment": "overseas"}
     application = Application(team, answered(team.account.post(f"tenants/{team.name}/applications", wish), 201))
-    wish = {"application": application.name, "operation": "read", "purpose": "Reports"}
+    wish = {"application": application.name, "operation": "read", "purpose": "Reports", "masked": False}
     request = answered(team.account.post(f"topics/{topic}/access{OVERSEAS}", wish), 202)["request"]
-    answered(owner.account.post(f"requests/{request}/approve"))
+    answered(owner.account.post(f"requests/{request}/approve", {"masked": False}))
     return application
 
 

@@ -70,7 +70,7 @@ class Team:
     def let_in(self, other, operation, **more):
         wish = {"application": other.key["name"], "operation": operation, "purpose": "Reports", **more}
         request = other.account.post(f"topics/{self.topic}/access", wish).json()["request"]
-        assert self.account.post(f"requests/{request}/approve").status_code == 200
+        assert self.account.post(f"requests/{request}/approve", {"masked": more.get("masked")}).status_code == 200
 
     def produce(self, value, **more):
         producer = Producer(self.key["clientConfig"])

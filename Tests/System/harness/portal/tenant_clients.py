@@ -33,9 +33,10 @@ class Team:
         return Application(self, answered(self.account.post(f"tenants/{self.name}/applications", {"name": name}), 201))
 
     def grant(self, application, topic, operation="read", **terms):
+        """With `masked=False`, both sides choose full access."""
         wish = {"application": application.name, "operation": operation, "purpose": "Reports", **terms}
         request = answered(application.team.account.post(f"topics/{topic}/access", wish), 202)["request"]
-        answered(self.account.post(f"requests/{request}/approve"))
+        answered(self.account.post(f"requests/{request}/approve", {"masked": terms.get("masked")}))
         return request
 
 

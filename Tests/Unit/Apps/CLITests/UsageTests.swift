@@ -114,7 +114,7 @@ struct UsageTests {
         ["tenant", "describe"], ["tenant", "alter"], ["tenant", "members"], ["tenant", "quota"], ["tenant", "delete"],
         ["app", "list"],
         ["app", "create"], ["app", "rotate"], ["app", "revoke"], ["app", "delete"], ["request", "list"],
-        ["request", "describe"], ["request", "mask"], ["topic", "places"], ["topic", "costs"],
+        ["request", "describe"], ["request", "mask"], ["request", "unmask"], ["topic", "places"], ["topic", "costs"],
         ["topic", "replication"],
         ["request", "access"], ["request", "approve"], ["request", "reject"], ["request", "revoke"], ["plan"],
         ["apply"],

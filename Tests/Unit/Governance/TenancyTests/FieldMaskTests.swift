@@ -15,7 +15,21 @@ struct FieldMaskTests {
     func unmatched() {
         let mask = FieldMask(["emial, Phone", "first name", "customer.phone", "shop.phone"])
         let fields = [["first_name"], ["shop"], ["customer"], ["customer", "phone"]]
-        #expect(mask.unmatched(among: fields) == ["emial", "shop.phone"])
+        #expect(mask.unmatched(among: fields) == ["emial, Phone", "shop.phone"])
         #expect(FieldMask(["straße"]).unmatched(among: [["stra_e"]]) == [])
+    }
+
+    @Test("an optional mask need not match, and hides its field")
+    func optional() {
+        let mask = FieldMask(["customer.phone?"])
+        #expect(mask.unmatched(among: [["id"]]) == [] && mask.hides(field: ["customer", "phone"]))
+    }
+
+    @Test("a refusal suggests the nearest names")
+    func nearest() {
+        let fields = [["id"], ["card_number"], ["customer", "eMail"], ["giftCard"]]
+        #expect(
+            FieldMask.mismatch(of: ["card", "customer.emial", "iban"], among: fields).hasPrefix(
+                "no field matches 'card' (nearest: card_number, giftCard), 'customer.emial' (nearest: eMail), 'iban'."))
     }
 }

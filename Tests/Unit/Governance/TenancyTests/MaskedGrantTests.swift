@@ -10,13 +10,21 @@ import Testing
 extension TenancyWorld {
     /// `pay.orders` and `pay.refunds` mask `card`. `web.shop` reads the second in full, and waits for the first.
     fileprivate static func withMasks() throws -> TenancyWorld {
-        var (world, edit) = (try provisioned(), TopicEdit())
-        edit.maskedFields = ["card"]
-        for name in ["pay.orders", "pay.refunds"] {
-            try world.act(as: .admin) { try $0.topics.update(name, in: "production", edit, by: $1) }
-        }
+        var world = try provisioned()
+        for name in ["pay.orders", "pay.refunds"] { try world.mask(["card"], in: name) }
+        try world.unmask("done")
         try world.confirmGrants()
         return world
+    }
+
+    fileprivate mutating func mask(_ fields: [String], in topic: String = "pay.refunds") throws {
+        var edit = TopicEdit()
+        edit.maskedFields = fields
+        try act(as: .admin) { try $0.topics.update(topic, in: "production", edit, by: $1) }
+    }
+
+    fileprivate mutating func unmask(_ id: String, fields: [String] = [], as person: Person = .admin) throws {
+        try act(as: person) { try $0.grants.unmask(request: id, fields: fields, reason: nil, by: $1) }
     }
 
     fileprivate mutating func confirmGrants() throws {
@@ -28,7 +36,7 @@ extension TenancyWorld {
     }
 
     fileprivate mutating func ask(
-        _ id: String, for topic: String = "pay.refunds", isMasked: Bool, until end: Int64? = nil
+        _ id: String, for topic: String = "pay.refunds", isMasked: Bool?, until end: Int64? = nil
     ) throws {
         try act(as: .stranger) {
             try $0.requests.requestAccess(
@@ -53,18 +61,99 @@ extension TenancyWorld {
 
 @Suite("masked grants")
 struct MaskedGrantTests {
-    @Test("the decider chooses, and otherwise grants what was asked", arguments: [false, true], [nil, false, true])
-    func choice(asked: Bool, chosen: Bool?) throws {
+    @Test("a grant is masked unless both sides choose otherwise", arguments: [nil, false, true], [nil, false, true])
+    func choice(asked: Bool?, chosen: Bool?) throws {
         var world = try TenancyWorld.withMasks()
         try world.act(as: .admin) { try $0.requests.reject("open", reason: nil, by: $1) }
         try world.ask("new", for: "pay.orders", isMasked: asked)
-        #expect(try world.notices(.requestOpened, for: .admin)[0].contains(asked ? "(masked)" : "(in full)"))
+        #expect(try world.notices(.requestOpened, for: .admin)[0].contains(asked == false ? "(in full)" : "(masked)"))
+        if asked != false, chosen == false {
+            #expect(throws: TenancyRefusal.self) { try world.approve("new", isMasked: chosen) }
+            return #expect(try world.reading("pay.orders") == "none")
+        }
         try world.approve("new", isMasked: chosen)
-        let isMasked = chosen ?? asked
+        let isMasked = chosen != false
         #expect(try world.reading("pay.orders") == (isMasked ? "masked" : "full"))
-        #expect(try (world.request("new")?.access?.asked != nil) == (isMasked != asked))
+        #expect(try (world.request("new")?.access?.asked != nil) == (isMasked && asked == false))
         let told = try world.notices(.requestSettled, for: .stranger)
         #expect(told.contains { $0.contains("pay.orders (\(isMasked ? "masked" : "in full")) was approved") })
+    }
+
+    @Test("a decider's own request is masked unless it asks for the masked fields", arguments: [nil, false])
+    func approvedAtOnce(isMasked: Bool?) throws {
+        var world = try TenancyWorld.withMasks()
+        try world.act(as: .admin) { try $0.requests.reject("open", reason: nil, by: $1) }
+        try world.act(as: .platformAdmin) {
+            try $0.requests.requestAccess(
+                id: "own", to: "pay.orders", for: "web.shop", .read, isMasked: isMasked, in: "production",
+                purpose: "Totals", expiresAt: nil, by: $1)
+        }
+        #expect(try world.reading("pay.orders") == (isMasked == nil ? "masked" : "full"))
+    }
+
+    @Test("a request from before a mask is approved masked")
+    func earlierRequest() throws {
+        var world = try TenancyWorld.withMasks()
+        try world.approve("open")
+        #expect(try world.reading("pay.orders") == "masked")
+    }
+
+    @Test("a new mask applies to a full grant, unless its decider has confirmed it for that mask")
+    func newMask() throws {
+        var world = try TenancyWorld.provisioned()
+        try world.mask(["card"])
+        #expect(try world.reading("pay.refunds") == "masked" && world.grants().allSatisfy(\.isInEffect))
+        #expect(try world.notices(.protectionChanged, for: .admin).contains { $0.contains("web.shop (request done)") })
+        #expect(throws: TenancyRefusal.self) { try world.unmask("done", as: .stranger) }
+        try world.unmask("done", fields: ["phone"])
+        try world.mask(["card", "phone?"])
+        #expect(try world.reading("pay.refunds") == "full")
+        try world.see("pay.refunds", id: 2, settings: ["myelin.masked.fields": "card,phone?,email"])
+        try world.mask(["card", "phone?", "email"])
+        #expect(try world.reading("pay.refunds") == "masked")
+    }
+
+    @Test("a full grant of an earlier release stays full under the masks that its topic has")
+    func earlierGrant() throws {
+        var world = try TenancyWorld.provisioned()
+        var topic = try #require(try world.topic("pay.refunds"))
+        topic.maskedFields = ["card"]
+        try world.rows.decide { $0.put(topic) }
+        try world.see("pay.refunds", id: 2, settings: ["myelin.masked.fields": "card"])
+        try world.mask(["card"])
+        #expect(try world.reading("pay.refunds") == "full")
+    }
+
+    @Test("a masked grant gives nothing while a mask has matched no field")
+    func unmatchedMask() throws {
+        var world = try TenancyWorld.withMasks()
+        try world.approve("open")
+        try world.confirmGrants()
+        for (matches, isOpen) in [(false, false), (true, true), (false, true)] {
+            for name in ["pay.orders", "pay.refunds"] {
+                try world.rows.decide {
+                    try $0.protections.note(maskMatches: ["card": matches], of: "production/\(name)")
+                }
+            }
+            #expect(
+                try [world.reading("pay.orders"), world.reading("pay.refunds")] == [isOpen ? "masked" : "none", "full"])
+            let topic = try #require(try world.topic("pay.orders"))
+            #expect(try world.rows.lake.mayRead(topic, world.account(.stranger), at: Timestamp(1_000)) == isOpen)
+        }
+    }
+
+    @Test("a product's full readers are masked when it gains a topic with masks")
+    func laterTopic() throws {
+        var world = try TenancyWorld.provisioned()
+        try world.act(as: .admin) { try $0.requests.revoke("done", reason: nil, by: $1) }
+        try world.mask(["card"])
+        try world.publish("sales", topics: ["orders"])
+        try world.grantProduct(id: "sales")
+        #expect(try world.reading("pay.orders") == "full")
+        try world.setTopics(["orders", "refunds"])
+        #expect(try world.reading("pay.refunds") == "masked")
+        try world.unmask("sales")
+        #expect(try [world.reading("pay.orders"), world.reading("pay.refunds")] == ["full", "full"])
     }
 
     @Test("a grant changes between masked and full by a request, and the cluster has to follow")
@@ -74,7 +163,7 @@ struct MaskedGrantTests {
             let before = try world.access().rules
             try world.ask(id, isMasked: isMasked)
             #expect(try world.access().rules == before)
-            try world.approve(id)
+            try world.approve(id, isMasked: isMasked)
             let drift = try AccessDrift(of: before, from: world.access())
             #expect(drift.missing.map(\.entry.operation) == [isMasked ? .readMasked : .read])
             #expect(drift.surplus.map(\.entry.operation) == [isMasked ? .read : .readMasked])
@@ -88,15 +177,16 @@ struct MaskedGrantTests {
     @Test("a choice that would only shorten what is granted is refused")
     func shortening() throws {
         var world = try TenancyWorld.withMasks()
-        try world.ask("down", isMasked: true, until: 9_000)
-        #expect(throws: TenancyRefusal.self) { try world.approve("down", isMasked: false) }
+        try world.act(as: .admin) { try $0.grants.mask(request: "done", reason: nil, by: $1) }
+        try world.ask("up", isMasked: false, until: 9_000)
+        #expect(throws: TenancyRefusal.self) { try world.approve("up") }
     }
 
     @Test("a masked grant stays masked when it is extended or its topic changes hands, and ends with its time")
     func life() throws {
         var world = try TenancyWorld.withMasks()
         for (id, end) in [("short", Int64(5_000)), ("long", 9_000)] {
-            try world.ask(id, isMasked: true, until: end)
+            try world.ask(id, isMasked: nil, until: end)
             try world.approve(id)
         }
         try world.act(as: .platformAdmin) { try $0.tenants.create("bank", by: $1) }
@@ -129,7 +219,8 @@ struct MaskedGrantTests {
         try world.publish("sales", topics: ["orders"])
         try world.act(as: .stranger) {
             try $0.products.requestAccess(
-                id: "sales", toProduct: "pay.sales", for: "web.shop", purpose: "Totals", expiresAt: nil, by: $1)
+                id: "sales", toProduct: "pay.sales", for: "web.shop", isMasked: false, purpose: "Totals",
+                expiresAt: nil, by: $1)
         }
         try world.approve("sales", isMasked: !isNarrowed)
         if isNarrowed { try world.act(as: .admin) { try $0.grants.mask(request: "sales", reason: nil, by: $1) } }

@@ -60,6 +60,13 @@ struct ProductAccessTests {
         }
         var edit = ProductEdit(topics: ["orders", "refunds"])
         edit.sharesRestricted = true
+        let admin = try world.account(.admin)
+        let token = try world.rows.decide {
+            try $0.teamTokens.create("ci", of: "pay", as: .admin, days: 90, secretHash: "00", by: admin)
+        }.account
+        #expect(throws: TenancyRefusal.forbidden(needs: "a person's account, not a team's token")) {
+            try world.rows.decide { try $0.products.update("pay.sales", edit, by: token) }
+        }
         try world.act(as: .admin) { try $0.products.update("pay.sales", edit, by: $1) }
         #expect(try world.readable() == ["pay.orders", "pay.refunds"])
     }

@@ -50,14 +50,13 @@ extension ConnectorService {
         }
         var wish = ConnectorWish(
             isMasked: request.masked, purpose: request.purpose, requestID: Secret.random(count: 12))
-        let (new, masked) = try await store.read { [wish] rows in
+        let (new, requests) = try await store.read { [wish] rows in
             var draft = Draft(rows, at: rows.now)
             let parts = try draft.connectors.prepare(connector, after: plan.earlier, wish, until: rows.now, by: account)
-            let masked = try parts.access.filter(\.isNew).compactMap(\.request.access).filter(\.isMasked)
-                .flatMap { try rows.grants.topics(of: $0) }
-            return (try parts.ownTopic.flatMap { try rows.find(OwnedTopic.self, $0.id) == nil ? $0 : nil }, masked)
+            let requests = parts.access.filter(\.isNew).map(\.request)
+            return (try parts.ownTopic.flatMap { try rows.find(OwnedTopic.self, $0.id) == nil ? $0 : nil }, requests)
         }
-        if !masked.isEmpty { try await grantService.requireEnforcement(of: masked, in: environment.name) }
+        for asked in requests { try await grantService.requireEnforcement(of: asked) }
         guard let new else { return wish }
         wish.ownTopic =
             connector.direction == .sink

@@ -53,7 +53,10 @@ extension ContractPlanner {
         if let warning = MaskWarning.text(for: changes.edit.maskedFields), !plan.warnings.contains(warning) {
             plan.warnings.append(warning)
         }
-        try await ask(about: changes, adding: TopicEdit(), of: name)
+        // The new masks may name fields of the file's schemas, so they are compared once those are read.
+        var deferring = TopicEdit()
+        deferring.masksOfNextSchema = wanted.schemas.isEmpty ? nil : changes.edit.maskedFields
+        try await ask(about: changes, adding: deferring, of: name)
         var terms = present ?? TopicContract(name: name)
         if present == nil, try await environment.schemas.hasRegistry() {
             // A pipeline may register schemas before their topic exists. Deleting the topic would delete them.
@@ -76,6 +79,13 @@ extension ContractPlanner {
                 try await compare(schema, as: part, of: &planned)
             }
         }
+        if !wanted.schemas.isEmpty, let masks = planned.implied.maskedFields ?? changes.edit.maskedFields {
+            planned.implied.masksOfNextSchema = try await WorkLane.run { [schemas = planned.terms.schemas.values] _ in
+                let unmatched = FieldMask(changes.edit.maskedFields ?? [])
+                    .unmatched(among: schemas.flatMap { $0.fields?.dataFields.map(\.path) ?? [] })
+                return masks.filter { !unmatched.contains($0) }
+            }
+        }
         if planned.implied != TopicEdit() { try await ask(about: changes, adding: planned.implied, of: name) }
         addedPartitionCount +=
             present?.partitionCount.flatMap { old in changes.edit.partitionCount.map { $0 - old } } ?? 0
@@ -91,6 +101,7 @@ extension ContractPlanner {
             (protection.classification, protection.maskedFields) = (
                 changes.edit.classification, changes.edit.maskedFields
             )
+            protection.masksOfNextSchema = wanted.schemas.isEmpty ? nil : protection.maskedFields
             protection.settings = changes.edit.settings.filter { OwnedTopic.protectionSettings.contains($0.key) }
             storage.settings = changes.edit.settings.filter { !OwnedTopic.protectionSettings.contains($0.key) }
             storage.partitionCount = changes.edit.partitionCount
@@ -130,6 +141,7 @@ extension ContractPlanner {
         var edit = changes.edit
         edit.classification = implied.classification ?? edit.classification
         edit.maskedFields = implied.maskedFields ?? edit.maskedFields
+        edit.masksOfNextSchema = implied.masksOfNextSchema
         edit.settings.merge(implied.settings) { $1 }
         var violations: [TopicViolation] = []
         if var topic = changes.creation {

@@ -26,7 +26,7 @@ extension PatternService {
         _ = try await environment.clientEndpoint()
         let project = try await start(
             Project(asked.name, of: tenant, in: environment.name, from: pattern), from: asked.from ?? [:], by: account)
-        let wish = ProjectWish(isMasked: asked.masked ?? false, purpose: asked.purpose ?? "")
+        let wish = ProjectWish(isMasked: asked.masked, purpose: asked.purpose ?? "")
         for topic in project.topics where try await provisioner.isCatalogued(topic.name, in: environment) {
             try await provisioner.lookAgain(at: topic.name, in: environment)
         }

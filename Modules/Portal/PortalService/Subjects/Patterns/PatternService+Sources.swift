@@ -36,10 +36,7 @@ extension PatternService {
             }
             steps.append(ProjectStep(.topic, name, isNew: false, note: "the \(role.name)"))
         }
-        for asked in access.filter(\.isNew).compactMap(\.request.access) where asked.isMasked {
-            let topics = try await store.read { try $0.grants.topics(of: asked) }
-            try await grantService.requireEnforcement(of: topics, in: environment.name)
-        }
+        for asked in access where asked.isNew { try await grantService.requireEnforcement(of: asked.request) }
         return steps
     }
 

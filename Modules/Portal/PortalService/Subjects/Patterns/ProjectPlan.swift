@@ -16,7 +16,7 @@ package struct ProjectPlan: Sendable {
     /// Those that have yet to be registered.
     var schemas: [ProjectSchema] = []
     /// How it asks for other tenants' topics.
-    var wish = ProjectWish(isMasked: false, purpose: "")
+    var wish = ProjectWish(isMasked: nil, purpose: "")
 }
 
 /// What the use of a pattern has led to.

@@ -37,6 +37,9 @@ package struct ProductService: SubjectService {
             try await catalogTopics(of: edit, of: old.tenant, in: try environment(edit.environment ?? old.environment))
         }
         try await termsService.admit(.editProduct(name, edit), in: old.environment, by: account)
+        if edit.topics != nil, !ChangeTerms.isResuming {
+            try await requireMatchingMasks(for: edit, of: old, by: account)
+        }
         let product = try await store.change { try $0.products.update(name, edit, by: account) }
         try await review(product)
         if product.topics != old.topics {
@@ -45,6 +48,17 @@ package struct ProductService: SubjectService {
             }
         }
         return product
+    }
+
+    /// Adding a topic grants it to the product's readers, so its masks are checked as they are at an approval.
+    private func requireMatchingMasks(for edit: ProductEdit, of old: Product, by account: Account) async throws {
+        let added = try await store.read { rows -> [OwnedTopic] in
+            guard try rows.products.liveRequests(for: old).contains(where: { $0.state == .approved }) else { return [] }
+            var draft = Draft(rows, at: rows.now)
+            let product = try draft.products.update(old.name, edit, by: account)
+            return try rows.products.topics(of: product).filter { !old.topics.contains($0.name) }
+        }
+        for topic in added { try await provisioner.masks(in: environment(old.environment)).requireMatches(in: topic) }
     }
 
     package func delete(_ name: String, by account: Account) async throws {
@@ -89,17 +103,12 @@ package struct ProductService: SubjectService {
 
     /// Asks that an application may read all topics of a product; approved at once where the account decides on it.
     package func requestAccess(
-        toProduct name: String, for application: String?, isMasked: Bool = false, purpose: String,
+        toProduct name: String, for application: String?, isMasked: Bool? = nil, purpose: String,
         expiresAt: Timestamp?,
         by account: Account
     ) async throws -> ApprovalRequest {
         let id = Secret.random(count: 12)
-        if isMasked, application != nil {
-            let product = try await product(name, for: account)
-            let topics = try await store.read { try $0.products.topics(of: product) }
-            try await grantService.requireEnforcement(of: topics, in: product.environment)
-        }
-        let request = try await store.change {
+        let request = try await grantService.decide {
             try $0.products.requestAccess(
                 id: id, toProduct: name, for: application, isMasked: isMasked, purpose: purpose, expiresAt: expiresAt,
                 by: account)

@@ -18,6 +18,8 @@ struct ColumnWatch {
         var settled: (rows: [CapturedRow], settings: [String: String]?)?
         /// Why readers wait, as the team was last told.
         var toldWait: String?
+        /// The masks that match no field, as the team was last told.
+        var toldMismatch: String?
     }
 
     /// A round begins no further topic after this, and the job then rests ten times as long as it has worked.
@@ -45,6 +47,7 @@ struct ColumnWatch {
             do {
                 try await entry.sample.advance(in: entry.topic.name, of: environment)
                 try await review(&entry)
+                try await matchMasks(&entry)
                 entry.dueAt = start + (entry.sample.hasOnlyOtherRecords ? Self.longPause : .zero)
             } catch {
                 try Task.checkCancellation()
@@ -82,6 +85,17 @@ struct ColumnWatch {
             try $0.protections.tell(ofWaitIn: topic, because: reason)
         }
         entry.toldWait = reason
+    }
+
+    /// Lets masked readers in once the first schema or the first records have the fields that the masks name.
+    private func matchMasks(_ entry: inout Watched) async throws {
+        guard let mismatch = try await worker.provisioner.masks(in: environment).repeatIfReadersWait(for: entry.topic),
+            mismatch != entry.toldMismatch
+        else { return }
+        try await worker.store.change { [topic = entry.topic] in
+            try $0.protections.tell(ofMismatch: mismatch, in: topic)
+        }
+        entry.toldMismatch = mismatch
     }
 
     private func review(_ entry: inout Watched) async throws {

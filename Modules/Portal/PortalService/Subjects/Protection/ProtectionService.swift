@@ -28,10 +28,11 @@ package struct ProtectionService: SubjectService {
 
     /// Brings a topic's row up to date with its cluster, and has both the portal and the cluster validate an edit.
     ///
-    /// - Returns: Also the topic's own settings in the cluster; nil if the edit does not concern the cluster.
+    /// - Returns: Also the topic's own settings in the cluster, or nil if the edit does not concern the cluster, and
+    ///   for each new mask whether it matches a field.
     func review(
         _ edit: TopicEdit, of name: String, in environment: ClusterEnvironment, by account: Account
-    ) async throws -> (review: EditReview, live: [String: String]?, isSoleAdmin: Bool) {
+    ) async throws -> (review: EditReview, live: [String: String]?, isSoleAdmin: Bool, maskMatches: [String: Bool]) {
         let concernsCluster = try await store.read { rows in
             let topic = try rows.topics.ownedTopic(name, in: environment.name, for: account, as: .developer)
             try rows.regions.check(edit, ofMirror: topic)
@@ -54,7 +55,7 @@ package struct ProtectionService: SubjectService {
             guard first.needsApproval, try rows.isSoleAdmin(account) else { return (first, false) }
             return (try review(isSoleAdmin: true), true)
         }
-        guard concernsCluster else { return (review, nil, isSoleAdmin) }
+        guard concernsCluster else { return (review, nil, isSoleAdmin, [:]) }
         guard let live else {
             throw TenancyRefusal.conflict(.outdated, "cluster '\(environment.name)' no longer has topic '\(name)'")
         }
@@ -65,7 +66,21 @@ package struct ProtectionService: SubjectService {
             for name in OwnedTopic.protectionSettings { sent.settings[name] = changes[name] }
         }
         try await environment.topics.check(sent, of: name)
-        return (review, live, isSoleAdmin)
+        return (review, live, isSoleAdmin, try await matches(ofNewMasksIn: edit, of: name, in: environment))
+    }
+
+    /// Refuses a new mask that misses the fields which the topic has.
+    private func matches(ofNewMasksIn edit: TopicEdit, of name: String, in environment: ClusterEnvironment) async throws
+        -> [String: Bool]
+    {
+        guard let masks = edit.maskedFields,
+            let topic = try await store.read({ try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) })
+        else { return [:] }
+        let accepted = topic.maskedFields + (edit.masksOfNextSchema ?? [])
+        let findings = try await provisioner.masks(in: environment)
+            .findings(for: masks.filter { !accepted.contains($0) }, of: topic)
+        guard let mismatch = findings.mismatch else { return findings.matches }
+        throw TenancyRefusal.invalid(field: "maskedFields", "would hide nothing, because \(mismatch)", validValue: "")
     }
 
     /// Refuses an approval that the cluster would not follow.

@@ -50,6 +50,10 @@ package struct RecordService: SubjectService {
     /// Refuses a viewer who may not see the topic's records.
     package func requireReader(of view: TopicView) throws {
         if let storage = view.storage { throw storage.refusal }
+        if !view.showsRecords, view.ownAccess.contains(where: { $0.awaitsMasks(of: view.topic) }) {
+            throw TenancyRefusal.conflict(
+                .protected, "masked readers get no records of '\(view.topic.name)' until each mask has matched a field")
+        }
         guard view.showsRecords else { throw TenancyRefusal.forbidden(needs: "access to topic '\(view.topic.name)'") }
     }
 
@@ -149,6 +153,9 @@ package struct RecordService: SubjectService {
     func confirm(_ names: [String], in cluster: ClusterEnvironment) async throws {
         try cluster.requireAnswers()
         try await cluster.within(.question) { try await provisioner.refresh(names, in: cluster) }
+        let topics = try await store.read { try $0.catalogue.topics(named: Set(names), in: cluster.name) }
+        // If this fails, the masked readers go on waiting, which must not keep the topic's own team from its records.
+        for topic in topics { _ = try? await provisioner.masks(in: cluster).repeatIfReadersWait(for: topic) }
     }
 
     /// Refuses conditions that are not understood, or that ask for what the topic hides.

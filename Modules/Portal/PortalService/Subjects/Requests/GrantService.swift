@@ -15,10 +15,13 @@ package struct GrantReview: Sendable {
     /// Sentences that say how the application gets the masked fields even with a masked grant.
     package var bypasses: [String] = []
 
+    /// Sentences that say for which topics a masked grant waits.
+    package var waits: [String] = []
+
     /// Sentences that say what the application needs beside the grant to read encrypted fields.
     package var keyNeeds: [String] = []
 
-    package var warnings: [String] { [obstacle].compactMap(\.self) + bypasses + keyNeeds }
+    package var warnings: [String] { [obstacle].compactMap(\.self) + bypasses + waits + keyNeeds }
 }
 
 /// Masked grants, and whether their cluster enforces them.
@@ -35,6 +38,11 @@ package struct GrantService: SubjectService {
             review.decides = try rows.requests.decides(request, account)
             review.obstacle = review.masked.isEmpty ? nil : try rows.grants.obstacle(toMasking: access)?.asSentence
             for topic in review.masked {
+                if access.awaitsMasks(of: topic) {
+                    review.waits.append(
+                        "\(access.application) can read \(topic.name) once each of its masks has matched a field of a "
+                            + "schema or a record.")
+                }
                 let other = try rows.grants.reading(topic, by: access.application)
                     .first { !$0.isMasked && $0.product != access.product }
                 if let other {
@@ -82,12 +90,37 @@ package struct GrantService: SubjectService {
         }
     }
 
-    /// Refuses a masked grant that would not hide the masked fields of the topics.
-    package func requireEnforcement(of topics: [OwnedTopic], in environment: String) async throws {
-        let cluster = try self.environment(environment)
-        try await cluster.topics.probeIfSilent()
-        guard let obstacle = try await cluster.grants.obstacle(toMasking: topics) else { return }
-        throw TenancyRefusal.conflict(.wrongState, Self.refusal(of: cluster.name, obstacle))
+    /// Makes a decision about a request, unless it leads to a masked grant that would not hide the masked fields.
+    func decide(_ decision: @escaping @Sendable (inout Draft) throws -> ApprovalRequest) async throws -> ApprovalRequest
+    {
+        // A resumed request has stored its decision, which a rehearsal would refuse as made already.
+        if !ChangeTerms.isResuming {
+            try await requireEnforcement(
+                of: store.read { rows in
+                    var draft = Draft(rows, at: rows.now)
+                    return try decision(&draft)
+                })
+        }
+        return try await store.change(decision)
+    }
+
+    /// Refuses a request for a masked grant that would not hide the masked fields of its topics.
+    ///
+    /// - Parameter request: As it would be stored. Only an approved one is compared with the topics' fields, because
+    ///   the refusal names them.
+    package func requireEnforcement(of request: ApprovalRequest) async throws {
+        guard let access = request.access, access.isMasked else { return }
+        let topics = try await store.read { try $0.grants.topics(of: access) }
+        let cluster = try environment(access.environment)
+        // Only the portal enforces a person's access.
+        if access.person == nil {
+            try await cluster.topics.probeIfSilent()
+            if let obstacle = try await cluster.grants.obstacle(toMasking: topics) {
+                throw TenancyRefusal.conflict(.wrongState, Self.refusal(of: cluster.name, obstacle))
+            }
+        }
+        guard request.state == .approved else { return }
+        for topic in topics { try await provisioner.masks(in: cluster).requireMatches(in: topic) }
     }
 
     private static func refusal(of cluster: String, _ obstacle: String) -> String {

@@ -16,17 +16,13 @@ package struct RequestService: SubjectService {
     ///
     /// - Parameter application: `tenant.name`; nil asks for the account itself.
     package func requestAccess(
-        to topic: String, for application: String?, _ operation: TopicAccess.Operation, isMasked: Bool = false,
+        to topic: String, for application: String?, _ operation: TopicAccess.Operation, isMasked: Bool? = nil,
         in environment: String?,
         purpose: String, expiresAt: Timestamp? = nil, by account: Account
     ) async throws -> ApprovalRequest {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
         try await provisioner.lookAgain(at: topic, in: environment)
-        if isMasked, operation == .read, application != nil {
-            let row = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, topic)) }
-            try await grantService.requireEnforcement(of: [row].compactMap(\.self), in: environment.name)
-        }
-        let request = try await store.change {
+        let request = try await grantService.decide {
             try $0.requests.requestAccess(
                 id: id, to: topic, for: application, operation, isMasked: isMasked, in: environment.name,
                 purpose: purpose,
@@ -36,7 +32,7 @@ package struct RequestService: SubjectService {
         return request
     }
 
-    /// - Parameter isMasked: The decider's choice for a request to read; nil grants what was asked for.
+    /// - Parameter isMasked: False confirms a request for the masked fields.
     package func approve(_ id: String, isMasked: Bool? = nil, reason: String? = nil, by account: Account) async throws
         -> ApprovalRequest
     {
@@ -59,13 +55,20 @@ package struct RequestService: SubjectService {
             for topic in access.product == nil ? [access.topic] : product?.topics ?? [] {
                 try await provisioner.lookAgain(at: topic, in: environment)
             }
-            if isMine, access.operation == .read, access.person == nil, isMasked ?? access.isMasked {
-                let topics = try await store.read { try $0.grants.topics(of: access) }
-                try await grantService.requireEnforcement(of: topics, in: environment.name)
-            }
         }
-        let request = try await store.change {
+        let request = try await grantService.decide {
             try $0.requests.approve(id, isMasked: isMasked, reason: reason, by: account)
+        }
+        try await bringAbout(request)
+        return request
+    }
+
+    /// Lets an application that has asked for full access read the masked fields, also those in `fields`.
+    package func unmask(_ id: String, fields: [String], reason: String?, by account: Account) async throws
+        -> ApprovalRequest
+    {
+        let request = try await store.change {
+            try $0.grants.unmask(request: id, fields: fields, reason: reason, by: account)
         }
         try await bringAbout(request)
         return request

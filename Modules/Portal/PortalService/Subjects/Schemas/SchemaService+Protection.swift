@@ -2,6 +2,7 @@
 
 internal import DataContracts
 internal import SchemaRegistry
+internal import Settings
 internal import Tenancy
 
 extension SchemaService {
@@ -15,9 +16,10 @@ extension SchemaService {
             throw TenancyRefusal.conflict(
                 .protected, "the schema would weaken the protection of '\(topic.name)': \(objection)")
         }
-        guard let edit = topic.edit(raisingTo: review.marked) else { return }
+        guard var edit = topic.edit(raisingTo: review.marked) else { return }
+        edit.masksOfNextSchema = review.marked.maskedFields
         // The request's conditions are for the registration.
-        _ = try await ChangeTerms.suspended {
+        _ = try await ChangeTerms.suspended { [edit] in
             try await topicService.update(topic.name, in: topic.environment, edit, by: account)
         }
         let text =

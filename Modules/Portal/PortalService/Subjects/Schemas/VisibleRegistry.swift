@@ -83,7 +83,19 @@ package struct VisibleRegistry: Sendable {
             isInherited: try await client.ownConfig(of: subject) == nil)
     }
 
+    /// A version as the account may see it. Only the topic's team, and teams that write it or read it in full, get the
+    /// keys inside masked objects.
     package func version(_ key: VersionKey, includingDeleted: Bool = false) async throws -> SchemaVersion {
+        let version = try await storedVersion(key, includingDeleted: includingDeleted)
+        guard version.definition.format == .json, let topic = try await topic(of: version.subject),
+            !topic.maskedFields.isEmpty, try await !store.read({ try $0.showsMaskedKeys(of: topic, to: account) })
+        else { return version }
+        let shown = try await WorkLane.run { version.definition.withoutKeys(maskedBy: topic.maskedFields, $0) }
+        return SchemaVersion(
+            version.key, id: version.id, shown, isDeleted: version.isDeleted, timestamp: version.timestamp)
+    }
+
+    private func storedVersion(_ key: VersionKey, includingDeleted: Bool) async throws -> SchemaVersion {
         try await requireVisible(key.subject)
         let version = try await client.version(key, includingDeleted: includingDeleted)
         // If the subject is an alias, the registry has answered with a version of another one.
@@ -242,7 +254,7 @@ package struct VisibleRegistry: Sendable {
 
     private func visibleVersion(_ key: VersionKey) async throws -> SchemaVersion? {
         do {
-            return try await version(key, includingDeleted: true)
+            return try await storedVersion(key, includingDeleted: true)
         } catch is TenancyRefusal {
             return nil
         } catch let refusal as RegistryRefusal where refusal.status < 500 {
@@ -260,6 +272,11 @@ extension StoredRows {
         }
         if [.open, .internal].contains(topic.classification) { return true }
         return try role(of: account, in: topic.tenant) != nil
-            || access(to: topic).contains { try $0.state == .ready && grants.isHeld($0, by: account) }
+            || access(to: topic).contains { try $0.isInEffect && grants.isHeld($0, by: account) }
+    }
+
+    fileprivate func showsMaskedKeys(of topic: OwnedTopic, to account: Account) throws -> Bool {
+        try role(of: account, in: topic.tenant) != nil
+            || access(to: topic).contains { try !$0.isMasked && grants.isHeld($0, by: account) }
     }
 }

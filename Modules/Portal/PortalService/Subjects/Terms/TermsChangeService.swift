@@ -80,10 +80,11 @@ package struct TermsChangeService: SubjectService {
     package func mask(request id: String, reason: String?, afterNotice: Bool = false, by account: Account) async throws
         -> ApprovalRequest
     {
-        if let access = try await requestService.request(id, for: account).request.access {
-            try await grantService.requireEnforcement(
-                of: try await store.read { try $0.grants.topics(of: access) }, in: access.environment)
-        }
+        try await grantService.requireEnforcement(
+            of: store.read { rows in
+                var draft = Draft(rows, at: rows.now)
+                return try draft.grants.mask(request: id, reason: reason, by: account)
+            })
         return try await restrict(request: id, masks: true, reason: reason, afterNotice: afterNotice, by: account)
     }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension Job {
-    /// Lists the columns of masked change streams in JSON, and masks those that may have been renamed.
+    /// Lists the columns of masked change streams in JSON, and masks those that may have been renamed. It also
+    /// compares masks with a topic's first records.
     package static let columnWatch = Job("columns", seconds: 2, in: .eachEnvironment, needs: .account) {
         var watch = ColumnWatch(worker: $0, environment: $1)
         return { _ in try await watch.round() }

@@ -45,7 +45,7 @@ package struct TopicView: Sendable {
     package var isRetiring: Bool { retirement?.isUnderWay ?? false }
     /// Whether the account may see its schemas, and so the names of its masked fields.
     package var showsSchemas: Bool {
-        !topic.classification.isRestricted || role != nil || ownAccess.contains { $0.state == .ready }
+        !topic.classification.isRestricted || role != nil || ownAccess.contains(where: \.isInEffect)
     }
 }
 
@@ -178,7 +178,7 @@ package struct TopicService: SubjectService {
             return try await carryOut(earlier)
         }
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
-        let (review, live, isSoleAdmin) = try await protectionService.review(
+        let (review, live, isSoleAdmin, maskMatches) = try await protectionService.review(
             edit, of: name, in: environment, by: account)
         if var waiting = try await termsService.proposal(
             for: .editTopic(name, edit), in: environment.name, mayWait: !review.needsApproval, by: account)
@@ -194,6 +194,7 @@ package struct TopicService: SubjectService {
             let (topic, request) = try draft.protections.update(
                 name, in: environment.name, edit, over: live, orRequest: id, reason: reason, by: account,
                 isSoleAdmin: isSoleAdmin)
+            try draft.protections.note(maskMatches: maskMatches, of: topic.id)
             return EditDecision(edit: edit, formerMasks: masks, topic: topic, request: request)
         }
         return try await carryOut(decision)
@@ -244,7 +245,9 @@ extension StoredRows {
         view.ownAccess = access.filter {
             tenants.contains($0.application.tenantPrefix) || $0.application == account.party
         }
-        view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
+        view.showsRecords =
+            view.role != nil
+            || view.ownAccess.contains { $0.operation == .read && $0.isInEffect && !$0.awaitsMasks(of: topic) }
         view.storage = try workers.storage(name, in: environment)
         if view.storage != nil { view.showsRecords = false }
         if view.role != nil { view.access = access }

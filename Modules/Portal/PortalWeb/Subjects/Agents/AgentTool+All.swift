@@ -93,13 +93,13 @@ extension AgentTool {
                 "Asks the owners of a topic to let an application of the user's team read or write it. `application` "
                     + "is a full name from list_applications, and `purpose` tells the owners why. Access begins only "
                     + "when they approve, unless the answer's `state` says that it is approved already. Set `masked` "
-                    + "unless the application needs the values of the topic's masked fields."),
+                    + "to false only if the application needs the values of the topic's masked fields."),
             tool(
                 "request_product_access", ProductEndpoints.requestProduct,
                 "Asks the owners of a published data product to let an application of the user's team read all its "
                     + "topics, also those that it gains later. Prefer it to request_access for a topic of a product. "
                     + "`application` is a full name from list_applications, and `purpose` tells the owners why. Set "
-                    + "`masked` unless the application needs the values of masked fields."),
+                    + "`masked` to false only if the application needs the values of masked fields."),
         ]
     }
 }

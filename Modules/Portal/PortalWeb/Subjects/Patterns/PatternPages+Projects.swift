@@ -24,7 +24,7 @@ extension PatternPages {
                     }
                     let asked = NewProject(
                         name: visit.values["name"], environment: visit.environment, from: from,
-                        purpose: visit.values["purpose"], masked: visit.values.filled("masked") != nil)
+                        purpose: visit.values["purpose"], masked: visit.values.filled("unmasked") == nil ? nil : false)
                     let plan = try await service.patterns.plan(
                         asked, of: visit.values["team"], from: visit.part("pattern"), by: visit.account)
                     guard visit.values.filled("planned") != nil, !visit.isPreview else { return planPage(plan, visit) }
@@ -69,7 +69,7 @@ extension PatternPages {
                 help: "Needed for another team’s topic. That team decides on the access."))
         if pattern.roles.contains(where: { $0.access == .read }) {
             fields.append(
-                .checkbox("masked", "Ask for it without its masked fields", isOn: visit.values.filled("masked") != nil))
+                .checkbox("unmasked", "Ask for the masked fields too", isOn: visit.values.filled("unmasked") != nil))
         }
         let explanation = "Leave this empty to try the pattern with made-up records in new topics."
         return [.init(title: "Start from existing data", explanation: explanation, fields: fields)]
@@ -78,7 +78,7 @@ extension PatternPages {
     private func planPage(_ plan: ProjectPlan, _ visit: Visit) -> PageAnswer {
         let (project, address) = (plan.project, PatternPath.use(plan.project.pattern.name))
         var chosen = [("team", project.tenant), ("name", project.name), ("environment", project.environment)]
-        for name in project.pattern.roles.map(\.field) + ["purpose", "masked"] {
+        for name in project.pattern.roles.map(\.field) + ["purpose", "unmasked"] {
             if let value = visit.values.filled(name) { chosen.append((name, value)) }
         }
         let form = LineForm(

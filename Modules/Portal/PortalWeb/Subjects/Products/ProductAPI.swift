@@ -60,7 +60,7 @@ struct ProductAPI: SubjectAPI {
         Route(ProductEndpoints.requestProduct) { call, wish in
             if wish.application == nil, wish.masked == false { throw TopicAccess.onlyMaskedReads }
             let request = try await service.products.requestAccess(
-                toProduct: call.path("product"), for: wish.application, isMasked: wish.masked ?? false,
+                toProduct: call.path("product"), for: wish.application, isMasked: wish.masked,
                 purpose: wish.purpose,
                 expiresAt: wish.expires?.timestamp, by: call.account)
             return Accepted(try await service.grants.state(of: request, for: call.account))

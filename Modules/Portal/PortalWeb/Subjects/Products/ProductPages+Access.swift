@@ -40,7 +40,7 @@ extension ProductPages {
         return try await RequestPages(self).answerRequest {
             try await service.products.requestAccess(
                 toProduct: visit.part("product"), for: values.filled("application"),
-                isMasked: values.isMasked() ?? false,
+                isMasked: values.isMasked(),
                 purpose: values.oneLine("purpose"),
                 expiresAt: values.endOfDay("expires"), by: visit.account)
         }

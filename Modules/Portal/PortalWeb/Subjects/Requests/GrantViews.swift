@@ -10,6 +10,18 @@ extension Tag {
 
 extension TopicAccess {
     var readingTags: [Tag] { maskedIfReading.map { [.reading(isMasked: $0)] } ?? [] }
+
+    /// What an approved request to read has granted.
+    ///
+    /// - Parameter review: Nil for a person's access.
+    func sentence(given review: GrantReview?) -> String {
+        let reads = "\(application.readerName) reads \(target)"
+        guard let review else { return "\(reads) without the masked fields." }
+        guard !review.masked.isEmpty else { return "\(reads) in full, because no field is masked so far." }
+        guard isMasked else { return "\(reads) in full, with \(review.shownFields)." }
+        let advice = " It has asked for full access, which 'myelin request unmask \(request)' confirms."
+        return "\(reads) without \(review.shownFields).\(hasAskedForFull ? advice : "")"
+    }
 }
 
 extension FormField {
@@ -39,30 +51,43 @@ extension GrantReview {
         masked.map { "\($0.maskedFields.joined(separator: ", ")) in \($0.name)" }.joined(separator: "; ")
     }
 
+    /// Only a decider may know their names.
+    fileprivate var shownFields: String { decides ? fields : "the masked fields" }
+
     /// What a request's page says about its access.
     func line(for access: TopicAccess) -> RequestPage.Line? {
         guard access.isMasked || !masked.isEmpty else { return nil }
-        let what = decides ? fields : "the masked fields"
         var text =
             !access.isMasked
-            ? "Full: with \(what)."
-            : masked.isEmpty ? "Masked. No field is masked so far, so it reads everything." : "Masked: without \(what)."
+            ? "Full: with \(shownFields)."
+            : masked.isEmpty
+                ? "Masked. No field is masked so far, so it reads everything." : "Masked: without \(shownFields)."
         if let asked = access.asked { text += " It had asked for \(asked == .readMasked ? "masked" : "full") access." }
         return RequestPage.Line(line: "Access", text: text)
     }
 
-    /// The decider's choice; nil if it would change nothing.
-    ///
-    /// - Parameter granted: The access that the request would replace.
-    func choice(for access: TopicAccess, replacing granted: TopicAccess?) -> FormField? {
-        guard access.isMasked || !masked.isEmpty else { return nil }
-        let help =
-            masked.isEmpty
-            ? "The two differ once a field is masked."
-            : "Masked: the brokers empty \(fields) for this application. Full: it reads those values too."
-        // A reader that extends or changes its access has already chosen.
-        let proposesMasks = access.isMasked || granted == nil && obstacle == nil
-        return .masking("Access level", isMasked: proposesMasks, help: help)
+    /// The decider's choice; nil unless the request is for masked fields.
+    func choice(for access: TopicAccess) -> FormField? {
+        guard !access.isMasked, !masked.isEmpty else { return nil }
+        let help = "Masked: the brokers empty \(fields) for this application. Full: it reads those values too."
+        return .masking("Access level", isMasked: true, help: help)
+    }
+
+    /// Lets a decider give back the full access that an application has asked for, or keep it for masks to come.
+    func unmaskingAction(for request: ApprovalRequest, csrf: String, reason: FormField) -> ActionView? {
+        guard decides, request.state == .approved, let access = request.access, access.hasAskedForFull else {
+            return nil
+        }
+        var reason = reason
+        reason.idPrefix = "unmask-"
+        let later = FormField.text(
+            "fields", "Masks to come", FormValues(""), help: "With commas between, as you will write them in the topic."
+        )
+        return ActionView(
+            csrf: csrf, does: "Confirm full access",
+            consequence: (masked.isEmpty ? "" : "The application reads \(fields). ")
+                + "A new mask applies to it too, unless you name that mask here first.",
+            button: "Confirm full access", href: RequestPath.unmask(request.id), fields: [later, reason])
     }
 
     /// Lets a decider narrow a full grant.
@@ -73,7 +98,7 @@ extension GrantReview {
         reason.idPrefix = "mask-"
         return ActionView(
             csrf: csrf, does: "Mask this access",
-            consequence: "The application keeps reading, but without \(fields). It can ask for full access again.",
+            consequence: "The application keeps reading, but without \(fields).",
             button: "Mask access", href: RequestPath.mask(request.id), affected: bypasses, fields: [reason])
     }
 }

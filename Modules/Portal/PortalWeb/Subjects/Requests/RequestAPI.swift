@@ -12,7 +12,7 @@ struct RequestAPI: SubjectAPI {
         Route(RequestEndpoints.requestAccess) { call, wish in
             if wish.application == nil, wish.masked == false { throw TopicAccess.onlyMaskedReads }
             let request = try await service.requests.requestAccess(
-                to: call.path("topic"), for: wish.application, wish.operation ?? .read, isMasked: wish.masked ?? false,
+                to: call.path("topic"), for: wish.application, wish.operation ?? .read, isMasked: wish.masked,
                 in: call.query(.environment),
                 purpose: wish.purpose, expiresAt: wish.expires?.timestamp, by: call.account)
             return Accepted(try await service.grants.state(of: request, for: call.account))
@@ -40,6 +40,12 @@ struct RequestAPI: SubjectAPI {
             return OK(try await service.grants.state(of: request, for: call.account))
         }
         .offered(on: RequestPath.mask(":request"), by: "request mask")
+        Route(RequestEndpoints.unmask) { call, decision in
+            let request = try await service.requests.unmask(
+                call.path("request"), fields: decision.fields ?? [], reason: decision.reason, by: call.account)
+            return OK(try await service.grants.state(of: request, for: call.account))
+        }
+        .offered(on: RequestPath.unmask(":request"), by: "request unmask")
         Route(RequestEndpoints.reject) { call, decision in
             let request = try await service.requests.reject(
                 call.path("request"), reason: decision.reason, by: call.account)
@@ -68,12 +74,14 @@ struct RequestAPI: SubjectAPI {
 }
 
 extension GrantService {
-    /// The state of a request, with a warning if it is for a masked grant that hides nothing.
+    /// The state of a request, with what it has granted, and a warning if that is a masked grant that hides nothing.
     func state(of request: ApprovalRequest, for account: Account) async throws -> RequestState {
         var state = RequestState(request)
-        if state.masked == true, let warnings = try await review(of: request, for: account)?.warnings {
-            state.warnings = warnings.isEmpty ? nil : warnings
-        }
+        guard let access = request.access, access.operation == .read, access.isMasked || request.state == .approved
+        else { return state }
+        let review = try await review(of: request, for: account)
+        if access.isMasked, let warnings = review?.warnings, !warnings.isEmpty { state.warnings = warnings }
+        if request.state == .approved { state.granted = access.sentence(given: review) }
         return state
     }
 }

@@ -71,6 +71,12 @@ struct RequestPages: SubjectPages {
                         by: visit.account)
                 }
             },
+            .post(RequestPath.unmask(":request")) { visit in
+                let fields = visit.values["fields"].split(separator: ",").map(String.init)
+                return try await decide(visit, .saved) {
+                    try await service.requests.unmask($0, fields: fields, reason: $1, by: visit.account)
+                }
+            },
             .post(RequestPath.reject(":request")) { visit in
                 try await decide(visit, .rejected) {
                     try await service.requests.reject($0, reason: $1, by: visit.account)
@@ -137,7 +143,7 @@ struct RequestPages: SubjectPages {
             if isMine, let person = access.person, try await !service.requests.isProved(person) {
                 view.cautions.append("The email address \(person) is not verified.")
             }
-            choice = review?.choice(for: access, replacing: extended)
+            choice = review?.choice(for: access)
             if access.product != nil {
                 view.lines.insert(.init(line: "Topics", text: topics.map(\.name).joined(separator: ", ")), at: 1)
             }
@@ -200,6 +206,9 @@ struct RequestPages: SubjectPages {
                 wait.idPrefix = "\(index)-"
                 view.actions[index].fields.append(wait)
             }
+        }
+        if let action = review?.unmaskingAction(for: request, csrf: visit.session.csrfToken, reason: reason) {
+            view.actions.insert(action, at: 0)
         }
         return .page(PageView(PageHead(heading: request.sentence, tags: [request.state.tag]), at: .requests, [view]))
     }

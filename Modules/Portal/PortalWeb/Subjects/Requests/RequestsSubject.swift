@@ -23,6 +23,7 @@ package enum RequestPath {
     package static func page(_ request: String) -> PagePath { PagePath("requests", request) }
     package static func approve(_ request: String) -> PagePath { PagePath("requests", request, "approve") }
     package static func mask(_ request: String) -> PagePath { PagePath("requests", request, "mask") }
+    package static func unmask(_ request: String) -> PagePath { PagePath("requests", request, "unmask") }
     package static func reject(_ request: String) -> PagePath { PagePath("requests", request, "reject") }
     package static func revoke(_ request: String) -> PagePath { PagePath("requests", request, "revoke") }
 }

@@ -264,6 +264,7 @@ extension TopicChange {
         var edit = TopicEdit()
         (edit.description, edit.classification, edit.maskedFields) = (description, classification, maskedFields)
         (edit.partitionCount, edit.settings) = (partitions, settings?.mapValues(\.text) ?? [:])
+        edit.masksOfNextSchema = masksOfNextSchema
         return edit
     }
 }

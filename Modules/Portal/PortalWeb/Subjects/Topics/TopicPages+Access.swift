@@ -51,18 +51,22 @@ extension TopicPages {
 
     @Sendable func askForAccess(_ visit: Visit) async throws -> PageAnswer {
         let values = visit.values
-        guard let right = TopicAccess.Right(rawValue: values.filled("operation") ?? "read") else {
+        let choice = values.filled("operation") ?? "read"
+        guard ["read", "read-unmasked", "write"].contains(choice) else {
             throw TenancyRefusal.invalid(field: "operation", "has to be read or write", validValue: "")
         }
+        let (operation, isMasked) = (
+            TopicAccess.Operation(rawValue: choice) ?? .read, choice == "read-unmasked" ? false : nil
+        )
         return try await RequestPages(self).answerRequest {
-            if right != .write, let product = values.filled("product") {
+            if operation == .read, let product = values.filled("product") {
                 return try await service.products.requestAccess(
-                    toProduct: product, for: values.filled("application"), isMasked: right == .readMasked,
+                    toProduct: product, for: values.filled("application"), isMasked: isMasked,
                     purpose: values.oneLine("purpose"), expiresAt: values.endOfDay("expires"), by: visit.account)
             }
             return try await service.requests.requestAccess(
-                to: try visit.part("topic"), for: values.filled("application"), right == .write ? .write : .read,
-                isMasked: right == .readMasked, in: visit.environment,
+                to: try visit.part("topic"), for: values.filled("application"), operation,
+                isMasked: isMasked, in: visit.environment,
                 purpose: values.oneLine("purpose"), expiresAt: values.endOfDay("expires"), by: visit.account)
         }
     }
@@ -74,7 +78,7 @@ extension TopicPages {
         let reading =
             view.topic.maskedFields.isEmpty
             ? [("read", "Read records")]
-            : [("read-masked", "Read records, without the masked fields"), ("read", "Read records in full")]
+            : [("read", "Read records, without the masked fields"), ("read-unmasked", "Read records in full")]
         let operations = reading + (view.mirror == nil ? [("write", "Write records")] : [])
         if !applications.isEmpty {
             fields.insert(.choice("operation", "Permission", values["operation"], operations), at: 1)

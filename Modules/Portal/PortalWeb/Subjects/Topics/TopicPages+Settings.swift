@@ -97,6 +97,7 @@ extension TopicPages {
             "maskedFields", "Masked fields", values,
             help:
                 "Pages and masked grants hide them. Names or paths with commas between, such as email, customer.phone. "
+                + "End a name with ? if the topic does not have that field yet. "
                 + MaskWarning.text)
         var groups = [FormView.Group(title: "Catalogue", fields: FormField.catalogueFields(values) + [masked])]
         if !masks.isEmpty {
