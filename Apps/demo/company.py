@@ -65,7 +65,11 @@ class Company:
         # The first account is the platform's administrator.
         names = [RETAILER["administrator"]]
         names += [name for team in RETAILER["teams"].values() if team["daysAgo"] >= days_ago for name in team["people"]]
-        self.people = {name: Person(portal, name, self.password, is_new=name not in self.people) for name in names}
+        newcomers = [name for name in dict.fromkeys(names) if name not in self.people]
+        self.people = {name: Person(portal, name, self.password, is_new=name in newcomers) for name in dict.fromkeys(names)}
+        for name in newcomers:
+            link = self.administrator.call("POST", f"accounts/{email(name)}/proof-link")
+            self.people[name].call("POST", "me/proof", {"code": link["code"]})
         if is_first_day:
             self.set_up_platform(moment)
         for name, team in self.due("teams").items():

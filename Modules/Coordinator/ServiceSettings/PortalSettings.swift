@@ -5,7 +5,7 @@ public import Settings
 let portalSettings: [BrokerSetting] = [
     .portalPort, .portalHost, .portalCluster, .portalEnvironment, .portalEnvironments, .portalEnvironmentKeystores,
     .portalClientTimeoutMilliseconds, .portalClientTrust, .portalCertificatePath, .portalAdmins,
-    .allowsPortalRegistration, .portalFirstAdmin, .portalBanner, .portalReviewDays,
+    .allowsPortalRegistration, .portalBanner, .portalReviewDays,
     .portalWebhookHosts, .portalPasswordLogRounds,
     .portalDeadlineFactor, .portalAddress, .portalProviderIssuer, .portalProviderClientID, .portalProviderClientSecret,
     .portalProviderTrust, .portalProviderScopes, .trustsPortalProviderEmail, .portalProviderGroupsClaim,
@@ -53,13 +53,10 @@ extension BrokerSetting {
         meaning: "Email addresses of the platform's administrators, who sign in through the provider of "
             + "myelin.portal.oidc.issuer. Empty: the first account that registers becomes an administrator, "
             + "unless myelin.portal.oidc.admin.groups is set.")
-    public static let allowsPortalRegistration = BrokerKey<Bool>(
-        "myelin.portal.registration", .boolean, default: "true",
-        meaning: "Whether users can register their own accounts.")
-    public static let portalFirstAdmin = BrokerKey<String?>(
-        "myelin.portal.first.admin", .string, default: nil, .nonEmpty,
-        meaning: "Email address that may register the first administrator's account although "
-            + "myelin.portal.registration is false. It has no effect once the portal has an administrator.")
+    public static let allowsPortalRegistration = BrokerKey<Bool?>(
+        "myelin.portal.registration", .boolean, default: nil,
+        meaning: "Whether users can register their own accounts. Not set: only on the portal's own machine, and only "
+            + "without myelin.portal.oidc.issuer. The first administrator can always register.")
     public static let portalBanner = BrokerKey<String?>(
         "myelin.portal.banner", .string, default: nil, .nonEmpty,
         meaning: "A line of plain text at the top of the portal's pages, which is also shown before sign-in.")
@@ -98,9 +95,10 @@ extension BrokerSetting {
         meaning: "PEM file with the authority that issued the identity provider's certificate. Not set: the system's "
             + "authorities.")
     public static let portalProviderScopes = BrokerKey<[String]>(
-        "myelin.portal.oidc.scopes", .list, default: "openid,email,profile",
+        "myelin.portal.oidc.scopes", .list, default: "openid,email,profile,offline_access",
         meaning: "Scopes that the portal asks the identity provider for. Some providers name groups only with a "
-            + "further scope, such as groups.")
+            + "further scope, such as groups. With offline_access, which is left out unless the provider lists it, the "
+            + "portal renews people's groups.")
     public static let trustsPortalProviderEmail = BrokerKey<Bool>(
         "myelin.portal.oidc.trust.email", .boolean, default: "false",
         meaning: "Whether an address counts as proved when the identity provider sends no email_verified. Set it only "
@@ -110,8 +108,8 @@ extension BrokerSetting {
         meaning: "Claim in which the identity provider lists a user's groups.")
     public static let portalProviderGroupDays = BrokerKey<Int>(
         "myelin.portal.oidc.groups.days", .int, default: "14", .between(1, 3650),
-        meaning: "Days after a user's last sign-in through the identity provider at which the roles that groups gave "
-            + "end.")
+        meaning: "Days after a user's last sign-in through the identity provider at which personal tokens pause while "
+            + "SSO is enforced, and days without SCIM after which the portal forgets the directory.")
     public static let portalSCIMTokenFile = BrokerKey<String?>(
         "myelin.portal.scim.token.file", .string, default: nil, .nonEmpty,
         meaning: "File with the bearer tokens that may call `/scim/v2/`, one on each line. It is read for every "

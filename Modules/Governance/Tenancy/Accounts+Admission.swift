@@ -10,6 +10,7 @@ public struct CredentialRefusal: Error, Hashable, CustomStringConvertible {
 
     /// The tool recognizes this text.
     public static let disabled = Self("the account is disabled")
+    static let passwordChanged = Self("the account's password has changed")
 
     public init(_ cause: String, isPending: Bool = false) { (description, self.isPending) = (cause, isPending) }
 }
@@ -32,6 +33,9 @@ extension Accounts {
             try rows.checkWithFeatures(.act(account, rules))
         }
         guard let token else { return }
+        if let row = try rows.teamTokens.usable(principal: account.email), try rows.teamTokens.isStopped(row) {
+            throw CredentialRefusal("the token has stopped, because \(row.stopCause)")
+        }
         guard !token.hasEnded else { throw CredentialRefusal("the token ended when its account was disabled") }
         if let end = rules.end(of: token), end <= now {
             throw CredentialRefusal("the token expired on \(end.minuteText)")

@@ -16,7 +16,7 @@ extension Accounts<Draft> {
         throws -> Account
     {
         // Only a registration makes the first administrator, and a provisioned person never registers.
-        guard try !awaitsFirstAdmin(admins: rules.admins + rules.adminGroups) else {
+        guard try !awaitsFirstAdmin(admins: rules.namedAdmins) else {
             throw TenancyRefusal.conflict(
                 .notConfigured,
                 "the portal has no administrator yet: set myelin.portal.admins or myelin.portal.oidc.admin.groups")

@@ -2,7 +2,7 @@
 
 extension AccessToken {
     /// No secret has such a hash, so a portal of an earlier release refuses the token too.
-    fileprivate static let endedPrefix = "ended:"
+    static let endedPrefix = "ended:"
 
     /// Whether its account has been disabled since it was issued. It never works again.
     var hasEnded: Bool { secretHash.hasPrefix(Self.endedPrefix) }
@@ -12,7 +12,8 @@ extension AccessToken {
 }
 
 extension Accounts<Draft> {
-    /// Disables an account, and permanently ends its own grants, its sessions, its tokens and its links.
+    /// Disables an account, and permanently ends its own grants, its sessions, its tokens, its links and the team
+    /// tokens whose secrets its holder was shown.
     ///
     /// The rows of the tokens stay, so that a holder is told the cause and the audit log names the account.
     /// - Parameter admin: Nil if the directory asks.
@@ -27,6 +28,8 @@ extension Accounts<Draft> {
         }
         account.isDisabled = true
         put(account)
+        try endProviderSession(of: account.email)
+        try draft.teamTokens.stopOrphans(of: account.email)
         try draft.tellFeatures(.accountDisabled(account))
     }
 
@@ -35,6 +38,7 @@ extension Accounts<Draft> {
     /// It deletes all tokens, because an earlier release may have disabled the account without ending them.
     package mutating func letIn(_ account: inout Account) throws {
         guard account.isDisabled else { return }
+        try draft.teamTokens.stopOrphans(of: account.email)
         for token in try all(AccessToken.self, where: "account", is: account.email) { delete(token) }
         account.isDisabled = false
         put(account)

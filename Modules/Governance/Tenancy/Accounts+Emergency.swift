@@ -47,9 +47,7 @@ extension Accounts<Draft> {
         delete(link)
         var text = "Somebody has used a link of myelin portal recover to sign in as \(account.email) without SSO."
         if link.appoints == true {
-            try letIn(&account)
-            (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
-            put(account)
+            try appoint(&account)
             text += " The account stays an enabled platform administrator after the session."
         }
         let session = try addToken(

@@ -20,7 +20,7 @@ public struct Holdings: Sendable {
     public var tokens: [AccessToken]
     /// Sorted by environment and application.
     public let keys: [SeenKey]
-    /// The tokens of teams that the holder has created, and so was shown. They outlive the account.
+    /// The tokens of teams that the holder has created, and so was shown. They stop when the holder leaves.
     public let teamTokens: [TeamToken]
 
     /// The tenants that would be without an administrator.
@@ -43,9 +43,10 @@ extension Accounts {
             teamTokens: try teamTokens(seenBy: account))
     }
 
-    package func teamTokens(seenBy account: Account) throws -> [TeamToken] {
+    private func teamTokens(seenBy account: Account) throws -> [TeamToken] {
         try all(TeamToken.self, where: "createdBy", is: account.email)
             .filter { $0.identity == nil && account.isMeant(by: $0.createdBy, at: $0.createdAt) }
+            .map(rows.teamTokens.withPresentState)
     }
 
     package func keys(seenBy account: Account) throws -> [Holdings.SeenKey] {

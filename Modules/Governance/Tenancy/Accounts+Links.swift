@@ -11,7 +11,7 @@ public struct OneTimeLink: Row {
         case password
         /// Proves the address to one tenant. Anybody can found a tenant, so its word counts nowhere else.
         case invitation(tenant: String)
-        /// Proves the address to everybody. It is only ever mailed.
+        /// Proves the address to everybody. It is mailed, or made by a platform administrator.
         case proof
 
         fileprivate var lifeMilliseconds: Int64 { (self == .password ? 24 : 7 * 24) * 3_600_000 }
@@ -24,7 +24,7 @@ public struct OneTimeLink: Row {
     public var purpose: Purpose
     /// Whether it also makes the account an enabled platform administrator. Only the cluster's operator sets it.
     public var appoints: Bool?
-    /// Whether it was mailed to the address and shown to nobody, so that its use proves the address.
+    /// Whether it was mailed to the address and shown to nobody.
     public var isMailed: Bool?
     /// The account that made it, and without whose rights it does not work. Nil if no account made it.
     public var madeBy: String?
@@ -83,29 +83,28 @@ extension TenancyRefusal {
 extension Accounts<Draft> {
     /// Makes the link with which a person who has forgotten the password sets a new one.
     public mutating func makePasswordLink(code: String, for email: String, by admin: Account) throws -> OneTimeLink {
-        try admin.checkIsPlatformAdmin()
-        guard try find(Account.self, Account.id(of: email)) != nil else {
-            throw TenancyRefusal.notFound("account", name: email)
-        }
-        return try replaceLinks(by: OneTimeLink(code: code, for: email, .password, by: admin, at: now))
+        let account = try self.account(email, for: admin)
+        return try replaceLinks(by: OneTimeLink(code: code, for: account.email, .password, by: admin, at: now))
     }
 
-    /// Uses a password link up, and ends the account's sessions.
+    /// Uses a password link up, and ends the account's sessions and tokens.
+    ///
+    /// The link was mailed to the address, or handed to its owner by an administrator or the operator, so it proves the
+    /// address. That does not hold for an account of the provider, whose holder can sign in without the password.
     public mutating func resetPassword(code: String, hash: String, by rules: SignInRules = SignInRules()) throws
         -> Account
     {
         var (link, account) = try passwordLink(code, at: now)
-        if link.isMailed == true, account.provedAt == nil {
-            // The account may have belonged to a stranger who merely knew the address.
-            for token in try apiTokens(of: account) { delete(token) }
-            try prove(&account, by: rules)
+        if account.provedAt == nil, account.identity == nil { try prove(&account, by: rules) }
+        if link.appoints == true { try appoint(&account) }
+        return try changePassword(of: account, hash: hash, keeping: nil)
+    }
+
+    func account(_ email: String, for admin: Account) throws -> Account {
+        try admin.checkIsPlatformAdmin()
+        guard let account = try find(Account.self, Account.id(of: email)) else {
+            throw TenancyRefusal.notFound("account", name: email)
         }
-        if link.appoints == true {
-            try letIn(&account)
-            (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
-            put(account)
-        }
-        try changePassword(of: account, hash: hash, keeping: nil)
         return account
     }
 

@@ -2,6 +2,20 @@
 
 internal import OrderedCollections
 
+extension Account {
+    /// Whether a role or a grant that names the address may reach this account. Anybody can type an address, so it has
+    /// to be proved. A platform administrator has every right already.
+    public var isIdentified: Bool { provedAt != nil || isPlatformAdmin }
+
+    func checkIsIdentified() throws(TenancyRefusal) {
+        guard !isIdentified else { return }
+        throw .conflict(
+            .wrongState,
+            "nobody has proved that '\(email)' is the address of this account's holder: the holder verifies it on the "
+                + "account page, or with a platform administrator's link from 'myelin portal verification-link'")
+    }
+}
+
 extension Accounts<Draft> {
     /// The link to mail to somebody who has forgotten the password. Nil if the address has no account, or one that is
     /// shut out or signs in through the identity provider.
@@ -18,6 +32,15 @@ extension Accounts<Draft> {
             throw TenancyRefusal.conflict(.alreadyDone, "your address is proved already")
         }
         return try makeMailedLink(code: code, for: account, .proof)
+    }
+
+    /// The link that a platform administrator passes on to the owner of an address, where the portal sends no mail.
+    public mutating func makeProofLink(code: String, for email: String, by admin: Account) throws -> OneTimeLink {
+        let account = try self.account(email, for: admin)
+        guard account.provedAt == nil else {
+            throw TenancyRefusal.conflict(.alreadyDone, "the address '\(account.email)' is proved already")
+        }
+        return try replaceLinks(by: OneTimeLink(code: code, for: account.email, .proof, by: admin, at: now))
     }
 
     /// Uses a proof link up. The account itself has to bring it, or else a click by the owner of the address would

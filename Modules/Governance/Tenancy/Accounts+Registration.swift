@@ -1,24 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Which people may create their own accounts.
+public import Primitives
+
+/// Which people may create their own accounts, once the platform has an administrator.
 public enum AccountRegistration: Hashable, Sendable {
     case open
-    /// Only `firstAdmin` may, and only if that account then is the platform's first administrator.
-    case closed(firstAdmin: String?)
+    /// Only visitors on the portal's own machine may.
+    case local
+    case closed
+
+    public func admits(isLocal: Bool) -> Bool { self == .open || self == .local && isLocal }
+}
+
+/// The code of `myelin portal setup-code`, with which the first administrator registers at any portal of the cluster.
+public struct SetupCode: Row {
+    public static let kind = "setup-code"
+    private static let lifeMilliseconds: Int64 = 3_600_000
+    /// There is one row, so a new code ends the one before it.
+    fileprivate static let id = "portal"
+
+    /// SHA-256 of the code, in hexadecimal digits.
+    fileprivate var hash: String
+    public var validUntil: Timestamp
+    public var id: String { Self.id }
+
+    public init(_ code: String, at now: Timestamp) {
+        (hash, validUntil) = (fingerprint(of: code.utf8), now.advanced(byMilliseconds: Self.lifeMilliseconds))
+    }
+}
+
+/// What the portal knows about a visitor who wants to register.
+public struct Registrant: Sendable {
+    /// Whether the visitor is on the portal's own machine, and has not come through a proxy.
+    public var isLocal: Bool
+    public var setupCode: String?
+
+    public init(isLocal: Bool, setupCode: String? = nil) { (self.isLocal, self.setupCode) = (isLocal, setupCode) }
+}
+
+extension TenancyRefusal {
+    public static let needsSetupCode = forbidden(
+        needs: "a setup code, because the first account becomes the platform's administrator: take it from this "
+            + "portal's log, or from 'myelin portal setup-code', and give it as --setup-code or setupCode")
 }
 
 extension Accounts {
-    /// Refuses unless this address may register.
+    /// Refuses unless the visitor may register. The first administrator has to show access to a portal's machine, to
+    /// its log or to the cluster.
     ///
-    /// - Parameter admins: As for `register`.
-    public func checkMayRegister(_ email: String, under registration: AccountRegistration, admins: [String]) throws {
-        guard case .closed(let firstAdmin) = registration else { return }
-        guard let firstAdmin, Account.id(of: firstAdmin) == Account.id(of: email), try awaitsFirstAdmin(admins: admins)
-        else { throw TenancyRefusal.forbidden(needs: "a platform administrator, because registration is closed") }
+    /// - Parameters:
+    ///   - loggedCode: The setup code that this portal writes to its log.
+    ///   - admins: As for `register`.
+    public func checkMayRegister(
+        _ visitor: Registrant, under registration: AccountRegistration, loggedCode: String, admins: [String],
+        at now: Timestamp
+    ) throws {
+        guard try awaitsFirstAdmin(admins: admins) else {
+            if registration.admits(isLocal: visitor.isLocal) { return }
+            throw TenancyRefusal.forbidden(needs: "a platform administrator, because registration is closed")
+        }
+        guard !visitor.isLocal else { return }
+        let codes = [SetupCode(loggedCode, at: now), try find(SetupCode.self, SetupCode.id)].compactMap(\.self)
+        let given = visitor.setupCode.map { SetupCode($0, at: now).hash }
+        guard codes.contains(where: { $0.hash == given && $0.validUntil > now }) else {
+            throw TenancyRefusal.needsSetupCode
+        }
     }
 
-    /// Whether the next account becomes the platform's administrator.
-    func awaitsFirstAdmin(admins: [String]) throws -> Bool {
+    /// Whether the next account to register becomes the platform's administrator.
+    public func awaitsFirstAdmin(admins: [String]) throws -> Bool {
         try admins.isEmpty && find(Milestone.self, Milestone.firstAccount) == nil
     }
 }
@@ -32,7 +82,7 @@ extension Accounts<Draft> {
         -> OneTimeLink
     {
         try admin.checkIsPlatformAdmin()
-        let account = try register(name: name, email: email, passwordHash: passwordHash, admins: [admin.email])
+        let account = try create(name: name, email: email, passwordHash: passwordHash)
         return try makePasswordLink(code: code, for: account.email, by: admin)
     }
 }

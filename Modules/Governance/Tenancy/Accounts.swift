@@ -21,7 +21,7 @@ public struct Account: Row {
     public var identity: String?
     /// The last sign-in through the provider.
     public var signedInAt: Timestamp?
-    /// The holder's groups at the last sign-in through the provider. They count until `groupsUntil`.
+    /// The holder's groups, as the provider last named them. They count until `groupsUntil`.
     public var groups: [String]?
     public var groupsUntil: Timestamp?
     /// The holder's groups in the company's directory; nil unless the directory manages the account by SCIM.
@@ -149,22 +149,32 @@ extension Accounts {
 }
 
 extension Accounts<Draft> {
-    /// Creates an account, whose address is not proved yet.
+    /// Creates the account of a person who has passed `checkMayRegister`. Its address is not proved yet.
     ///
-    /// - Parameters:
-    ///   - passwordHash: nil for an account of an identity provider.
-    ///   - admins: The addresses and groups that the portal's settings name as the platform's administrators. If there
-    ///     are none, the very first account becomes one.
+    /// - Parameter admins: The addresses and groups that the portal's settings name as the platform's administrators.
+    ///   If there are none, the first account to register becomes one.
     public mutating func register(
         name: String, email: String, passwordHash: String?, admins: [String]
     ) throws -> Account {
+        var account = try create(name: name, email: email, passwordHash: passwordHash)
+        if try awaitsFirstAdmin(admins: admins) { try appoint(&account) }
+        return account
+    }
+
+    /// Makes an account an enabled platform administrator, at the word of the cluster's operator.
+    mutating func appoint(_ account: inout Account) throws {
+        try letIn(&account)
+        (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
+        put(account)
+        if try awaitsFirstAdmin(admins: []) { put(Milestone(id: Milestone.firstAccount, reachedAt: now)) }
+    }
+
+    /// Creates an account without any role.
+    mutating func create(name: String, email: String, passwordHash: String?) throws -> Account {
         let email = try Account.validID(of: email)
         guard try find(Account.self, email) == nil else { throw TenancyRefusal.alreadyExists("account", name: email) }
         let name = try draft.text(name, "name", countMax: 100, example: "Ann Lee")
-        let isFirst = try awaitsFirstAdmin(admins: admins)
-        let account = Account(
-            email: email, name: name, passwordHash: passwordHash, isPlatformAdmin: isFirst, createdAt: now)
-        if isFirst { put(Milestone(id: Milestone.firstAccount, reachedAt: now)) }
+        let account = Account(email: email, name: name, passwordHash: passwordHash, createdAt: now)
         put(account)
         try draft.members.holdRoles(of: email)
         return account
@@ -201,7 +211,8 @@ extension Accounts<Draft> {
         if let mailbox = try find(Mailbox.self, account.email) { delete(mailbox) }
         try draft.requests.endAccess(of: account, because: "the account was deleted", by: caller)
         delete(account)
-        put(FormerAddress(account.email))
+        try endProviderSession(of: account.email)
+        try draft.teamTokens.stopOrphans(of: account.email)
     }
 
     public mutating func addToken(
@@ -210,6 +221,10 @@ extension Accounts<Draft> {
     ) throws -> AccessToken {
         if let expiresAt, expiresAt <= now {
             throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "2099-12-31")
+        }
+        // A sign-in with the old password may still be under way when the password changes.
+        guard try find(Account.self, account.email)?.passwordHash == account.passwordHash else {
+            throw CredentialRefusal.passwordChanged
         }
         let token = AccessToken(
             id: id, account: account.email,
@@ -248,13 +263,15 @@ extension Accounts<Draft> {
         _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil,
         isPrivacyOfficer: Bool? = nil, by admin: Account
     ) throws -> Account {
-        try admin.checkIsPlatformAdmin()
-        guard var account = try find(Account.self, Account.id(of: email)) else {
-            throw TenancyRefusal.notFound("account", name: email)
-        }
+        var account = try self.account(email, for: admin)
         guard account.email != admin.email || isDisabled != true && isPlatformAdmin != false else {
             throw TenancyRefusal.conflict(.wrongState, "you cannot shut yourself out: ask another administrator")
         }
+        let roles = [
+            (isPlatformAdmin, account.isPlatformAdmin), (isCostViewer, account.isCostViewer == true),
+            (isPrivacyOfficer, account.isPrivacyOfficer == true),
+        ]
+        if roles.contains(where: { wish, isHeld in wish == true && !isHeld }) { try account.checkIsIdentified() }
         if isDisabled == false { try draft.checkWithFeatures(.enableAccount(account)) }
         if isDisabled == true { try shutOut(&account, by: admin) }
         if isDisabled == false { try letIn(&account) }
@@ -265,6 +282,7 @@ extension Accounts<Draft> {
             (account.isPrivacyOfficer, account.isPrivacyOfficerByGroup) = (isPrivacyOfficer ? true : nil, nil)
         }
         put(account)
+        if isPlatformAdmin == false { try draft.teamTokens.stopOrphans(of: account.email) }
         return account
     }
 }

@@ -44,7 +44,12 @@ extension Members<Draft> {
         var account = account
         let groups = account.provedDirectoryGroups ?? groups.map(Account.id)
         account.groups = groups.isEmpty ? nil : groups
-        account.groupsUntil = groups.isEmpty ? nil : now.advanced(byMilliseconds: Int64(rules.groupDays) * 86_400_000)
+        // A directory reports each change by itself.
+        let end =
+            account.provedDirectoryGroups == nil
+            ? now.advanced(byMilliseconds: ProviderSession.groupMinutes * 60_000)
+            : now.advanced(byDays: rules.groupDays)
+        account.groupsUntil = groups.isEmpty ? nil : end
         if !account.isPlatformAdmin || account.isAdminByGroup == true {
             account.isPlatformAdmin = rules.adminGroups.contains { account.isIn(Account.id(of: $0)) }
             account.isAdminByGroup = account.isPlatformAdmin ? true : nil
@@ -64,7 +69,7 @@ extension Members<Draft> {
     }
 
     /// Gives a group a role in a tenant, or takes it away. That holds at once for the tenant's members, and for other
-    /// people of the group from their next sign-in, unless the directory manages them.
+    /// people of the group when the provider next names their groups, unless the directory manages them.
     package mutating func setRole(_ role: TenantRole?, ofGroup group: String, in tenant: String) throws {
         let group = try draft.text(group, "group", countMax: 256, example: "payments-developers")
         var groups = try all(GroupRole.self, where: "tenant", is: tenant).filter { $0.group != group }
@@ -82,6 +87,7 @@ extension Members<Draft> {
             // The members of a very large group do not fit into one change, so the directory's job does the rest.
             guard account.provedDirectoryGroups == nil || draft.changes.count < Draft.rowCountMax else { continue }
             try setMember(account, of: tenant, ownRole: member.ownRole, groups: groups)
+            try draft.teamTokens.stopOrphans(of: account.email, in: tenant)
         }
         try draft.tellFeatures(.groupRoleChanged(group))
     }

@@ -16,7 +16,7 @@ public struct RosterEntry: Hashable, Sendable {
     public enum Standing: String, Codable, CaseIterable, Sendable {
         /// An account whose address is proved.
         case proved
-        /// An account that has the role, although nobody has proved that the address is its holder's.
+        /// An account that founded the tenant or got its role in an earlier release, and has not proved its address.
         case unproved
         /// An address that gets the role once it is proved.
         case invited
@@ -80,8 +80,7 @@ extension Members {
 
 // The callers of these decisions check that a tenant's administrator asks.
 extension Members<Draft> {
-    /// Gives a role in a tenant: at once to an account that exists, and otherwise as an invitation. An address that is
-    /// invited stays so, because a stranger may have registered it since.
+    /// Gives a role in a tenant: at once to an account that has proved its address, and otherwise as an invitation.
     ///
     /// - Parameter email: An address, or `group:NAME` for a group of the identity provider.
     public mutating func admit(email: String, to tenant: String, as role: TenantRole) throws {
@@ -92,10 +91,19 @@ extension Members<Draft> {
             if let member = try find(Member.self, invitation.id) { delete(member) }
             return put(invitation)
         }
-        guard try find(Invitation.self, invitation.id) == nil else { return try hold(invitation) }
-        let isDoubted = try account.provedAt == nil && find(FormerAddress.self, FormerAddress(account.email).id) != nil
-        guard try !isDoubted || find(Member.self, invitation.id) != nil else { return try hold(invitation) }
+        let member = try find(Member.self, invitation.id)
+        if !account.isIdentified, member?.isVouchedFor != true {
+            guard let present = member?.ownRole else { return try hold(invitation) }
+            guard role <= present else {
+                throw TenancyRefusal.conflict(
+                    .wrongState,
+                    "'\(account.email)' gets a higher role only with a proved address: pass on the link of "
+                        + "'myelin portal invite \(tenant) \(account.email)' first")
+            }
+        }
+        if let held = try find(Invitation.self, invitation.id) { delete(held) }
         try setMember(account, of: tenant, ownRole: role)
+        try draft.teamTokens.stopOrphans(of: account.email, in: tenant)
     }
 
     /// Stores an invitation for an account that exists. A request to join proves nothing about its address.
@@ -123,6 +131,7 @@ extension Members<Draft> {
         }
         guard let account = try find(Account.self, email) else { return delete(member) }
         try setMember(account, of: tenant, ownRole: nil)
+        try draft.teamTokens.stopOrphans(of: email, in: tenant)
     }
 
     /// Ends every role in a tenant, and every way to get one.

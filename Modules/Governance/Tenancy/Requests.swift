@@ -255,6 +255,7 @@ extension Requests<Draft> {
     private mutating func approve(_ request: inout ApprovalRequest, by account: Account, reason: String?) throws {
         switch request.subject {
         case .access(let access):
+            try checkHolderIsIdentified(access)
             guard access.expiresAt.map({ $0 > now }) ?? true else {
                 throw TenancyRefusal.conflict(.outdated, "the access would have ended already: request it again")
             }

@@ -8,7 +8,7 @@ public struct SignInRules: Sendable {
     public var admins, adminGroups: [String]
     /// The groups of the privacy officers.
     public var privacyGroups: [String]
-    /// For how long after a sign-in the person's groups count.
+    /// For how long the portal relies on a sign-in through the provider, or on a directory that has fallen silent.
     public var groupDays: Int
     public var hasProvider = false
     /// This portal's own setting. `Accounts.enforcesSSO` also knows those of the other portals.
@@ -28,6 +28,9 @@ public struct SignInRules: Sendable {
 }
 
 extension SignInRules {
+    /// The addresses and groups that the settings name as the platform's administrators.
+    public var namedAdmins: [String] { admins + adminGroups }
+
     /// When a token or session stops working; nil for never. A limit also holds for what was issued before it was set.
     public func end(of token: AccessToken) -> Timestamp? {
         let limit: Timestamp? =

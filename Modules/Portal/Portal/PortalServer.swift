@@ -56,12 +56,12 @@ public struct PortalServer: Sendable {
             let service = try SelfService(
                 store: store, environments: environments,
                 signInRules: SignInRules(settings),
-                registration: settings.allowsRegistration ? .open : .closed(firstAdmin: settings.firstAdmin),
+                registration: settings.registration, provider: settings.identityProvider,
                 passwords: PasswordWorker(logRounds: settings.passwordLogRounds),
                 messenger: messenger, lake: lake, features: Feature.all.map(\.services),
                 settings: settings.process ?? BrokerSettings(), logger: logger)
             let site = PortalSite(
-                service: service, subjects: Subject.all, address: settings.address, provider: settings.identityProvider,
+                service: service, subjects: Subject.all, address: settings.address,
                 proxies: settings.trustedProxies, banner: settings.banner, demo: settings.demo)
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
@@ -84,7 +84,7 @@ public struct PortalServer: Sendable {
     /// `work` gets a listener of its own on the loopback interface, which the portal's certificate need not name.
     package func administer<Value>(_ work: (_ url: String, _ token: String) async throws -> Value) async throws -> Value
     {
-        let site = PortalSite(service: service, subjects: Subject.all, address: nil, provider: nil, proxies: .init())
+        let site = PortalSite(service: service, subjects: Subject.all, address: nil, proxies: .init())
         let listener = try await site.listen(host: "127.0.0.1", port: 0, tls: nil)
         do {
             let value = try await service.accounts.withNodeToken { try await work("http://\(listener.address)", $0) }
@@ -109,6 +109,13 @@ public struct PortalServer: Sendable {
         await work.value
         await store.close()
         for environment in service.environments { await environment.close() }
+    }
+}
+
+extension PortalSettings {
+    fileprivate var registration: AccountRegistration {
+        guard let allowsRegistration else { return identityProvider == nil ? .local : .closed }
+        return allowsRegistration ? .open : .closed
     }
 }
 

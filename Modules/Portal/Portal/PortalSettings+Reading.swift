@@ -48,7 +48,6 @@ extension PortalSettings {
         banner = settings[.portalBanner]
         admins = settings[.portalAdmins]
         allowsRegistration = settings[.allowsPortalRegistration]
-        firstAdmin = settings[.portalFirstAdmin]
         webhookHosts = settings[.portalWebhookHosts]
         mail = try MailSettings(settings)
         passwordLogRounds = settings[.portalPasswordLogRounds]

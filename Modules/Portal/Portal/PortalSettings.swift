@@ -23,7 +23,7 @@ public struct PortalSettings: Sendable {
     public var adminGroups: [String] = []
     /// Those whose members are privacy officers.
     public var privacyGroups: [String] = []
-    /// For how many days after a sign-in the roles of a person's groups last.
+    /// See `SignInRules.groupDays`.
     public var groupDays = 14
     /// False enforces single sign-on; needs `identityProvider`.
     public var allowsPasswords = true
@@ -31,10 +31,8 @@ public struct PortalSettings: Sendable {
     /// Nil if tokens can be valid until they are revoked.
     public var tokenDaysMax: Int?
     public var trustedProxies = TrustedProxies()
-    /// Whether people make accounts themselves.
-    public var allowsRegistration = true
-    /// The address that may register the first administrator's account even if nobody else may register.
-    public var firstAdmin: String?
+    /// Whether people make accounts themselves; nil: only on the portal's machine, and not beside `identityProvider`.
+    public var allowsRegistration: Bool?
     /// Where people can sign in without a password of the portal; needs `address`.
     public var identityProvider: IdentityProviderSettings?
     /// Binary logarithm of scrypt's rounds for new passwords; each step doubles time and memory of a sign-in.

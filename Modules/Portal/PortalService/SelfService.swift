@@ -75,7 +75,7 @@ package final class SelfService: Sendable {
 
     package init(
         store: TenancyStore, environments: [ClusterEnvironment], signInRules: SignInRules,
-        registration: AccountRegistration,
+        registration: AccountRegistration, provider: IdentityProviderSettings? = nil,
         passwords: PasswordWorker, messenger: Messenger, lake lakeAccess: LakeAccess? = nil,
         features: [any FeatureServices.Type], settings: BrokerSettings = BrokerSettings(), logger: Logger
     ) throws {
@@ -86,7 +86,10 @@ package final class SelfService: Sendable {
         // A service can be given only those above it, so a cycle does not compile.
         accounts = AccountService(
             context: context,
-            state: .init(signInRules: signInRules, registration: registration, passwords: passwords))
+            state: .init(
+                signInRules: signInRules, registration: registration,
+                provider: provider.map { IdentityProvider($0, clock: store.clock, logger: logger) },
+                passwords: passwords))
         clusters = ClusterService(context: context)
         erasure = ErasureService(context: context, memory: ErasureMemory())
         grants = GrantService(context: context)

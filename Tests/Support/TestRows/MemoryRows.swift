@@ -38,7 +38,7 @@ package struct MemoryRows: Rows {
     }
 }
 
-/// Two tenants, people of every kind, and what they own.
+/// Two tenants, people of every kind whose addresses are proved, and what they own.
 package struct TenancyWorld {
     /// Who somebody is for the tenant `pay`.
     package enum Person: String, CaseIterable {
@@ -54,8 +54,11 @@ package struct TenancyWorld {
     package init(features: [any FeatureRules] = []) throws {
         rows = MemoryRows(features: features)
         for person in Person.allCases.reversed() {
-            _ = try rows.decide {
-                try $0.accounts.register(name: person.rawValue, email: person.email, passwordHash: nil, admins: [])
+            try rows.decide { draft in
+                var account = try draft.accounts.register(
+                    name: person.rawValue, email: person.email, passwordHash: nil, admins: [])
+                account.provedAt = draft.now
+                draft.put(account)
             }
         }
         let (root, outsider) = (try account(.platformAdmin), try account(.stranger))

@@ -372,7 +372,7 @@ def guests(demo: Demo) -> dict[str, Guest]:
     people = {"platform administrator": "priya", "team administrator": "ann", "developer": "tom", "reading team": "omar"}
     roles = {role: Guest(address, f"{name}@fernhill.example", demo.password) for role, name in people.items()}
     for role in ("viewer", "cost viewer", "privacy officer", "without a team"):
-        email = Account(address, f"{role.replace(' ', '-')}@fernhill.example").email
+        email = demo.administrator.verify(Account(address, f"{role.replace(' ', '-')}@fernhill.example")).email
         roles[role] = Guest(address, email, PASSWORD)
     assert ann.call("PUT", "tenants/tills/members/viewer@fernhill.example", {"role": "viewer"}).ok
     assert demo.administrator.call("PATCH", "accounts/cost-viewer@fernhill.example", {"isCostViewer": True}).ok

@@ -128,7 +128,7 @@ def test_manage_users_and_reset_a_password(portal, browser):
 
 
 def test_a_forgotten_password_is_mailed_and_tells_strangers_nothing(portal, browser, mail):
-    account, nobody, answers = portal.account(), Account(portal.address), []
+    account, nobody, answers = portal.account(is_verified=False), Account(portal.address), []
     for email in ("nobody@example.com", account.email):
         visit(browser, portal, None, "sign-in")
         browser.click("=Forgot your password?")

@@ -12,6 +12,7 @@ import requests
 
 from harness.node import Node
 from harness.portal.api import PASSWORD, Account, Portal
+from harness.portal.provider import SignInProvider
 from harness.waiting import PATIENCE
 
 # The pages of commit c476af8c. People have bookmarked them, and notices store them, so this list only grows.
@@ -166,11 +167,42 @@ def test_a_new_node_opens_with_registration_and_then_the_first_steps(tmp_path: P
         assert "administrator" not in second.send("/register").text
 
 
+REMOTE = [{"host": "portal.example"}, {"x-forwarded-for": "192.0.2.1"}]
+
+
+def register(portal: Portal, email: str, headers: dict[str, str] | None = None, **more: str) -> requests.Response:
+    return Account(portal.address).post("accounts", {"name": "Ann", "email": email, "password": PASSWORD} | more, headers=headers)
+
+
+def test_through_a_proxy_the_first_administrator_needs_the_code_from_the_log() -> None:
+    with closing(Portal(has_administrator=False)) as portal:
+        for headers in REMOTE:
+            assert 'name="setupCode"' in Account(portal.address).session.get(f"{portal.address}/register", headers=headers).text
+            for guess in ({}, {"setupCode": ""}, {"setupCode": "x" * 24}):
+                refusal = register(portal, OMAR, headers, **guess)
+                assert refusal.status_code == 403 and "setup code" in refusal.text
+        assert "_portal" not in portal.node.kcat("-L").stdout
+        code = re.search(r"code\W+(\w{24})\b", portal.node.says("register with this setup code"))[1]
+        assert register(portal, ANN, REMOTE[0], setupCode=code).json()["isPlatformAdmin"]
+        assert "registration is closed" in register(portal, OMAR, REMOTE[0], setupCode=code).text
+        assert not register(portal, OMAR).json()["isPlatformAdmin"]
+
+
 @pytest.mark.long
-@pytest.mark.parametrize("first_admin, entrance", [({}, "/sign-in"), ({"myelin.portal.first.admin": ANN}, "/register")])
-def test_closed_registration_opens_only_for_the_named_administrator(first_admin: dict[str, str], entrance: str) -> None:
-    with closing(Portal(has_administrator=False, **{"myelin.portal.registration": "false"}, **first_admin)) as portal:
-        visitor = Caller(portal.node)
-        assert visitor.send("/").headers["location"].startswith(entrance)
-        assert ANN not in visitor.send("/register").text
-        assert visitor.submit("/register", "/register", name="Omar", email=OMAR, password=PASSWORD).status_code == 422
+def test_the_code_of_the_tool_outlasts_a_restart_and_the_setting_of_an_earlier_installer_names_nobody() -> None:
+    with closing(Portal(has_administrator=False)) as portal:
+        code = portal.node.myelin("portal", "setup-code").stdout.strip()
+        portal.node.settings |= {
+            "myelin.portal.address": "http://portal.example", "myelin.portal.registration": "false", "myelin.portal.first.admin": ANN}
+        portal.node.restart()
+        assert register(portal, ANN).status_code == 403
+        assert register(portal, OMAR, setupCode=code).json()["isPlatformAdmin"]
+
+
+@pytest.mark.long
+def test_beside_sso_only_the_first_administrator_registers(tmp_path: Path) -> None:
+    with closing(SignInProvider(tmp_path)) as provider, closing(Portal(has_administrator=False, **provider.settings)) as portal:
+        browser = provider.sign_in(portal.address, "early@example.com")
+        assert not browser.get(f"{portal.address}/api/v1/me").json()["isPlatformAdmin"]
+        assert register(portal, ANN).json()["isPlatformAdmin"]
+        assert "registration is closed" in register(portal, OMAR).text

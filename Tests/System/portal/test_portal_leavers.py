@@ -31,7 +31,8 @@ class Company:
 
     def __init__(self, folder: Path, stack: ExitStack) -> None:
         self.directory, self.provider = Directory(folder, exempt=BOSS), stack.enter_context(closing(SignInProvider(folder)))
-        shared: dict[str, Any] = self.provider.settings | {"myelin.portal.oidc.audiences": AUDIENCE, "myelin.portal.admins": BOSS}
+        shared: dict[str, Any] = self.provider.settings | {
+            "myelin.portal.oidc.audiences": AUDIENCE, "myelin.portal.admins": BOSS, "myelin.portal.registration": "true"}
         self.portal = stack.enter_context(closing(Portal(has_administrator=False, **shared, **self.directory.settings)))
         self.directory.address = self.portal.address
         self.provider.sign_in(self.portal.address, BOSS)
@@ -66,7 +67,7 @@ def test_five_seconds_after_a_deactivation_nothing_works_on_any_portal(company: 
     leaver = callers[0]
     assert company.boss.call("PATCH", f"accounts/{email}", {"isPrivacyOfficer": True}).ok
     assert leaver.post("tenants", {"name": "left"}).ok
-    leaver.team_token("left", "viewer")
+    pipeline = leaver.team_token("left", "viewer")
     assert leaver.post("tenants/left/topics", {"name": "all", "partitions": 1, "settings": {"myelin.erasure.subject": "key"}}).ok
     # More than the sockets can buffer.
     company.portal.node.kcat("-P", "-t", "left.all", "-k", "ann", input=f"{'x' * 100_000}\n" * 300)
@@ -92,7 +93,7 @@ def test_five_seconds_after_a_deactivation_nothing_works_on_any_portal(company: 
         with stream, pytest.raises(requests.exceptions.ChunkedEncodingError):
             list(stream.iter_content(1 << 20))
     notices = {one["type"]: one["text"] for one in answered(company.boss.get("notices"))["items"]}
-    assert "left.viewer" in notices["directory.person-left"] and "left" in notices["directory.team-orphaned"]
+    assert "left" in notices["directory.team-orphaned"] and "has stopped" in pipeline.get("me").text
 
 
 def test_a_person_whom_the_directory_has_not_sent_is_refused_with_the_cause(company: Company) -> None:

@@ -14,7 +14,7 @@ from portal import without_call
 
 ADMIN = "ann@example.com"
 SETTINGS = {
-    "myelin.portal.registration": "false", "myelin.portal.first.admin": ADMIN, "myelin.sql.sandbox": "required",
+    "myelin.portal.registration": "false", "myelin.sql.sandbox": "required",
     "myelin.portal.password.cost": 4}
 # These numbers are the same on every architecture.
 LANDLOCK_CREATE_RULESET, LANDLOCK_RESTRICT_SELF = 444, 446
@@ -42,7 +42,6 @@ def locked() -> Iterator[Node]:
 
 @pytest.fixture(scope="module")
 def first(locked: Node) -> Account:
-    assert_closed(address(locked), "eve@example.com")
     return Account(address(locked), ADMIN)
 
 

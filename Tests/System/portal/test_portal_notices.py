@@ -128,8 +128,9 @@ def test_get_an_email_about_a_request(portal, mail, browser):
 
 
 def test_mail_goes_only_to_those_who_may_get_it_and_want_it(portal, mail, browser):
-    owner, reader = Team(portal, "shop"), Team(portal, "web")
-    unproved, silent, developer = (join(portal, owner, role) for role in ("admin", "admin", "developer"))
+    unproved = portal.account(is_verified=False)
+    owner, reader = Team(portal, "shop", unproved), Team(portal, "web")
+    silent, developer = (join(portal, owner, role) for role in ("admin", "developer"))
     # Mails are queued in the order of the addresses, so this one is the last.
     last = join(portal, owner, "admin", "zoë@example.com")
     for account in (silent, developer, last):

@@ -18,7 +18,8 @@ NEW_PASSWORD = "staple of the day"
 
 @pytest.fixture(scope="module")
 def portal():
-    with closing(Portal(**{"myelin.audit.enable": "true", "myelin.portal.trusted.proxies": "127.0.0.1"})) as portal:
+    settings = {"myelin.audit.enable": "true", "myelin.portal.trusted.proxies": "127.0.0.1", "myelin.portal.registration": "true"}
+    with closing(Portal(**settings)) as portal:
         yield portal
 
 
@@ -70,8 +71,23 @@ def test_an_invited_address_needs_the_link(portal):
     assert hire.post("me/memberships", {"code": link["code"]}).status_code == 409
 
 
+def test_an_account_that_has_only_typed_an_address_gets_no_role_until_it_verifies_it(portal):
+    owner, bob, root = portal.account(), portal.account(is_verified=False), portal.administrator
+    owner.post("tenants", {"name": "payroll"})
+    assert owner.call("PUT", f"tenants/payroll/members/{bob.email}", {"role": "developer"}).ok
+    assert bob.get("tenants/payroll").status_code == 404
+    assert "verification-link" in root.call("PATCH", f"accounts/{bob.email}", {"isPlatformAdmin": True}).text
+    assert owner.post(f"accounts/{bob.email}/proof-link").status_code == 403
+    admin, path = Visitor(portal, root.email), f"/accounts/{bob.email.replace('@', '%40')}"
+    older = link_on(admin.send(admin.open(path), f"{path}/proof-link"))
+    link = tool(portal, root, "verification-link", bob.email)["url"]
+    assert bob.post("me/proof", {"code": older.rpartition("=")[2]}).status_code == 409
+    tool(portal, bob, "prove", link)
+    assert bob.get("me").json()["tenants"] == [{"tenant": "payroll", "role": "developer"}]
+
+
 def test_an_invitation_leads_a_newcomer_through_the_registration(portal):
-    owner = portal.account()
+    owner = portal.account(is_verified=False)
     owner.post("tenants", {"name": "ops"})
     owner.call("PUT", "tenants/ops/members/newcomer@example.com", {"role": "viewer"})
     admin, newcomer = Visitor(portal, owner.email), Visitor(portal)
@@ -91,6 +107,7 @@ def test_an_administrator_helps_with_a_forgotten_password(portal):
     assert after.send(after.open(link), "/password", newPassword="short").status_code == 422
     after.send(after.open(link), "/password", newPassword=NEW_PASSWORD)
     assert [one.open("/api/v1/me").status_code for one in (before, after)] == [401, 200]
+    assert account.get("me").status_code == 401
     assert logs_in(portal, account.email, NEW_PASSWORD) and not logs_in(portal, account.email, PASSWORD)
     assert after.open(link).status_code == 409
     stored = portal.node.kcat("-C", "-t", "_portal", "-e", "-f", "%k %s\n").stdout
@@ -105,8 +122,8 @@ def test_the_operator_of_the_cluster_lets_an_administrator_back_in(portal):
     link = tool(portal, nobody, "recover", account.email.upper(), "--appoint")["url"]
     until(lambda: requests.get(link).ok)
     tool(portal, nobody, "reset-password", link, "--password-file", "-", input=NEW_PASSWORD)
-    assert logs_in(portal, account.email, NEW_PASSWORD)
-    assert [one["isPlatformAdmin"] for one in tool(portal, account, "accounts")["accounts"] if one["email"] == account.email] == [True]
+    account = account.with_token(nobody.post("tokens", {"email": account.email, "password": NEW_PASSWORD}).json()["token"])
+    assert account.get("me").json()["isPlatformAdmin"]
 
 
 def test_the_next_account_of_an_address_inherits_nothing(portal):
@@ -145,7 +162,8 @@ def test_forms_sign_ins_and_refusals_are_in_the_audit_log(portal):
     assert "isPlatformAdmin=true" in appointment["status_detail"]
     expected = {
         ("POST /api/v1/accounts", "done"), ("Login", "done"), ("Login", "failed"), ("POST /teams/new", "done"),
-        ("POST /teams/new", "failed"), ("GET /accounts", "denied"), ("PATCH /api/v1/accounts/{account}", "done")}
+        ("POST /teams/new", "failed"), ("GET /accounts", "denied"), ("PATCH /api/v1/accounts/{account}", "done"),
+        ("POST /api/v1/accounts/{account}/proof-link", "done"), ("POST /api/v1/me/proof", "done")}
     until(lambda: {(one["activity_name"], one["status_code"]) for one in portal.audit("--user", account.email)} == expected)
     failures = portal.audit("--user", account.email.upper(), "--outcome", "failed")
     (refused,) = [one for one in failures if one["activity_name"] == "POST /teams/new"]

@@ -50,9 +50,9 @@ def code(answer: Response, status: int) -> str:
 
 
 @cache
-def with_another_token(account: Account) -> Account:
+def with_another_token(account: Account, password: str) -> Account:
     """Its retries cannot read the stored response, so they take the path of a retry after a crash."""
-    return Account(account.address, account.email)
+    return account.with_token(account.post("tokens", {"email": account.email, "password": password}).json()["token"])
 
 
 @dataclass
@@ -61,6 +61,8 @@ class Call:
     names: dict[str, Any]
     body: dict[str, Any] | None
     query: str = ""
+    # The account's password after the call.
+    password: str = PASSWORD
 
 
 def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
@@ -70,15 +72,21 @@ def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
         case "PATCH /accounts/{account}" | "DELETE /accounts/{account}" | "POST /accounts/{account}/password-link":
             call.account = world.portal.administrator
             call.names["account"] = world.portal.account().email
+        case "POST /accounts/{account}/proof-link":
+            call.names["account"] = world.portal.account(is_verified=False).email
         case "PUT /me/password":
-            call.account = world.portal.account()
-            call.body = {"oldPassword": PASSWORD, "newPassword": f"another {PASSWORD}"}
+            call.account, call.password = world.portal.account(), f"another {PASSWORD}"
+            call.body = {"oldPassword": PASSWORD, "newPassword": call.password}
         case "POST /me/memberships":
             call.account = world.portal.account()
             member = f"{tenant}/members/{call.account.email}"
             assert world.admin.call("PUT", member, {"role": "viewer"}).ok
             call.body = {"code": world.admin.post(f"{member}/invitation").json()["code"]}
+        case "POST /me/proof/mail":
+            call.account = world.portal.account(is_verified=False)
         case "POST /me/proof":
+            call.account = world.portal.account(is_verified=False)
+            assert call.account.post("me/proof/mail").ok
             call.body = {"code": re.findall(r"code=(\S+)", mail.wait_for(call.account.email, "Confirm").text)[0]}
         case "DELETE /tenants/{tenant}":
             call.names["tenant"] = tenant_of(call.account)
@@ -132,9 +140,8 @@ def attempts(portal: Portal, mail: MailServer) -> list[Attempts]:
         request = method, path[1:].format_map(call.names) + call.query, call.body
         key = fresh_key()
         rule = operation["x-myelin-retry"]
-        other = with_another_token(call.account)
         first, second = (call.account.call(*request, headers=key) for _ in range(2))
-        third = other.call(*request, headers=key)
+        third = with_another_token(call.account, call.password).call(*request, headers=key)
         return Attempts(f"{method} {path}", rule, first, second, third)
 
     return [

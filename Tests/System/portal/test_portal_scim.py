@@ -35,7 +35,8 @@ def directory(tmp_path_factory: pytest.TempPathFactory) -> Directory:
 
 @pytest.fixture(scope="module", autouse=True)
 def portal(provider: SignInProvider, directory: Directory) -> Iterator[Portal]:
-    settings: dict[str, Any] = directory.settings | provider.settings | {"myelin.audit.enable": "true", "myelin.portal.scim.claim": "oid"}
+    settings: dict[str, Any] = directory.settings | provider.settings | {
+        "myelin.audit.enable": "true", "myelin.portal.scim.claim": "oid", "myelin.portal.registration": "true"}
     with closing(Portal(**settings)) as portal:
         directory.address = portal.address
         yield portal

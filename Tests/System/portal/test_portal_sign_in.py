@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """People sign in to the portal through an identity provider, which the test runs itself."""
 
+import json
 import re
 
 import pytest
@@ -8,6 +9,7 @@ import requests
 
 from harness.portal.api import PASSWORD, Account, Portal
 from harness.portal.provider import SignInProvider
+from harness.waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -19,7 +21,7 @@ def provider(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def portal(provider):
-    portal = Portal(**provider.settings | {"myelin.portal.trusted.proxies": "127.0.0.0/8"})
+    portal = Portal(**provider.settings | {"myelin.portal.trusted.proxies": "127.0.0.0/8", "myelin.portal.registration": "true"})
     yield portal
     portal.close()
 
@@ -71,7 +73,7 @@ def test_a_sign_in_ends_in_the_browser_where_it_began(portal, provider):
 
 
 def test_a_stranger_who_registered_the_address_before_is_shut_out(portal, provider):
-    stranger = portal.account()
+    stranger = portal.account(is_verified=False)
     browser, url = begin(portal)
     answer = browser.get(provider.confirm(url, email=stranger.email), allow_redirects=False)
     assert answer.status_code == 303, answer.text
@@ -112,6 +114,32 @@ def test_groups_give_roles_and_take_them_away(portal, provider):
     assert owner.get("tenants/grouped/members").json()["items"][-1] == {
         "email": "group:/pay/dev", "role": "developer", "standing": "group", "accounts": ["eve@example.com"]}
     assert me_at_provider(portal, provider, email="eve@example.com", groups=["staff"])["tenants"] == []
+
+
+def test_the_provider_is_asked_again_for_the_groups(portal, provider):
+    email, owner = "fay@example.com", portal.account()
+    owner.post("tenants", {"name": "renewed"})
+    for group, role in (("leads", "admin"), ("readers", "viewer")):
+        assert owner.call("PUT", f"tenants/renewed/members/group:{group}", {"role": role}).ok
+    browser, me = provider.sign_in(portal.address, email, groups=["leads"]), f"{portal.address}/api/v1/me"
+
+    def refresh_token():
+        return next(token for token, claims in provider.refresh_tokens.items() if claims.get("email") == email)
+
+    def make_due():
+        """Stores the portal's row as it would find it half an hour later."""
+        key = f"provider-session/{email}"
+        rows = portal.node.kcat("-C", "-t", "_portal", "-e", "-f", "%k %s\n").stdout.splitlines()
+        row = json.loads([line for line in rows if line.startswith(key)][-1].removeprefix(key))
+        portal.node.kcat("-P", "-t", "_portal", "-k", key, input=json.dumps(row | {"renewsAt": 0}))
+
+    provider.refresh_tokens[refresh_token()]["groups"] = ["readers"]
+    make_due()
+    until(lambda: browser.get(me).json()["tenants"] == [{"tenant": "renewed", "role": "viewer"}])
+    del provider.refresh_tokens[refresh_token()]
+    make_due()
+    until(lambda: browser.get(me).status_code == 401)
+    assert not owner.get("tenants/renewed/members").json()["items"][-1].get("accounts")
 
 
 def test_the_reasons_of_the_provider_are_told(portal, provider, monkeypatch):
@@ -155,12 +183,11 @@ def sign_in(portal, account):
 
 def test_a_new_password_ends_what_the_old_one_opened(portal):
     account = portal.account()
-    browsers = [sign_in(portal, account) for _ in range(2)]
+    browsers, script = [sign_in(portal, account) for _ in range(2)], account.read_only()
     me = f"{portal.address}/api/v1/me"
     assert [browser.get(me).json()["email"] for browser in browsers] == [account.email] * 2
     change = {"oldPassword": PASSWORD, "newPassword": "staple of the day"}
     assert account.call("PUT", "me/password", change).status_code == 204
     assert [browser.get(me).status_code for browser in browsers] == [401, 401]
-    # A pipeline goes on until its token is revoked.
-    assert account.get("me").status_code == 200
+    assert [token.get("me").status_code for token in (script, account)] == [401, 200]
     assert account.post("tokens", {"email": account.email, "password": PASSWORD}).status_code == 401

@@ -45,7 +45,7 @@ class EnforcingPortal(Portal):
 
     def __init__(self, provider: SignInProvider, kubernetes: Provider) -> None:
         super().__init__(**provider.settings | {
-            "myelin.audit.enable": "true", "myelin.portal.oidc.audiences": AUDIENCE,
+            "myelin.audit.enable": "true", "myelin.portal.oidc.audiences": AUDIENCE, "myelin.portal.registration": "true",
             "myelin.portal.pipeline.issuers": f"kubernetes={KUBERNETES},down={UNREACHABLE}",
             "myelin.portal.pipeline.jwks": f"kubernetes={kubernetes.url},down={kubernetes.url}.missing"})
         self.provider, self.old_session = provider, Pages(self.address, self.administrator).session

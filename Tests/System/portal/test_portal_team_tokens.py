@@ -20,13 +20,17 @@ def second_admin(portal: Portal, admin: Account, team: str) -> Account:
     return other
 
 
-def test_a_pipeline_applies_files_after_the_creator_of_its_token_has_left(portal: Portal, tmp_path: Path) -> None:
+def test_a_leavers_token_stops_until_a_teammate_rotates_it(portal: Portal, tmp_path: Path) -> None:
     ann = portal.account()
     team = tenant_of(ann)
     bob = second_admin(portal, ann, team)
-    pipeline = ann.with_token(run_tool(portal, ann, "tenant", "token", "create", team, "ci").stdout.strip())
+    old = ann.with_token(run_tool(portal, ann, "tenant", "token", "create", team, "ci").stdout.strip())
     assert [one["name"] for one in portal.administrator.get(f"accounts/{ann.email}").json()["teamTokens"]] == ["ci"]
     assert ann.call("DELETE", f"accounts/{ann.email}").ok
+    assert f"myelin tenant token rotate {team} ci" in problem(old.post(f"tenants/{team}/applications", {"name": "x"}), 401)["detail"]
+    assert "has stopped" in bob.get("notices").text and "stopped" in run_tool(portal, bob, "tenant", "token", "list").stdout
+    pipeline = bob.with_token(run_tool(portal, bob, "tenant", "token", "rotate", team, "ci").stdout.strip())
+    problem(old.get("me"), 401)
 
     file = tmp_path / "team.yaml"
     file.write_text(f"""
@@ -50,7 +54,7 @@ useCases: [{{name: {team}.invoices, applications: [billing]}}]
     assert refusal.returncode == 1 and "a team's token cannot give eve@example.com a role" in refusal.stderr
 
     until(lambda: "lastUsedAt" in bob.get(f"tenants/{team}/tokens").json()["items"][0])
-    assert ann.email in run_tool(portal, bob, "tenant", "token", "list").stdout
+    assert bob.email in run_tool(portal, bob, "tenant", "token", "list").stdout
     run_tool(portal, bob, "tenant", "token", "revoke", team, "ci", "--yes")
     problem(pipeline.get("me"), 401)
 
@@ -106,6 +110,8 @@ def test_the_page_shows_a_token_once_and_it_ends_with_its_team(portal: Portal) -
     assert first not in pages.text(page)
     pages.submit(page, f"{page}/first/revoke")
     problem(ann.with_token(first).get("me"), 401)
+    replaced, second = second, re.search(rf"myelin_{team}\.\w+", pages.submit(page, f"{page}/second/rotate"))[0]
+    problem(ann.with_token(replaced).get("me"), 401)
     problem(ann.with_token(second + "x").get("me"), 401)
     assert ann.with_token(second).get("me").json()["tenants"] == [{"tenant": team, "role": "viewer"}]
     assert ann.call("DELETE", f"tenants/{team}").ok and ann.post("tenants", {"name": team}).ok

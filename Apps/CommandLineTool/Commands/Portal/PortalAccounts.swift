@@ -123,7 +123,7 @@ struct PortalDeleteAccount: ParsableCommand, PortalCommand {
 
 struct PortalChangePassword: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "change-password", abstract: "Changes your password, and ends your sessions in browsers.",
+        commandName: "change-password", abstract: "Changes your password, and ends your other sessions and tokens.",
         discussion: """
             EXAMPLES:
               myelin portal change-password

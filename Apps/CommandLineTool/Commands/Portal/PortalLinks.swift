@@ -106,9 +106,31 @@ struct PortalPasswordLink: ParsableCommand, PortalCommand {
     }
 }
 
+struct PortalVerificationLink: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "verification-link", abstract: "Prints a link with which somebody verifies an email address.",
+        discussion: """
+            For the platform's administrators. Give it only to the owner of the address, who opens it while signed in, \
+            or passes it to myelin portal prove. The link works once, for seven days.
+
+            EXAMPLES:
+              myelin portal verification-link bob@example.com
+            """)
+
+    @Argument(help: "Email address of the account.")
+    var email: String
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let link = try await portal.call(PortalCall(AccountEndpoints.makeProofLink, email))
+        try context.show(link.sentence, as: common.output)
+    }
+}
+
 struct PortalResetPassword: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "reset-password", abstract: "Sets a forgotten password with a link, and ends its sessions.",
+        commandName: "reset-password", abstract: "Sets a forgotten password with a link, and ends sessions and tokens.",
         discussion: """
             EXAMPLES:
               myelin portal reset-password 'https://portal.example.com/password?code=x7KqfJ2b'

@@ -21,7 +21,7 @@ struct PortalGroup: ParsableCommand {
             PortalAccount.self, PortalDeleteAccount.self,
             PortalInvite.self, PortalAccept.self, PortalProve.self, PortalChangePassword.self,
             PortalAdd.self, PortalForgotPassword.self, PortalPasswordLink.self, PortalResetPassword.self,
-            PortalRecover.self, PortalAllowPasswords.self,
+            PortalVerificationLink.self, PortalSetupCode.self, PortalRecover.self, PortalAllowPasswords.self,
         ])
 }
 
@@ -98,15 +98,20 @@ struct PortalRegister: ParsableCommand, ToolCommand {
     @Option(help: "What people call you. Default: the email address.")
     var name: String?
 
+    @Option(
+        help: ArgumentHelp(
+            "For the first administrator on another machine: the code from the portal's log or from setup-code.",
+            valueName: "code"))
+    var setupCode: String?
+
     @OptionGroup var options: PortalLoginOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func run(in context: CommandEnvironment) async throws {
         let portal = try options.portal(in: context)
         let (email, password) = try options.credentials(in: context)
-        try await portal.perform(
-            PortalCall(
-                AccountEndpoints.register, body: NewAccount(name: name ?? email, email: email, password: password)))
+        let account = NewAccount(name: name ?? email, email: email, password: password, setupCode: setupCode)
+        try await portal.perform(PortalCall(AccountEndpoints.register, body: account))
         let token = try await portal.newToken(.login, email, password)
         try portal.keep(token, of: email, options.connection, outputOptions, in: context)
     }

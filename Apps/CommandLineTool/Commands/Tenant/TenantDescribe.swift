@@ -69,7 +69,7 @@ struct TenantMembers: ParsableCommand, PortalCommand {
         commandName: "members", abstract: "Shows or changes who belongs to a tenant.",
         discussion: """
             A viewer sees; a developer also makes topics and applications; an admin also decides on requests, names members and \
-            deletes. People can be named before they register.
+            deletes. An address that is not verified is invited, and gets its role with myelin portal invite.
 
             EXAMPLES:
               myelin tenant members payments

@@ -14,7 +14,10 @@ struct TenantTokenCommand: ParsableCommand {
               myelin tenant token create payments ci
               myelin tenant token list payments
             """,
-        subcommands: [TenantTokenList.self, TenantTokenCreate.self, TenantTokenBind.self, TenantTokenRevoke.self])
+        subcommands: [
+            TenantTokenList.self, TenantTokenCreate.self, TenantTokenRotate.self, TenantTokenBind.self,
+            TenantTokenRevoke.self,
+        ])
 }
 
 struct TenantTokenList: ParsableCommand, PortalCommand {
@@ -76,6 +79,35 @@ struct TenantTokenCreate: ParsableCommand, PortalCommand {
         let created = try await portal.call(
             PortalCall(TeamTokenEndpoints.create, tenant, body: NewTeamToken(name: name, role: role.role, days: days)))
         try context.show(Sentence(created.token, try JSONValue(parsing: created.json())), as: common.output)
+    }
+}
+
+struct TenantTokenRotate: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rotate", abstract: "Gives a token a new secret, and prints it this once.",
+        discussion: """
+            The old secret ends at once. A token that has stopped because its creator left works again, for as long as \
+            you have its role.
+
+            EXAMPLES:
+              myelin tenant token rotate payments ci
+            """)
+
+    @Argument(help: "Name of the tenant.", completion: .tenants)
+    var tenant: String
+
+    @Argument(help: "Name of the token.")
+    var name: String
+
+    @Option(help: ArgumentHelp("After how many days it expires. Default: \(TeamToken.standardLifeDays)."))
+    var days: Int?
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let rotated = try await portal.call(
+            PortalCall(TeamTokenEndpoints.rotate, tenant, name, body: TeamTokenRotation(days: days)))
+        try context.show(Sentence(rotated.token, try JSONValue(parsing: rotated.json())), as: common.output)
     }
 }
 
@@ -148,7 +180,8 @@ extension BodyList {
             "tokens", teamTokens, columns: ["TENANT", "TOKEN", "ROLE", "CREATED BY", "LAST USE", "EXPIRES"],
             empty: "no team tokens"
         ) { token in
-            let end = token.identity.map { "never: bound to \($0)" } ?? token.expires.text
+            let expiry = token.isStopped == true ? "stopped: rotate it" : token.expires.text
+            let end = token.identity.map { "never: bound to \($0)" } ?? expiry
             return [token.tenant, token.name, token.role.rawValue, token.createdBy, token.lastUsedAt?.text ?? "", end]
         }
     }

@@ -30,15 +30,14 @@ extension DirectoryState {
 extension Directory<Draft> {
     private static var page: String { "/directory" }
 
-    /// Keys and team tokens outlive the account of the person who was shown them.
+    /// The keys of applications outlive the account of the person who was shown them.
     mutating func tellOfSecrets(seenBy account: Account) throws {
-        let keys = try draft.accounts.keys(seenBy: account).map {
+        let secrets = try draft.accounts.keys(seenBy: account).map {
             (
                 team: $0.application.tenant,
                 name: "key \($0.key.number) of \($0.application.user) in \($0.application.environment)"
             )
         }
-        let secrets = try keys + draft.accounts.teamTokens(seenBy: account).map { ($0.tenant, "team token \($0.id)") }
         func tell(_ audience: Audience, of names: [String], path: String) throws {
             let text =
                 "The directory has deactivated \(account.email), who was shown secrets that still work. Replace them: "

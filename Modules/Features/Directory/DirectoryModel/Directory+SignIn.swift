@@ -4,13 +4,13 @@ internal import Tenancy
 
 extension Directory {
     static var unsent: String {
-        "the directory has not sent this account by SCIM, and myelin.portal.scim.exempt does not name it"
+        "the directory has not sent this account by SCIM, and myelin.portal.scim.exempt does not name it as a verified address"
     }
 
     /// Throws a `CredentialRefusal` unless the directory is known to count the person as active, or is not in use.
     func checkMayAct(_ account: Account, by rules: SignInRules) throws {
         guard let user = try user(ofAccount: account.email) else {
-            guard try !admitsUnsent(account.email, by: rules) else { return }
+            guard try !admitsUnsent(account.email, isProved: isKnown(account), by: rules) else { return }
             throw CredentialRefusal(Self.unsent)
         }
         // An emergency link can enable such an account, and its former tokens must not return with it.
@@ -26,9 +26,14 @@ extension Directory {
 
     /// No deactivation reaches an account without a user. The portal's settings count too, because rows from a backup
     /// may know nothing of SCIM.
-    func admitsUnsent(_ email: String, by rules: SignInRules) throws -> Bool {
-        try rules.exemptFromSCIM.contains { $0 == "*" || Account.id(of: $0).utf8.elementsEqual(email.utf8) }
+    func admitsUnsent(_ email: String, isProved: Bool, by rules: SignInRules) throws -> Bool {
+        try rules.exemptFromSCIM.contains { $0 == "*" || isProved && Account.id(of: $0).utf8.elementsEqual(email.utf8) }
             || !rules.servesSCIM && state() == nil
+    }
+
+    /// Whether the account is more than an address that somebody has typed. A team's member keeps the access.
+    func isKnown(_ account: Account) throws -> Bool {
+        try account.isIdentified || !rows.memberships(of: account).isEmpty
     }
 }
 
@@ -45,7 +50,11 @@ extension Directory<Draft> {
         }
         guard var user = linked ?? matched else {
             try checkMayStayUnmanaged(person)
-            guard try !admitsUnsent(known ?? Account.id(of: person.email), by: rules) else { return }
+            let email = known ?? Account.id(of: person.email)
+            let isProved =
+                try person.isProved && email == Account.id(of: person.email)
+                || known.flatMap { try find(Account.self, $0) }.map(isKnown) == true
+            guard try !admitsUnsent(email, isProved: isProved, by: rules) else { return }
             throw Self.refusal(Self.unsent)
         }
         if let known, linked == nil { try move(&user, to: known, by: rules) }

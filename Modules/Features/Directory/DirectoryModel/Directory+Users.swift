@@ -115,8 +115,9 @@ extension Directory<Draft> {
         let administered = try all(Member.self, where: "account", is: account.email)
             .filter { $0.role == .admin && !account.isDisabled }
         let epoch = try epoch()
-        let groups = try all(DirectoryMember.self, where: "user", is: user.id)
-            .filter { try find(DirectoryMember.self, $0.id)?.epoch == epoch }.map(\.group)
+        let memberships = try all(DirectoryMember.self, where: "user", is: user.id)
+            .compactMap { try find(DirectoryMember.self, $0.id) }
+        let groups = memberships.filter { $0.epoch == epoch }.map(\.group)
         let formerGroups = Set(account.directoryGroups ?? [])
         account.directoryGroups = try Set(groups + [joined].compactMap(\.self))
             .compactMap { try find(DirectoryGroup.self, $0)?.alias }.sorted()
@@ -135,6 +136,10 @@ extension Directory<Draft> {
             (account.groups ?? []).filter { !left.contains($0) }, of: account, by: rules)
         if account.provedAt == nil, stored.groups != nil { stored.groupsUntil = account.groupsUntil }
         put(stored)
+        // A membership from before a restore is in doubt, and may come back.
+        if account.provedAt != nil, groups.count == memberships.count {
+            try draft.teamTokens.stopOrphans(of: account.email)
+        }
         return Set(try administered.filter { try !administers($0) }.map(\.tenant))
     }
 

@@ -82,6 +82,11 @@ extension Requests<Draft> {
         return (found.user, found.tenant)
     }
 
+    /// Refuses a grant to a person whose address is not proved, because the approver knows only that address.
+    func checkHolderIsIdentified(_ access: TopicAccess) throws {
+        try access.person.flatMap { try find(Account.self, $0) }?.checkIsIdentified()
+    }
+
     /// Ends a person's own grants and open requests, so that no later holder of the address gets them.
     mutating func endAccess(of account: Account, because reason: String, by caller: Account?) throws {
         for state in ["open", "approved"] {

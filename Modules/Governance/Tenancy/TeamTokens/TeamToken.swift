@@ -11,7 +11,7 @@ public struct TeamToken: Row {
     public static let kind = "team-token"
     /// Enough for a token in each repository of a team, and few enough to review on one page.
     public static let countMax = 20
-    /// A token outlives the account of the person who has seen it, so it has to end by itself.
+    /// A secret can leak without anybody noticing, so it has to end by itself.
     public static let lifeDays = 1...365
     public static let standardLifeDays = 90
     /// The expiry of a token with an `identity`, which has no secret that could leak: the last day of the year 9999.
@@ -26,11 +26,12 @@ public struct TeamToken: Row {
     var tenantCreatedAt: Timestamp
     public var name: String
     public var role: TenantRole
-    /// SHA-256 of the secret, in hexadecimal digits; empty if the token has an `identity`.
+    /// SHA-256 of the secret, in hexadecimal digits; empty if the token has an `identity`. It has a prefix once the
+    /// token `isStopped`.
     var secretHash: String
     /// The issuer and `sub` of the JWTs that stand in for a secret, with a space between them.
     public var identity: String?
-    /// The email address of the administrator who was shown the secret.
+    /// The email address of the administrator who was shown the secret. The token needs that person to have its role.
     public var createdBy: String
     public var createdAt: Timestamp
     public var expiresAt: Timestamp
@@ -54,6 +55,14 @@ public struct TeamToken: Row {
     /// The caller that decisions see. It is never stored.
     public var account: Account {
         Account(email: principal, name: principal, createdAt: createdAt, teamTokenCreator: createdBy)
+    }
+
+    /// Whether it needs a rotation. A stored row says so only for a permanent stop, so decisions ask `TeamTokens`.
+    public var isStopped: Bool { credential.hasEnded }
+
+    var stopCause: String {
+        "\(createdBy), who was shown its secret, has lost the role \(role.rawValue) in \(tenant). An administrator of "
+            + "the team gets a new secret with 'myelin tenant token rotate \(tenant) \(name)'"
     }
 
     static func id(_ tenant: String, _ name: String) -> String { "\(tenant).\(name)" }

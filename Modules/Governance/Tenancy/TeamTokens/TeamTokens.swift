@@ -17,7 +17,26 @@ extension TeamTokens {
     /// A tenant's tokens, sorted by name, for its administrators.
     public func list(of tenant: String, for account: Account) throws -> [TeamToken] {
         _ = try administered(tenant, by: account)
-        return try all(TeamToken.self, where: "tenant", is: tenant)
+        return try all(TeamToken.self, where: "tenant", is: tenant).map(withPresentState)
+    }
+
+    /// Whether a token is refused, because the person who knows its secret could not do the same without it.
+    ///
+    /// Each use asks, so the answer also holds for a role that has expired, or that an earlier release has taken away.
+    func isStopped(_ token: TeamToken) throws -> Bool {
+        guard token.identity == nil else { return false }
+        guard !token.isStopped, let creator = try find(Account.self, token.createdBy), !creator.isDisabled,
+            creator.isMeant(by: token.createdBy, at: token.createdAt),
+            let role = try rows.role(of: creator, in: token.tenant)
+        else { return true }
+        return role < token.role
+    }
+
+    /// A copy whose `isStopped` says what a use would find now.
+    func withPresentState(_ token: TeamToken) throws -> TeamToken {
+        var token = token
+        if try !token.isStopped && isStopped(token) { token.secretHash = AccessToken.endedPrefix + token.secretHash }
+        return token
     }
 
     /// Nil if the token is unknown, has another version or has lost its tenant. The caller checks the expiry.
@@ -41,7 +60,9 @@ extension TeamTokens {
 
     /// The role of a token's `account`. The row is read again, so that a revocation also stops a running request.
     func membership(of account: Account) throws -> Member? {
-        guard let token = try usable(principal: account.email), token.createdAt == account.createdAt else { return nil }
+        guard let token = try usable(principal: account.email), token.createdAt == account.createdAt,
+            try !isStopped(token)
+        else { return nil }
         return Member(tenant: token.tenant, account: token.principal, role: token.role)
     }
 
@@ -62,21 +83,77 @@ extension TeamTokens<Draft> {
     ) throws -> TeamToken {
         let owner = try administered(tenant, by: account)
         try Draft.check(name: name, "name", example: "ci")
+        try checkHasRoom(for: name, in: tenant)
+        let token = try issue(
+            name, of: owner, as: role, days: days, daysMax: daysMax, secretHash: secretHash, by: account)
+        try tell(
+            .tokenChanged, of: token,
+            "\(account.email) has created the token \(token.id) with the role \(role.rawValue).")
+        return token
+    }
+
+    /// Gives a token a new secret and a new life, and makes `account` its creator. The old secret ends at once.
+    public mutating func rotate(
+        _ name: String, of tenant: String, days: Int, daysMax: Int = TeamToken.lifeDays.upperBound, secretHash: String,
+        by account: Account
+    ) throws -> TeamToken {
+        let owner = try administered(tenant, by: account)
+        guard let old = try usable(TeamToken.id(tenant, name)) else {
+            throw TenancyRefusal.notFound("token", name: name)
+        }
+        guard old.identity == nil else {
+            throw TenancyRefusal.conflict(.wrongState, "the token \(old.id) is bound to JWTs, and has no secret")
+        }
+        let token = try issue(
+            name, of: owner, as: old.role, days: days, daysMax: daysMax, secretHash: secretHash, by: account)
+        try tell(.tokenChanged, of: token, "\(account.email) has rotated the token \(token.id).")
+        return token
+    }
+
+    /// Permanently stops the tokens for which their creator has lost the role, and tells the tenants' administrators.
+    ///
+    /// The caller knows that the role has ended. A role that merely cannot be confirmed stops a token only meanwhile.
+    /// - Parameter tenant: Nil for all tenants.
+    package mutating func stopOrphans(of email: String, in tenant: String? = nil) throws {
+        for listed in try all(TeamToken.self, where: "createdBy", is: email)
+        where tenant ?? listed.tenant == listed.tenant {
+            guard let stored = try usable(listed.id), !stored.isStopped else { continue }
+            let token = try withPresentState(stored)
+            guard token.isStopped else { continue }
+            put(token)
+            try tell(.tokenChanged, of: token, "The token \(token.id) has stopped, because \(token.stopCause).")
+        }
+    }
+
+    private mutating func issue(
+        _ name: String, of owner: Tenant, as role: TenantRole, days: Int, daysMax: Int, secretHash: String,
+        by account: Account
+    ) throws -> TeamToken {
         guard TeamToken.lifeDays.contains(days), days <= daysMax else {
             throw TenancyRefusal.invalid(
                 field: "days", "has to be from \(TeamToken.lifeDays.lowerBound) to \(daysMax)",
                 validValue: "\(min(TeamToken.standardLifeDays, daysMax))")
         }
-        try checkHasRoom(for: name, in: tenant)
+        try checkKeeps(role, in: owner.name, account)
         let token = TeamToken(
-            tenant: tenant, tenantCreatedAt: owner.createdAt, name: name, role: role, secretHash: secretHash,
+            tenant: owner.name, tenantCreatedAt: owner.createdAt, name: name, role: role, secretHash: secretHash,
             createdBy: account.email, createdAt: now, expiresAt: now.advanced(byDays: days),
             warnsAt: days > Self.warningDays ? now.advanced(byDays: days - Self.warningDays) : nil)
         put(token)
-        try tell(
-            .tokenChanged, of: token,
-            "\(account.email) has created the token \(token.id) with the role \(role.rawValue).")
         return token
+    }
+
+    /// Refuses a token that would stop within the hour, together with the groups of its creator.
+    private func checkKeeps(_ role: TenantRole, in tenant: String, _ account: Account) throws {
+        guard try draft.accounts.isAboutToLoseGroups(account) else { return }
+        let isAppointed = account.isPlatformAdmin && account.isAdminByGroup != true
+        let ownRole = try isAppointed ? .admin : draft.membership(of: account, in: tenant)?.ownRole
+        if let ownRole, ownRole >= role { return }
+        throw TenancyRefusal.conflict(
+            .notConfigured,
+            "the token would stop within an hour, because your role comes from a group, and the identity provider has "
+                + "issued no refresh token: get a role of your own in '\(tenant)', or have the scope offline_access allowed"
+        )
     }
 
     /// Creates a token without a secret, as which every JWT with this identity acts.

@@ -5,13 +5,15 @@ package import Text
 
 package struct NewAccount: APIBody {
     package var name, email, password: String
+    /// Needed for the first administrator's account, unless the request comes from the portal's own machine.
+    package var setupCode: String?
 
-    package init(name: String, email: String, password: String) {
-        (self.name, self.email, self.password) = (name, email, password)
+    package init(name: String, email: String, password: String, setupCode: String? = nil) {
+        (self.name, self.email, self.password, self.setupCode) = (name, email, password, setupCode)
     }
 
     package static let example = NewAccount(
-        name: "Ann Lee", email: "ann@example.com", password: "correct horse battery")
+        name: "Ann Lee", email: "ann@example.com", password: "correct horse battery", setupCode: "x7KqfJ2b")
     package static let rules: [String: JSONValue] = [
         "name": .text(100), "email": .email, "password": ["minLength": 10, "maxLength": 1_000],
     ]
@@ -33,7 +35,7 @@ package struct NewPerson: APIBody {
 package struct AccountView: APIBody {
     package var email, name: String
     package var isPlatformAdmin, isDisabled: Bool
-    /// Whether the identity provider or a mailed link has confirmed the address.
+    /// Whether the identity provider, the directory or a link has confirmed the address.
     package var isProved: Bool?
     /// Whether it may read the usage and the costs of all tenants.
     package var isCostViewer: Bool?

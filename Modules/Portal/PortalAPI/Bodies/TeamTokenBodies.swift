@@ -22,6 +22,16 @@ package struct NewTeamToken: APIBody {
     ]
 }
 
+package struct TeamTokenRotation: APIBody {
+    /// After how many days the new secret expires.
+    package var days: Int?
+
+    package init(days: Int?) { self.days = days }
+
+    package static let example = TeamTokenRotation(days: TeamToken.standardLifeDays)
+    package static let rules = NewTeamToken.rules.filter { $0.key == "days" }
+}
+
 package struct CreatedTeamToken: APIBody {
     package var name: String
     package var role: TenantRole
@@ -50,11 +60,14 @@ package struct TeamTokenView: APIBody {
     package var lastUsedAt: Moment?
     /// The issuer and the subject of the JWTs that act as this token, with a space between them.
     package var identity: String?
+    /// Whether it is refused until a rotation, because its creator has lost its role.
+    package var isStopped: Bool?
 
     package static let example = TeamTokenView(
         tenant: "payments", name: "ci", principal: "token:payments.ci", role: .developer, createdBy: "ann@example.com",
         createdAt: .example, expires: .example, lastUsedAt: .example,
-        identity: "https://token.actions.githubusercontent.com repo:acme/payments:ref:refs/heads/main")
+        identity: "https://token.actions.githubusercontent.com repo:acme/payments:ref:refs/heads/main", isStopped: false
+    )
     package static let schemaName = "TeamToken"
 }
 
@@ -63,6 +76,6 @@ extension TeamTokenView {
         self.init(
             tenant: token.tenant, name: token.name, principal: token.principal, role: token.role,
             createdBy: token.createdBy, createdAt: Moment(token.createdAt), expires: Moment(token.expiresAt),
-            lastUsedAt: token.lastUsedAt.map(Moment.init), identity: token.identity)
+            lastUsedAt: token.lastUsedAt.map(Moment.init), identity: token.identity, isStopped: token.isStopped)
     }
 }

@@ -22,7 +22,7 @@ package enum AccountEndpoints {
     package static let me = Endpoint<NoContent, Me>(
         .get, "me", "Who I am, and where I belong", .account)
     package static let changePassword = Endpoint<PasswordChange, NoContent>(
-        .put, "me/password", "Change my password; ends my sessions in browsers", .account)
+        .put, "me/password", "Change my password; ends my other sessions and tokens", .account)
     package static let signInMethods = Endpoint<NoContent, SignInMethods>(
         .get, "sign-in-methods", "How people sign in to this portal", .anybody)
     package static let allowPasswords = Endpoint<NoContent, NoContent>(
@@ -40,7 +40,7 @@ package enum AccountEndpoints {
         .anybody)
     package static let resetPassword = Endpoint<PasswordReset, NoContent>(
         .post(retry: .unprotected), "password-resets",
-        "Set a password with the code of such a link; ends the account's sessions", .anybody)
+        "Set a password with the code of such a link; ends the account's sessions and tokens", .anybody)
     package static let makeInvitationLink = Endpoint<NoContent, NewLink>(
         .post(retry: .atMostOnce), "tenants/{tenant}/members/{account}/invitation",
         "Create a link by which a member proves the address to this tenant, once", .admin)
@@ -51,6 +51,9 @@ package enum AccountEndpoints {
         .post(retry: .resumed), "me/memberships", "Accept an invitation with the code of its link", .account)
     package static let mailProofLink = Endpoint<NoContent, NoContent>(
         .post(retry: .atMostOnce), "me/proof/mail", "Mail me a link that proves my address", .account)
+    package static let makeProofLink = Endpoint<NoContent, NewLink>(
+        .post(retry: .atMostOnce), "accounts/{account}/proof-link",
+        "Create a link by which the holder of an account proves its address, once", .platformAdmin)
     package static let prove = Endpoint<InvitationCode, NoContent>(
         .post(retry: .atMostOnce), "me/proof", "Prove my address with the code of such a link", .account)
 }

@@ -47,7 +47,7 @@ public struct TrustedProxies: Sendable {
         return client
     }
 
-    private func contains(_ address: String) -> Bool {
+    package func contains(_ address: String) -> Bool {
         guard !networks.isEmpty, let host = Subnet(address) else { return false }
         return networks.contains { $0.contains(host) }
     }

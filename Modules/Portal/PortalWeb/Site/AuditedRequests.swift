@@ -21,11 +21,11 @@ struct AuditedRequests: RouterMiddleware {
     private static let detailLengthMax = 3_000
     /// Rows that only the portal itself can make sense of.
     private static let unnamedKinds: Set = [
-        "books", "deleted-topic", "derived-key", "derived-reading", "former-address", "former-masks", "import", "link",
+        "books", "deleted-topic", "derived-key", "derived-reading", "former-masks", "import", "link",
         "lost-topic", "mail",
         "message",
         "milestone",
-        "notice", "privacy-subjects", "resending", "schema-bookmark", "tenure", "topic-fields",
+        "notice", "privacy-subjects", "provider-session", "resending", "schema-bookmark", "tenure", "topic-fields",
     ]
     /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
     private static let shownFields = priceFields.union([

@@ -59,12 +59,12 @@ struct Identity: Sendable {
     }
 
     /// Nil unless this is the demo's node and the request comes from its own machine.
-    func demo(for request: Request) -> DemoPeople? { DemoPeople.isLocal(request) ? demo : nil }
+    func demo(for request: Request) -> DemoPeople? { request.asksForLoopback ? demo : nil }
 
     /// Where a browser without a session is sent: to registration on a new node, and otherwise to the sign-in.
     func entrance() async -> PagePath {
         // The sign-in page needs no rows, so it also serves while the store is unavailable.
-        guard !hasProvider, (try? await service.accounts.firstAccount()) != nil else { return AccountPath.signIn }
+        guard !hasProvider, (try? await service.accounts.awaitsFirstAdmin()) == true else { return AccountPath.signIn }
         return AccountPath.register
     }
 

@@ -12,20 +12,18 @@ package struct PortalSite: Sendable {
     private let service: SelfService
     private let subjects: [Subject]
     private let address: String?
-    private let provider: IdentityProviderSettings?
     private let proxies: TrustedProxies
     private let banner: String?
     private let demo: DemoPeople?
 
     /// - Parameters:
-    ///   - address: Where browsers reach the portal; nil if that is where it listens.
-    ///   - provider: Where people can sign in without a password of the portal. It needs `address`.
+    ///   - address: Where browsers reach the portal; nil if that is where it listens. SSO needs it.
     ///   - banner: A line of plain text at the top of the pages.
     package init(
-        service: SelfService, subjects: [Subject], address: String?, provider: IdentityProviderSettings?,
-        proxies: TrustedProxies, banner: String? = nil, demo: DemoPeople? = nil
+        service: SelfService, subjects: [Subject], address: String?, proxies: TrustedProxies, banner: String? = nil,
+        demo: DemoPeople? = nil
     ) {
-        (self.service, self.address, self.provider, self.proxies) = (service, address, provider, proxies)
+        (self.service, self.address, self.proxies) = (service, address, proxies)
         self.subjects = subjects
         self.banner = banner
         self.demo = demo
@@ -34,7 +32,7 @@ package struct PortalSite: Sendable {
     package func listen(host: String, port: Int, tls: TLSContext?) async throws -> HTTPListener {
         let identity = Identity(
             service: service, usesTLS: tls != nil || address?.hasPrefix("https://") == true,
-            hasProvider: provider != nil, demo: demo)
+            hasProvider: service.accounts.provider != nil, demo: demo)
         let frame = PageFrame(service: service, identity: identity, subjects: subjects, banner: banner)
         let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
         router.add(middleware: SecurityHeaders())
@@ -47,11 +45,8 @@ package struct PortalSite: Sendable {
         ManualPages(frame: frame).add(to: router)
         let standardAPIs = subjects.flatMap(\.standardAPIs)
         for api in standardAPIs { api.init(service: service).add(to: router, logger: service.logger) }
-        if let provider, let address {
-            ProviderSignIn(
-                identity: identity, provider: IdentityProvider(provider, clock: service.clock, logger: service.logger),
-                address: address
-            ).add(to: router)
+        if let provider = service.accounts.provider, let address {
+            ProviderSignIn(identity: identity, provider: provider, address: address).add(to: router)
         }
         var limits = HTTPLimits()
         limits.connectionCountMax = 2_000

@@ -38,6 +38,16 @@ class Account:
     def post(self, path, body=None, **options):
         return self.call("POST", path, body, **options)
 
+    def verify(self, other: "Account") -> "Account":
+        """As a platform administrator, has `other` prove its address, so that roles and grants reach it."""
+        link = self.post(f"accounts/{other.email}/proof-link")
+        # Benchmarks also measure 0.6.0, which has no such link and gives roles without one.
+        if link.status_code != 404:
+            assert link.status_code == 201, link.text
+            proof = other.post("me/proof", {"code": link.json()["code"]})
+            assert proof.ok, proof.text
+        return other
+
     def with_token(self, token: str) -> "Account":
         """Another caller of the same portal."""
         other = Account(self.address, authorities=self.session.verify)
@@ -91,10 +101,20 @@ class Portal:
         self.node.settings["myelin.portal.address"] = self.address
         self.node.start()
         # The first account is the platform's administrator.
-        self.administrator = self.account() if has_administrator else None
+        self.administrator = self.claim() if has_administrator else None
 
-    def account(self):
-        return Account(self.address, f"ann-{next(numbers)}@example.com")
+    def claim(self) -> Account:
+        """Registers the first account. Where a proxy may run on this machine, that needs a setup code."""
+        email = f"ann-{next(numbers)}@example.com"
+        if "myelin.portal.trusted.proxies" in self.node.settings:
+            code = self.node.myelin("portal", "setup-code").stdout.strip()
+            Account(self.address).post("accounts", {"name": "Ann Lee", "email": email, "password": PASSWORD, "setupCode": code})
+        return Account(self.address, email)
+
+    def account(self, is_verified: bool = True) -> Account:
+        """A new account. The administrator, if there is one, has it verify its address."""
+        account = Account(self.address, f"ann-{next(numbers)}@example.com")
+        return self.administrator.verify(account) if is_verified and self.administrator else account
 
     def cost_viewer(self):
         """An account that sees all costs and no data."""

@@ -22,6 +22,8 @@ class SignInProvider(HTTPSServer):
     def __init__(self, folder):
         self.keys = Provider(folder, "sign-in")
         self.codes, self.user_info, self.refusal = {}, {}, None
+        # The claims for each refresh token that is still good, which a test may change.
+        self.refresh_tokens: dict[str, dict[str, object]] = {}
         provider = self
 
         class Handler(BaseHTTPRequestHandler):
@@ -30,7 +32,7 @@ class SignInProvider(HTTPSServer):
                     "/.well-known/openid-configuration": {
                         "issuer": provider.url, "authorization_endpoint": f"{provider.url}/authorize",
                         "token_endpoint": f"{provider.url}/token", "jwks_uri": f"{provider.url}/keys",
-                        "userinfo_endpoint": f"{provider.url}/userinfo"},
+                        "userinfo_endpoint": f"{provider.url}/userinfo", "scopes_supported": ["openid", "email", "offline_access"]},
                     "/userinfo": provider.user_info.get(self.headers.get("authorization")),
                     "/keys": json.loads(provider.keys.key_set.read_text())}
                 self.answer(200, pages[self.path])
@@ -78,13 +80,24 @@ class SignInProvider(HTTPSServer):
         return f"{asked['redirect_uri']}?code={code}&state={asked['state']}"
 
     def token(self, headers, form):
-        """A code is good for one token, and only for the browser that began."""
-        asked, claims = self.codes.pop(form["code"])
+        """A code is good for one token, and only for the browser that began. A refresh token is replaced at each use."""
         login = base64.b64decode(headers["authorization"].removeprefix("Basic ")).decode()
-        assert login == f"{CLIENT}:the%20portal%27s%20secret" and form["grant_type"] == "authorization_code"
+        assert login == f"{CLIENT}:the%20portal%27s%20secret"
+        if form["grant_type"] == "refresh_token":
+            claims = self.refresh_tokens.pop(form["refresh_token"], None)
+            return (200, self.tokens(claims, is_offline=True)) if claims else (400, {"error": "invalid_grant"})
+        assert form["grant_type"] == "authorization_code"
+        asked, claims = self.codes.pop(form["code"])
         if self.refusal or "client_id" in form:
             return 400, self.refusal or {"error": "invalid_request", "error_description": "Two client credentials."}
         challenge = base64url(hashlib.sha256(form["code_verifier"].encode()).digest())
         if challenge != asked["code_challenge"] or form["redirect_uri"] != asked["redirect_uri"]:
             return 400, {"error": "invalid_grant"}
-        return 200, {"id_token": self.keys.token("", **claims), "token_type": "Bearer", "access_token": form["code"]}
+        return 200, self.tokens(claims, is_offline="offline_access" in asked["scope"].split()) | {"access_token": form["code"]}
+
+    def tokens(self, claims: dict[str, object], is_offline: bool) -> dict[str, str]:
+        answer = {"id_token": self.keys.token("", **claims), "token_type": "Bearer"}
+        if is_offline:
+            answer["refresh_token"] = f"refresh-{next(numbers)}"
+            self.refresh_tokens[answer["refresh_token"]] = claims
+        return answer

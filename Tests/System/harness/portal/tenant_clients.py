@@ -19,8 +19,8 @@ def answered(answer, status=200):
 class Team:
     """A new tenant and its administrator."""
 
-    def __init__(self, portal, name):
-        self.account, self.name = portal.account(), f"{name}{next(numbers)}"
+    def __init__(self, portal, name, account=None):
+        self.account, self.name = account or portal.account(), f"{name}{next(numbers)}"
         answered(self.account.post("tenants", {"name": self.name, "contact": f"#{self.name}"}), 201)
 
     def get(self, path, **query):

@@ -144,6 +144,7 @@ struct Retailer {
         try decide { draft, root in
             var account = root
             (account.email, account.isPlatformAdmin) = ("\(role)-\(team)@example.com", false)
+            account.provedAt = draft.now
             draft.put(account)
             try draft.members.setRole(role, of: account.email, in: team, by: root)
             return account

@@ -34,12 +34,16 @@ struct DirectoryTests {
         try world.decide { draft, _ in
             try draft.teamTokens.create("ci", of: "web", as: .admin, days: 1, secretHash: "00", by: leaver)
         }
+        try world.decide { draft, _ in
+            let application = try draft.applications.application("web.shop", in: "production", for: leaver, as: .admin)
+            return try draft.applications.note(.issued(application.additionalKey()), of: application, by: leaver)
+        }
         try world.addUser("stranger", #","active":false"#)
-        #expect(try !world.mayAct("stranger"))
+        #expect(try !world.mayAct("stranger") && world.rows.find(TeamToken.self, "web.ci")?.isStopped == true)
         #expect(try world.notices("team-orphaned").map(\.about) == ["web"])
         let notices = try world.notices("person-left")
         #expect(notices.map(\.audience) == [.admins(of: "web"), .platform])
-        #expect(notices.allSatisfy { $0.text.contains("team token web.ci") })
+        #expect(notices.allSatisfy { $0.text.contains("key 1 of web.shop") })
     }
 
     @Test("only the directory undoes its deactivation, and it does not undo an administrator's")
@@ -158,6 +162,7 @@ struct DirectoryTests {
             world.rules.servesSCIM = servesSCIM
             #expect(try world.mayAct("ann") && !world.mayAct("maiden"))
             for id in ["maiden", "new"] { #expect(throws: TenancyRefusal.self) { try world.signIn(id) } }
+            if servesSCIM { #expect(throws: TenancyRefusal.self) { try world.signIn("guest", isProved: false) } }
             try world.signIn("guest")
             #expect(try world.mayAct("guest"))
         }

@@ -114,13 +114,14 @@ struct NoticeTests {
         func mailed(in rows: MemoryRows) throws -> [TenancyWorld.Person] {
             try TenancyWorld.Person.allCases.filter { try rows.deliveries.mails(raised, to: $0.email) }
         }
-        #expect(try mailed(in: world.rows).isEmpty)
-        for person in TenancyWorld.Person.allCases {
-            var account = try world.account(person)
-            (account.provedAt, account.isDisabled) = (Timestamp(1_000), person == .platformAdmin)
-            try world.rows.decide { $0.put(account) }
+        for provedAt in [nil, Timestamp(1_000)] {
+            for person in TenancyWorld.Person.allCases {
+                var account = try world.account(person)
+                (account.provedAt, account.isDisabled) = (provedAt, provedAt != nil && person == .platformAdmin)
+                try world.rows.decide { $0.put(account) }
+            }
+            #expect(try mailed(in: world.rows) == (provedAt == nil ? [] : [.developer, .admin]))
         }
-        #expect(try mailed(in: world.rows) == [.developer, .admin])
         let admin = try world.account(.admin)
         try world.rows.decide { try $0.deliveries.setMail(isOn: false, for: admin) }
         #expect(try mailed(in: world.rows) == [.developer])

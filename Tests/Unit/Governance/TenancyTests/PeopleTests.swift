@@ -97,7 +97,8 @@ struct PeopleTests {
         }
         _ = try world.rows.decide { [root] in try $0.accounts.makePasswordLink(code: "made", for: bob.email, by: root) }
         _ = try world.rows.decide { try $0.accounts.makeMailedPasswordLink(code: "mailed", for: bob.email) }
-        #expect(try world.rows.decide { try $0.accounts.resetPassword(code: "made", hash: "new") }.provedAt == nil)
+        #expect(
+            try world.rows.decide { try $0.accounts.resetPassword(code: "made", hash: "new") }.passwordHash == "new")
     }
 
     @Test("a request to join gives no role, and ends with its account")

@@ -126,11 +126,55 @@ struct PersonTests {
         }
     }
 
-    @Test("an account that exists gets a role at once, marked as unproved")
+    @Test("an account that has only typed an address gets its role with a link of a platform administrator")
     mutating func existing() throws {
         let bob = try register()
         try name(Self.bob, .viewer)
-        #expect(try rows.role(of: bob, in: "pay") == .viewer && entry()?.standing == .unproved)
+        #expect(try rows.role(of: bob, in: "pay") == nil && entry()?.standing == .invited)
+        #expect(throws: TenancyRefusal.self) {
+            try rows.decide { [ann] in try $0.accounts.makeProofLink(code: "c", for: Self.bob, by: ann) }
+        }
+        _ = try rows.decide { [boss] in try $0.accounts.makeProofLink(code: "c", for: Self.bob, by: boss) }
+        _ = try rows.decide { try $0.accounts.proveAddress(code: "c", of: bob, by: SignInRules()) }
+        #expect(try rows.role(of: bob, in: "pay") == .viewer && entry()?.standing == .proved)
+    }
+
+    @Test("a member without a proof keeps the role, and gets no higher one")
+    mutating func unprovedMember() throws {
+        let bob = try register()
+        _ = try rows.decide { try $0.tenants.create("own", by: bob) }
+        try rows.decide { [ann] in try $0.members.setRole(.admin, of: ann.email, in: "own", by: bob) }
+        for role in [TenantRole.admin, .viewer] { try name(Self.bob, role, in: "own") }
+        #expect(throws: TenancyRefusal.self) { try name(Self.bob, .developer, in: "own") }
+        #expect(try rows.role(of: bob, in: "own") == .viewer)
+    }
+
+    @Test("roles of the platform and a person's own grant need a proved address", arguments: 0..<4)
+    mutating func otherRights(right: Int) throws {
+        let (bob, boss, ann) = (try register(), boss, ann)
+        _ = try rows.decide { try $0.topics.create(TopicPlan(name: "orders"), of: "pay", in: "production", by: ann) }
+        _ = try rows.decide {
+            try $0.requests.requestAccess(
+                id: "own", to: "pay.orders", for: nil, .read, in: "production", purpose: "SQL", expiresAt: nil, by: bob)
+        }
+        func give(_ draft: inout Draft) throws {
+            guard right < 3 else { return _ = try draft.requests.approve("own", reason: nil, by: ann) }
+            _ = try draft.accounts.edit(
+                bob.email, isDisabled: nil, isPlatformAdmin: right == 0, isCostViewer: right == 1,
+                isPrivacyOfficer: right == 2, by: boss)
+        }
+        #expect(throws: TenancyRefusal.self) { try rows.decide(give) }
+        try rows.signIn(Self.bob)
+        try rows.decide(give)
+    }
+
+    @Test("a password link proves the address, unless a stranger could still sign in through the provider")
+    mutating func proofByPasswordLink() throws {
+        for account in [try register(), try rows.signIn("cat@example.com", isProved: false)] {
+            _ = try rows.decide { [boss] in try $0.accounts.makePasswordLink(code: "c", for: account.email, by: boss) }
+            let reset = try rows.decide { try $0.accounts.resetPassword(code: "c", hash: "new") }
+            #expect(reset.isIdentified == (account.identity == nil))
+        }
     }
 
     @Test("an invitation link works once, in time, for its address, and in its own tenant alone")
@@ -173,7 +217,7 @@ struct PersonTests {
 
     @Test("a link ends with the rights of the account that made it", arguments: [false, true])
     mutating func leaver(isShutOut: Bool) throws {
-        let sam = try register("sam@example.com")
+        let sam = try rows.signIn("sam@example.com")
         for email in [sam.email, Self.bob] { try name(email, .admin) }
         _ = try rows.decide { try $0.accounts.makeInvitationLink(code: "c", for: Self.bob, to: "pay", by: sam) }
         if isShutOut {
@@ -211,31 +255,15 @@ struct PersonTests {
 
     @Test("a group appoints platform administrators, and ends only the appointments that it made")
     mutating func adminGroups() throws {
-        let rules = SignInRules(adminGroups: ["Platform"], groupDays: 1)
+        let rules = SignInRules(adminGroups: ["Platform"])
         let bob = try rows.signIn(Self.bob, groups: ["platform"], by: rules)
-        #expect(bob.isPlatformAdmin && bob.groupsUntil == Timestamp(1_000 + 86_400_000))
+        #expect(bob.isPlatformAdmin && bob.groupsUntil == Timestamp(1_000 + 3_600_000))
         #expect(try !rows.signIn(Self.bob, by: rules).isPlatformAdmin)
         try rows.signIn(boss.email, groups: ["platform"], by: rules)
         #expect(try rows.signIn(boss.email, by: rules).isPlatformAdmin)
     }
 
     // MARK: The way back in, and out
-
-    @Test("a closed portal lets only its first administrator register, and only once")
-    func closedRegistration() throws {
-        var rows = MemoryRows()
-        let closed = AccountRegistration.closed(firstAdmin: "Bob@example.com")
-        func allows(_ email: String, _ registration: AccountRegistration, admins: [String] = []) -> Bool {
-            (try? rows.accounts.checkMayRegister(email, under: registration, admins: admins)) != nil
-        }
-        #expect(allows(Self.bob, closed))
-        #expect(!allows("eve@example.com", closed))
-        #expect(!allows(Self.bob, .closed(firstAdmin: nil)))
-        #expect(!allows(Self.bob, closed, admins: ["boss@example.com"]))
-        try rows.signIn("ann@example.com", by: SignInRules())
-        #expect(!allows(Self.bob, closed))
-        #expect(allows(Self.bob, .open))
-    }
 
     @Test("only a platform administrator adds a person, who is no administrator and sets the password by the link")
     mutating func addition() throws {
@@ -253,7 +281,7 @@ struct PersonTests {
         #expect(try rows.find(Account.self, Self.bob)?.passwordHash == "new")
     }
 
-    @Test("only the newest password link works, once, and it ends the sessions")
+    @Test("only the newest password link works, once, and it ends the sessions and tokens")
     mutating func passwordLink() throws {
         let bob = try register()
         try addToken("browser", .session, for: bob)
@@ -271,10 +299,25 @@ struct PersonTests {
         }
         _ = try rows.decide { try $0.accounts.resetPassword(code: "second", hash: "new") }
         #expect(try rows.find(Account.self, Self.bob)?.passwordHash == "new")
-        #expect(try rows.all(AccessToken.self, where: "account", is: Self.bob).map(\.id) == ["ci"])
+        #expect(try rows.all(AccessToken.self, where: "account", is: Self.bob).isEmpty)
         #expect(throws: TenancyRefusal.self) {
             try rows.decide { try $0.accounts.resetPassword(code: "second", hash: "x") }
         }
+    }
+
+    @Test("a new password ends the other tokens, the links that the account has made, and sign-ins that are under way")
+    mutating func changedPassword() throws {
+        let bob = try register()
+        _ = try rows.decide { try $0.tenants.create("own", by: bob) }
+        try rows.decide { try $0.members.setRole(.admin, of: "eve@example.com", in: "own", by: bob) }
+        _ = try rows.decide {
+            try $0.accounts.makeInvitationLink(code: "c", for: "eve@example.com", to: "own", by: bob)
+        }
+        for id in ["mine", "stolen"] { try addToken(id, .api, for: bob) }
+        _ = try rows.decide { try $0.accounts.changePassword(of: bob, hash: "new", keeping: "mine") }
+        #expect(try rows.accounts.apiTokens(of: bob).map(\.id) == ["mine"])
+        #expect(try rows.all(OneTimeLink.self, where: "madeBy", is: bob.email).isEmpty)
+        #expect(throws: CredentialRefusal.self) { try addToken("late", .session, for: bob) }
     }
 
     @Test("the next account of a deleted one's address inherits nothing")

@@ -65,6 +65,7 @@ struct TeamTokenTests {
         for name in ["", "a_b", "a.b"] { #expect(throws: TenancyRefusal.self) { try create(name) } }
         for days in [0, 366, Int.max] { #expect(throws: TenancyRefusal.self) { try create(days: days) } }
         for number in 1...TeamToken.countMax { try create("ci-\(number)") }
+        _ = try world.act(as: .admin) { try $0.teamTokens.rotate("ci-1", of: "pay", days: 1, secretHash: "11", by: $1) }
         #expect(throws: TenancyRefusal.alreadyExists("token", name: "ci-1")) { try create("ci-1") }
         #expect(throws: TenancyRefusal.conflict(.limitReached, "tenant 'pay' has 20 tokens: revoke one first")) {
             try create()
@@ -99,14 +100,71 @@ struct TeamTokenTests {
         #expect(throws: TenancyRefusal.self) { try dismiss(.admin) }
     }
 
-    @Test("a creator who has left sees no request of the token, and owns none of its new products")
+    @Test("a creator who has left sees no request of the token")
     mutating func leaving() throws {
         let token = try create()
         #expect(try world.rows.products.firstOwner(in: "pay", for: token) == TenancyWorld.Person.admin.email)
-        try dismiss(.admin)
         let request = try weaken(by: token)
+        try dismiss(.admin)
         #expect(try !world.rows.requests.sees(request, world.account(.admin)))
-        #expect(try world.rows.products.firstOwner(in: "pay", for: token) == TenancyWorld.Person.platformAdmin.email)
+    }
+
+    enum Departure: CaseIterable { case removed, demoted, disabled, deleted, byEarlierRelease }
+
+    private mutating func depart(_ departure: Departure) throws {
+        let email = TenancyWorld.Person.admin.email
+        try world.act(as: .platformAdmin) { draft, root in
+            switch departure {
+            case .removed: try draft.members.setRole(nil, of: email, in: "pay", by: root)
+            case .demoted: try draft.members.setRole(.developer, of: email, in: "pay", by: root)
+            case .disabled: _ = try draft.accounts.edit(email, isDisabled: true, isPlatformAdmin: nil, by: root)
+            case .deleted: try draft.accounts.delete(email, by: root)
+            case .byEarlierRelease: draft.delete(try #require(try draft.find(Member.self, "pay/\(email)")))
+            }
+        }
+    }
+
+    private func works(_ token: Account) throws -> Bool {
+        let credential = try world.rows.accounts.token("pay.ci")
+        let mayAct =
+            (try? world.rows.accounts.checkMayAct(token, with: credential, by: SignInRules(), at: Timestamp(2_000)))
+            != nil
+        #expect(try mayAct == (world.rows.role(of: token, in: "pay") != nil))
+        return mayAct
+    }
+
+    @Test("a token stops with its creator's role, until a teammate rotates it", arguments: Departure.allCases)
+    mutating func stopping(departure: Departure) throws {
+        let (token, root) = (try create(), try world.account(.platformAdmin))
+        #expect(try works(token))
+        try depart(departure)
+        #expect(try !works(token) && world.rows.teamTokens.list(of: "pay", for: root).map(\.isStopped) == [true])
+        let rotated = try world.rows.decide(at: 2_000) {
+            try $0.teamTokens.rotate("ci", of: "pay", days: 7, secretHash: "11", by: root)
+        }
+        #expect(try works(rotated.account) && rotated.role == .admin && rotated.createdBy == root.email)
+        #expect(try world.rows.role(of: token, in: "pay") == nil)
+    }
+
+    @Test("a token does not return with its creator", arguments: [Departure.removed, .demoted, .disabled])
+    mutating func returning(departure: Departure) throws {
+        let (token, email) = (try create(), TenancyWorld.Person.admin.email)
+        try depart(departure)
+        try world.act(as: .platformAdmin) { draft, root in
+            _ = try draft.accounts.edit(email, isDisabled: false, isPlatformAdmin: nil, by: root)
+            try draft.members.setRole(.admin, of: email, in: "pay", by: root)
+        }
+        #expect(try !works(token))
+    }
+
+    @Test("a token that is bound to a pipeline's JWTs has no secret that its creator could take along")
+    mutating func bound() throws {
+        let root = try world.account(.platformAdmin)
+        let token = try world.rows.decide {
+            try $0.teamTokens.bind("idp ci", to: "ci", of: "pay", as: .admin, by: root)
+        }
+        try world.rows.decide { $0.delete(root) }
+        #expect(try works(token.account))
     }
 
     @Test("a token that an earlier release has left behind works for no later tenant of the name")

@@ -28,6 +28,8 @@ struct DeviceLogin: Row {
     /// The account that has approved the login. It and `approvedAt` are nil while the login waits.
     var account: String?
     var approvedAt: Timestamp?
+    /// The id of the session that has approved it; nil from an earlier release.
+    var session: String?
 
     var userCode: String { "\(id.prefix(4))-\(id.suffix(4))" }
 

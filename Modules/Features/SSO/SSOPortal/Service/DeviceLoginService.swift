@@ -57,13 +57,14 @@ struct DeviceLoginService: SubjectService {
 
     func decide(_ code: String, isApproved: Bool, by account: Account) async throws {
         try guesses.use(account.email, at: clock.instant)
+        let session = RequestTrail.notedFacts?.holder?.token?.id
         try await store.change { draft in
             var login = try draft.waitingLogin(code, at: draft.now)
             // The account may have been disabled since this request began.
             guard try draft.find(Account.self, account.email)?.isDisabled == false else {
                 throw CredentialRefusal.disabled
             }
-            (login.account, login.approvedAt) = (account.email, draft.now)
+            (login.account, login.approvedAt, login.session) = (account.email, draft.now, session)
             if isApproved { draft.put(login) } else { draft.delete(login) }
         }
     }
@@ -86,6 +87,10 @@ struct DeviceLoginService: SubjectService {
             guard let email = login.account, let approvedAt = login.approvedAt,
                 let account = try draft.find(Account.self, email), account.isMeant(by: email, at: approvedAt)
             else { throw TenancyRefusal.conflict(.outdated, "the account that approved the login was deleted") }
+            // Otherwise a login that a thief has approved would survive a change of the password.
+            if let session = login.session, try draft.find(AccessToken.self, session) == nil {
+                throw TenancyRefusal.conflict(.outdated, "the session that approved the login has ended")
+            }
             draft.delete(login)
             let token = try draft.accounts.addToken(
                 id: fresh.id, secretHash: fresh.secretHash, for: account, label: login.label, use: .api,

@@ -28,8 +28,7 @@ extension Job {
         try await $0.service.accounts.state.tokenUses.save(in: $0.store)
     }
 
-    /// Ends the roles that groups gave to accounts without a recent sign-in. A provider names groups only at a
-    /// sign-in, so a former employee would otherwise keep them through a token.
+    /// Ends the roles of the groups that the provider has not confirmed in time.
     package static let groupExpiry = Job.repeating("groups", seconds: 10) { worker in
         let due = try await worker.store.read {
             try $0.all(
@@ -39,7 +38,7 @@ extension Job {
             try await worker.store.change { [rules = worker.service.accounts.state.signInRules] draft in
                 guard let account = try draft.find(Account.self, email), let end = account.groupsUntil, end <= draft.now
                 else { return }
-                try draft.members.setGroups([], of: account, by: rules)
+                try draft.accounts.expireGroups(of: account, by: rules)
             }
         }
     }

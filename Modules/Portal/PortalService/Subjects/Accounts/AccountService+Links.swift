@@ -38,6 +38,10 @@ extension AccountService {
             "this is unavailable, because passwords are switched off: people get their accounts through single sign-on")
     }
 
+    package func makeProofLink(for email: String, by admin: Account) async throws -> FreshLink {
+        try await makeLink { try $0.accounts.makeProofLink(code: $1, for: email, by: admin) }
+    }
+
     package func makeInvitationLink(for email: String, to tenant: String, by admin: Account) async throws -> FreshLink {
         try await makeLink { try $0.accounts.makeInvitationLink(code: $1, for: email, to: tenant, by: admin) }
     }

@@ -30,7 +30,9 @@ extension AccountService {
         try await mail(
             link, .invitation, subject: "Join the team \(tenant) in Myelin",
             lead: "\(admin.email) invites you to the team \(tenant). Open this link within seven days to join it:",
-            remark: "If you have no account yet, you make one with this address on the way.")
+            remark: registration == .open
+                ? "If you have no account yet, you make one with this address on the way."
+                : "Sign in with this address. If you cannot, ask a platform administrator for an account.")
     }
 
     package func mailProofLink(to account: Account) async throws {

@@ -8,6 +8,9 @@ extension AccountService {
     final class State: Sendable {
         let signInRules: SignInRules
         let registration: AccountRegistration
+        /// Lets the first administrator register at this portal, until it restarts.
+        let setupCode = Secret.random(count: 24)
+        let provider: IdentityProvider?
         let passwords: PasswordWorker
         /// Limits registrations per client address, so that one client cannot fill the portal's topic with accounts.
         let newcomers = UseLimit(perSecond: 1, burst: 2_000)
@@ -20,7 +23,11 @@ extension AccountService {
         /// The rows have every change that any portal made before this uptime.
         let rowsConfirmedAt = Mutex<Duration?>(nil)
 
-        init(signInRules: SignInRules, registration: AccountRegistration, passwords: PasswordWorker) {
+        init(
+            signInRules: SignInRules, registration: AccountRegistration, provider: IdentityProvider?,
+            passwords: PasswordWorker
+        ) {
+            self.provider = provider
             self.signInRules = signInRules
             self.registration = registration
             self.passwords = passwords

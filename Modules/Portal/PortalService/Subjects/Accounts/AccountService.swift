@@ -10,46 +10,10 @@ package struct AccountService: SubjectService {
     let state: State
 
     package var rules: SignInRules { state.signInRules }
-    package var allowsRegistration: Bool { state.registration == .open }
+    /// Nil unless people can sign in through an identity provider.
+    package var provider: IdentityProvider? { state.provider }
 
     package static let passwordLengthMin = 10
-
-    /// What the first person to register becomes.
-    package enum FirstAccount: Sendable {
-        case administrator
-        /// Only the address of `myelin.portal.first.admin` may register.
-        case namedAdministrator
-    }
-
-    /// Nil unless the portal has no account yet, and the next one that registers becomes its administrator.
-    package func firstAccount() async throws -> FirstAccount? {
-        guard state.signInRules.admins.isEmpty, state.signInRules.adminGroups.isEmpty else { return nil }
-        // A node that has applied a declaration has an account of its own. No person can sign in to it.
-        let accounts = try await store.read { try $0.page(Account.self, atMost: 2) }
-        guard accounts.allSatisfy({ $0.email == Account.nodeAddress }) else { return nil }
-        return switch state.registration {
-        case .open: .administrator
-        case .closed(let firstAdmin): firstAdmin == nil ? nil : .namedAdministrator
-        }
-    }
-
-    /// - Parameter host: Numeric address of the client.
-    package func register(name: String, email: String, password: String, from host: String) async throws -> Account {
-        try await requirePasswords()
-        let admins = state.signInRules.admins + state.signInRules.adminGroups
-        if !allowsRegistration {
-            // This comes first, so that strangers cannot keep a closed portal busy with hashes.
-            try await store.read { try $0.accounts.checkMayRegister(email, under: state.registration, admins: admins) }
-        }
-        try state.newcomers.use(host, at: clock.instant)
-        let hash = try await hash(password, "password")
-        let account = try await store.change {
-            try $0.accounts.checkMayRegister(email, under: state.registration, admins: admins)
-            return try $0.accounts.register(name: name, email: email, passwordHash: hash, admins: admins)
-        }
-        RequestTrail.note(account)
-        return account
-    }
 
     func hash(_ password: String, _ field: String) async throws -> String {
         guard (Self.passwordLengthMin...1_000).contains(password.count) else {
@@ -109,16 +73,16 @@ package struct AccountService: SubjectService {
         return account
     }
 
-    /// Ends the account's other sessions too.
+    /// Ends the account's sessions and tokens, except the one with which the current request has come.
     ///
-    /// - Parameter session: Id of the token that asks.
     /// - Returns: False when the old password is wrong.
-    package func changePassword(
-        of account: Account, from old: String, to new: String, keeping session: String?, host: String
-    ) async throws -> Bool {
-        guard try await holder(of: account.email, password: old, from: host) != nil else { return false }
+    package func changePassword(of account: Account, from old: String, to new: String, host: String) async throws
+        -> Bool
+    {
+        let kept = RequestTrail.notedFacts?.holder?.token?.id
+        guard let account = try await holder(of: account.email, password: old, from: host) else { return false }
         let hash = try await hash(new, "newPassword")
-        try await store.change { try $0.accounts.changePassword(of: account, hash: hash, keeping: session) }
+        _ = try await store.change { try $0.accounts.changePassword(of: account, hash: hash, keeping: kept) }
         return true
     }
 

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 package import HTTPCalls
 package import Logging
 internal import Primitives
+internal import Telemetry
 package import Tenancy
 internal import Text
 internal import TokenCheck
@@ -15,6 +16,7 @@ package struct IdentityProvider: Sendable {
     struct Configuration: Decodable {
         let issuer, authorization_endpoint, token_endpoint, jwks_uri: String
         let userinfo_endpoint: String?
+        let scopes_supported: [String]?
     }
 
     private typealias Discovery = (configuration: Configuration, tokens: TokenChecker)
@@ -37,10 +39,16 @@ package struct IdentityProvider: Sendable {
         }
     }
 
-    /// Where a browser has to go, with `parameters` in the query.
+    /// Where a browser has to go, with `parameters` and the scopes in the query.
     package func authorizationURL(_ parameters: [(String, String)]) async throws -> String {
-        let endpoint = try await discover().configuration.authorization_endpoint
-        return endpoint + (endpoint.contains("?") ? "&" : "?") + parameters.formEncoded
+        let configuration = try await discover().configuration
+        let endpoint = configuration.authorization_endpoint
+        // A provider that does not know the scope for refresh tokens may refuse the whole sign-in.
+        let scopes = settings.scopes.filter {
+            $0 != "offline_access" || configuration.scopes_supported?.contains($0) == true
+        }
+        let query = parameters + [("scope", scopes.joined(separator: " "))]
+        return endpoint + (endpoint.contains("?") ? "&" : "?") + query.formEncoded
     }
 
     /// Exchanges an authorization code for the user's identity.
@@ -58,18 +66,16 @@ package struct IdentityProvider: Sendable {
                 ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", redirectURL),
                 ("code_verifier", verifier),
             ])
-        do {
-            _ = try await checker.check(tokens.id_token, at: clock.now)
-        } catch {
-            throw SignInFault.refused("its ID token is not valid: \(error)")
-        }
-        var claims = try PersonClaims(checkedToken: tokens.id_token, groupsClaim: settings.groupsClaim)
+        guard let idToken = tokens.id_token else { throw SignInFault.refused("it has sent no ID token") }
+        var claims = try await claims(of: idToken, checker)
+        var hasAllGroups = true
         guard claims.nonce == nonce else { throw SignInFault.refused("its ID token has another nonce") }
         if claims.isIncomplete, let endpoint = configuration.userinfo_endpoint, let token = tokens.access_token {
             do {
                 try claims.complete(by: await userInfo(at: endpoint, token))
             } catch {
                 guard claims.email != nil else { throw error }
+                hasAllGroups = claims.groups != nil
                 logger.warning("the identity provider's UserInfo cannot be read, so groups may be missing: \(error)")
             }
         }
@@ -79,7 +85,62 @@ package struct IdentityProvider: Sendable {
             issuer: configuration.issuer, subject: claims.subject, email: email, name: claims.name ?? email,
             isProved: claims.isVerified ?? settings.trustsEmail, groups: claims.groups ?? [])
         person.externalID = try settings.externalIDClaim.map(claims.required)
+        (person.hasAllGroups, person.refreshToken) = (hasAllGroups, tokens.refresh_token)
         return person
+    }
+
+    /// Asks whether the provider still knows a person, and in which groups (OpenID Connect Core, 12).
+    ///
+    /// - Returns: Nil if the provider cannot be asked now. The log has the cause.
+    func renew(_ session: ProviderSession) async -> ProviderAnswer? {
+        // The refresh token of a former issuer must not reach the present one.
+        guard session.identity.hasPrefix("\(settings.issuer) ") else { return .ended }
+        var answer: ProviderAnswer?
+        do {
+            let discovery = try await discover()
+            let tokens = try await tokens(
+                at: discovery.configuration.token_endpoint,
+                for: [("grant_type", "refresh_token"), ("refresh_token", session.refreshToken)])
+            let refreshToken = tokens.refresh_token ?? session.refreshToken
+            // The new refresh token has to be kept even if the groups cannot be read.
+            answer = .renewed(refreshToken: refreshToken, groups: nil)
+            return .renewed(refreshToken: refreshToken, groups: try await groups(of: session, tokens, discovery))
+        } catch SignInFault.refused(let cause) where cause.hasPrefix("invalid_grant") {
+            return .ended
+        } catch {
+            logger.warning(
+                "the identity provider does not confirm groups, so their roles end within an hour: \(error)",
+                metadata: [LogSink.limitKey: "group renewal"])
+            return answer
+        }
+    }
+
+    /// The answer to a refresh need not have an ID token. A provider omits the claim for a person without groups.
+    private func groups(of session: ProviderSession, _ tokens: TokenAnswer, _ discovery: Discovery) async throws
+        -> [String]
+    {
+        var found: [PersonClaims] = []
+        if let idToken = tokens.id_token { found.append(try await claims(of: idToken, discovery.tokens)) }
+        if found.first?.groups == nil, let endpoint = discovery.configuration.userinfo_endpoint,
+            let token = tokens.access_token
+        {
+            found.append(try await userInfo(at: endpoint, token))
+        }
+        guard found.allSatisfy({ "\(settings.issuer) \($0.subject)".utf8.elementsEqual(session.identity.utf8) }) else {
+            throw SignInFault.refused("it names another sub")
+        }
+        if let groups = found.last?.groups { return groups }
+        guard tokens.id_token != nil else { throw SignInFault.refused("it has sent neither an ID token nor groups") }
+        return []
+    }
+
+    private func claims(of idToken: String, _ checker: TokenChecker) async throws -> PersonClaims {
+        do {
+            _ = try await checker.check(idToken, at: clock.now)
+        } catch {
+            throw SignInFault.refused("its ID token is not valid: \(error)")
+        }
+        return try PersonClaims(checkedToken: idToken, groupsClaim: settings.groupsClaim)
     }
 
     private func tokens(at endpoint: String, for grant: [(String, String)]) async throws -> TokenAnswer {
@@ -135,8 +196,7 @@ package struct IdentityProvider: Sendable {
 }
 
 private struct TokenAnswer: Decodable {
-    let id_token: String
-    let access_token: String?
+    let id_token, access_token, refresh_token: String?
 }
 
 private struct TokenRefusal: Decodable { let error, error_description: String? }

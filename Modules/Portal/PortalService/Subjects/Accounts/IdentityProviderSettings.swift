@@ -12,7 +12,7 @@ public struct IdentityProviderSettings: Sendable {
     public var clientSecret: String?
     /// The authorities to trust for connections to the provider; nil to use the system's trust store.
     public var tls: TLSContext?
-    public var scopes = ["openid", "email", "profile"]
+    public var scopes = ["openid", "email", "profile", "offline_access"]
     /// The claim that lists a person's groups.
     public var groupsClaim = "groups"
     /// The claim whose value is a person's `externalId` in SCIM; nil to match by the address.

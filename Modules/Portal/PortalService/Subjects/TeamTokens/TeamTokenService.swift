@@ -18,6 +18,7 @@ package struct TeamTokenService: SubjectService {
 
     /// The most days for which a new token can be valid.
     package var daysMax: Int { min(rules.tokenDaysMax ?? .max, TeamToken.lifeDays.upperBound) }
+    private var standardDays: Int { min(TeamToken.standardLifeDays, daysMax) }
 
     /// - Returns: The row, and the text that a pipeline presents. Only the hash of its secret is stored.
     package func create(
@@ -26,9 +27,21 @@ package struct TeamTokenService: SubjectService {
         let secret = Secret.random(count: 32)
         let row = try await store.change {
             try $0.teamTokens.create(
-                name, of: tenant, as: role ?? .developer, days: days ?? min(TeamToken.standardLifeDays, daysMax),
-                daysMax: daysMax,
+                name, of: tenant, as: role ?? .developer, days: days ?? standardDays, daysMax: daysMax,
                 secretHash: Secret.hash(secret), by: account)
+        }
+        return (row, Secret.token(id: row.id, secret: secret))
+    }
+
+    /// - Returns: As for `create`.
+    package func rotate(_ name: String, of tenant: String, days: Int?, by account: Account) async throws -> (
+        row: TeamToken, text: String
+    ) {
+        let secret = Secret.random(count: 32)
+        let row = try await store.change {
+            try $0.teamTokens.rotate(
+                name, of: tenant, days: days ?? standardDays, daysMax: daysMax, secretHash: Secret.hash(secret),
+                by: account)
         }
         return (row, Secret.token(id: row.id, secret: secret))
     }

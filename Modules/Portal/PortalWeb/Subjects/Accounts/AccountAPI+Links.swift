@@ -49,6 +49,11 @@ extension AccountAPI {
             return Done()
         }
         .offered(on: AccountPath.proofMail, by: "portal prove")
+        Route(AccountEndpoints.makeProofLink) { call in
+            let link = try await service.accounts.makeProofLink(for: call.path("account"), by: call.account)
+            return Created(NewLink(link, to: AccountPath.proof, at: call.origin))
+        }
+        .offered(on: AccountPath.proofLink(of: ":account"), by: "portal verification-link")
         Route(AccountEndpoints.prove) { call, link in
             _ = try await service.accounts.proveAddress(code: link.code, of: call.account)
             return Done()

@@ -13,7 +13,8 @@ struct AccountAPI: SubjectAPI {
     @RouteList private var accountRoutes: [Route] {
         Route(AccountEndpoints.register) { call, new in
             let account = try await service.accounts.register(
-                name: new.name, email: new.email, password: new.password, from: call.host)
+                name: new.name, email: new.email, password: new.password,
+                as: Registrant(isLocal: call.context.isLocal, setupCode: new.setupCode), from: call.host)
             return Created(AccountView(account))
         }
         .offered(on: AccountPath.register, by: "portal register")
@@ -55,7 +56,7 @@ struct AccountAPI: SubjectAPI {
             .offered(on: AccountPath.page, by: "tenant list")
         Route(AccountEndpoints.changePassword) { call, change in
             let isChanged = try await service.accounts.changePassword(
-                of: call.account, from: change.oldPassword, to: change.newPassword, keeping: nil, host: call.host)
+                of: call.account, from: change.oldPassword, to: change.newPassword, host: call.host)
             guard isChanged else {
                 throw Problem(field: "oldPassword", "is not the account's password", validValue: nil)
             }

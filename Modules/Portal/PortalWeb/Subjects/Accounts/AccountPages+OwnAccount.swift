@@ -30,7 +30,7 @@ extension AccountPages {
             .post(AccountPath.changePassword) { visit in
                 let isChanged = try await service.accounts.changePassword(
                     of: visit.account, from: visit.values["password"], to: visit.values["newPassword"],
-                    keeping: visit.session.token, host: visit.host)
+                    host: visit.host)
                 guard isChanged else {
                     throw TenancyRefusal.invalid(field: "password", "the old password is wrong", validValue: "")
                 }
@@ -70,7 +70,11 @@ extension AccountPages {
     }
 
     private func proofOffer(_ visit: Visit) -> (any PageContent)? {
-        guard visit.account.provedAt == nil, service.messenger.sendsMail else { return nil }
+        guard visit.account.provedAt == nil else { return nil }
+        guard service.messenger.sendsMail else {
+            let text = "Roles and grants need a verified email address. Ask a platform administrator for a link."
+            return visit.account.isIdentified ? nil : Callout(text)
+        }
         guard visit.values.filled("mailed") == nil else {
             return Callout("A link is on its way to \(visit.account.email). Open it to confirm the address.", .good)
         }
@@ -92,7 +96,8 @@ extension AccountPages {
     private func passwordAction(_ session: Session) -> ActionView {
         ActionView(
             csrf: session.csrfToken, does: "Change password",
-            consequence: "You stay signed in here, and are signed out everywhere else.", button: "Save password",
+            consequence: "You stay signed in here. Your other sessions and all your API tokens end.",
+            button: "Save password",
             href: AccountPath.changePassword,
             fields: [
                 .password("password", "Old password", autocomplete: "current-password"),

@@ -37,6 +37,13 @@ extension AccountPages {
                     power: "Anyone with the link can set the password of \(link.email).",
                     back: AccountPath.person(link.email.formEncoded))
             },
+            .post(AccountPath.proofLink(of: ":account")) { visit in
+                let link = try await service.accounts.makeProofLink(for: visit.namedAccount(), by: visit.account)
+                return link.page(
+                    "Verification link", to: AccountPath.proof, visit, at: .accounts,
+                    power: "The link gives the account every role that waits for \(link.email).",
+                    back: AccountPath.person(link.email.formEncoded))
+            },
             .post(AccountPath.revokeToken(":token", of: ":account")) { visit in
                 try await service.accounts.revokeToken(try visit.part("token"), by: visit.account)
                 return .seeOther(AccountPath.person(try visit.namedAccount().formEncoded), .removed)
@@ -143,6 +150,10 @@ extension AccountPages {
             csrf: csrf, does: "Reset password",
             consequence: "You get a link that sets a new password, once. Make sure who is asking for it.",
             button: "Create link", href: AccountPath.passwordLink(of: step))
+        let proof = ActionView(
+            csrf: csrf, does: "Verify the address",
+            consequence: "You get a link for the owner of the address, who opens it while signed in to this account.",
+            button: "Create verification link", href: AccountPath.proofLink(of: step))
         let costs =
             account.isCostViewer == true
             ? edit(
@@ -176,10 +187,10 @@ extension AccountPages {
                 "Enable account")
             : edit(
                 "isDisabled", to: true, "Disable the account",
-                "Nobody can sign in to it, and its sessions and tokens end permanently. It keeps its roles.",
+                "Nobody can sign in to it, and its sessions, tokens and team tokens end. It keeps its roles.",
                 "Disable account")
         return [
-            hasPasswords ? reset : nil, costs, privacy, power, access,
+            hasPasswords ? reset : nil, account.provedAt == nil ? proof : nil, costs, privacy, power, access,
             holdings.deletion(csrf: csrf, href: AccountPath.delete(step)),
         ]
     }

@@ -33,14 +33,15 @@ struct AccountPages: SubjectPages {
     /// Signing in and out, registration, and the way back in after a forgotten password.
     private var doorPages: [PageRoute] {
         [
-            .open(.get, AccountPath.signIn) { request, _ in
+            .open(.get, AccountPath.signIn) { request, context in
                 let values = FormValues(request.uri.query ?? "")
-                return try await show(await enforcesSSO() ? providerDoor(values) : signInDoor(values), request)
+                return try await show(await enforcesSSO() ? providerDoor(values) : signInDoor(values, context), request)
             },
             .open(.post, AccountPath.signIn) { try await signIn($0, $1) },
-            .open(.get, AccountPath.register) { request, _ in
+            .open(.get, AccountPath.register) { request, context in
                 let values = FormValues(request.uri.query ?? "")
-                return try await show(await enforcesSSO() ? providerDoor(values) : registrationDoor(values), request)
+                return try await show(
+                    await enforcesSSO() ? providerDoor(values) : registrationDoor(values, context), request)
             },
             .open(.post, AccountPath.register, register),
             .open(.get, AccountPath.forgottenPassword) { request, _ in
@@ -75,7 +76,7 @@ struct AccountPages: SubjectPages {
         return response
     }
 
-    private func signInDoor(_ values: FormValues) -> Door {
+    private func signInDoor(_ values: FormValues, _ context: PortalContext) -> Door {
         let form = FormView(
             heading: "Sign in", action: AccountPath.signIn, csrf: "",
             groups: [
@@ -86,7 +87,7 @@ struct AccountPages: SubjectPages {
             form: form, next: Self.safe(values["next"]), hasProvider: frame.identity.hasProvider,
             providerHref: AccountPath.providerSignIn.with("next", Self.safe(values["next"])),
             question: "No account yet?",
-            other: service.accounts.allowsRegistration ? "Create an account" : nil,
+            other: service.accounts.registration.admits(isLocal: context.isLocal) ? "Create an account" : nil,
             otherHref: AccountPath.register.with("next", Self.safe(values["next"])),
             forgottenHref: AccountPath.forgottenPassword,
             remark: values["next"].hasPrefix("\(AccountPath.invitation)?")
@@ -94,7 +95,7 @@ struct AccountPages: SubjectPages {
                 : nil)
     }
 
-    private func registrationDoor(_ values: FormValues) async -> Door {
+    private func registrationDoor(_ values: FormValues, _ context: PortalContext) async -> Door {
         let name = FormField(name: "name", label: "Your name", value: values["name"], autocomplete: "name")
         let help = "At least \(AccountService.passwordLengthMin) characters."
         var form = FormView(
@@ -106,15 +107,18 @@ struct AccountPages: SubjectPages {
             ],
             submit: "Create account")
         let next = Self.safe(values["next"])
-        if let first = try? await service.accounts.firstAccount() {
+        if (try? await service.accounts.awaitsFirstAdmin()) == true {
             form.heading = "Welcome to Myelin"
-            form.intro =
-                first == .administrator
-                ? "Create the first account. It becomes the platform’s administrator."
-                : "Create the administrator’s account, with the email address in myelin.portal.first.admin."
+            form.intro = "Create the first account. It becomes the platform’s administrator."
+            if !context.isLocal {
+                service.accounts.logSetupCode()
+                let source = "The portal has written it to its log. With several portals, run myelin portal setup-code."
+                form.groups[0].fields.append(
+                    FormField(name: "setupCode", label: "Setup code", value: values["setupCode"], help: source))
+            }
             return Door(form: form, next: next, otherHref: AccountPath.signIn)
         }
-        if !service.accounts.allowsRegistration {
+        if !service.accounts.registration.admits(isLocal: context.isLocal) {
             form.intro = "Registration is closed. Ask a platform administrator to add you."
         }
         return Door(
@@ -211,7 +215,7 @@ struct AccountPages: SubjectPages {
         email: String, password: String, _ values: FormValues, _ request: Request, _ context: PortalContext
     ) async throws -> Response {
         guard let cookie = try await frame.identity.signIn(email: email, password: password, from: context.host) else {
-            var door = signInDoor(values)
+            var door = signInDoor(values, context)
             door.form.problem = "The email or the password is wrong."
             return try await show(door, request, status: .forbidden)
         }
@@ -223,15 +227,21 @@ struct AccountPages: SubjectPages {
     @Sendable private func register(_ request: Request, _ context: PortalContext) async throws -> Response {
         let values = try await genuineForm(request)
         try await service.accounts.requirePasswords()
+        let visitor = Registrant(isLocal: context.isLocal, setupCode: values.filled("setupCode"))
         do {
             let account = try await service.accounts.register(
-                name: values["name"], email: values["email"], password: values["password"], from: context.host)
+                name: values["name"], email: values["email"], password: values["password"], as: visitor,
+                from: context.host)
             var response = Response.redirect(to: Self.safe(values["next"]) ?? "\(PagePath.home)")
             response.setCookie(try await frame.identity.session(of: account))
             return response
         } catch let refusal as TenancyRefusal {
-            var door = await registrationDoor(values)
-            door.form.note(refusal, subject: "email")
+            var door = await registrationDoor(values, context)
+            if refusal == .needsSetupCode {
+                door.form.note("the code is wrong, too old or of another portal", at: "setupCode")
+            } else {
+                door.form.note(refusal, subject: "email")
+            }
             return try await show(door, request, status: .unprocessableContent)
         }
     }

@@ -9,9 +9,10 @@ enum AccountsSubject {
         api: AccountAPI.self, pages: AccountPages.self,
         contents: [Door.self, PersonChoice.self, LineForm.self, SecretView.self],
         styles: [PackageResources.accounts_css],
-        jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupExpiry, .ssoEnforcement, .olderPortals],
+        jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupRenewal, .groupExpiry, .ssoEnforcement, .olderPortals],
         indexedMembers: [
-            "account", "createdAt", "expiresAt", "group", "groupsUntil", "identity", "madeBy", Account.closingMember,
+            "account", "createdAt", "expiresAt", "group", "groupsUntil", "identity", "madeBy", "renewsAt",
+            Account.closingMember,
         ],
         searchedMembers: [Account.kind: ["name", "email"]])
 }
@@ -40,6 +41,7 @@ package enum AccountPath {
     // The caller encodes the address.
     static func person(_ account: String) -> PagePath { PagePath("accounts", account) }
     static func passwordLink(of account: String) -> PagePath { PagePath("accounts", account, "password-link") }
+    static func proofLink(of account: String) -> PagePath { PagePath("accounts", account, "proof-link") }
     static func revokeToken(_ token: String, of account: String) -> PagePath {
         PagePath("accounts", account, "tokens", token, "revoke")
     }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
-internal import Hummingbird
-
 /// The made-up people of `make demo`. A visitor signs in as one of them with one click.
 ///
 /// The click is an ordinary sign-in with the password that the demo has handed over, so it opens no account that this
@@ -19,20 +16,6 @@ package struct DemoPeople: Decodable, Sendable {
 
     let password: String
     let people: [Person]
-
-    /// Whether the browser runs on this machine, and has asked for this machine by name.
-    ///
-    /// Another site can point its own name at 127.0.0.1 (DNS rebinding), but the browser then sends that name as the
-    /// host. A proxy on this machine may rewrite the host, and adds its own headers.
-    static func isLocal(_ request: Request) -> Bool {
-        let authority = request.head.authority ?? ""
-        let isProxied = request.headers.contains { field in
-            let name = field.name.canonicalName
-            return name.hasPrefix("x-forwarded-") || ["forwarded", "via", "x-real-ip"].contains(name)
-        }
-        return !isProxied
-            && ["127.0.0.1", "localhost", "[::1]"].contains { authority == $0 || authority.hasPrefix("\($0):") }
-    }
 }
 
 /// A button for each of the demo's people.

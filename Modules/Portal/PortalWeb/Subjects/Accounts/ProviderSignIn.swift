@@ -36,7 +36,7 @@ struct ProviderSignIn: Sendable {
         let url = try await asking {
             try await provider.authorizationURL([
                 ("response_type", "code"), ("client_id", provider.settings.clientID), ("redirect_uri", redirectURL),
-                ("scope", provider.settings.scopes.joined(separator: " ")), ("state", state), ("nonce", nonce),
+                ("state", state), ("nonce", nonce),
                 ("code_challenge", String(challenge)), ("code_challenge_method", "S256"),
             ])
         }

@@ -141,7 +141,7 @@ struct RequestPages: SubjectPages {
             let cautions = topics.compactMap(\.caution)
             view.sensitivity = cautions.isEmpty ? nil : cautions.joined(separator: " ")
             if isMine, let person = access.person, try await !service.requests.isProved(person) {
-                view.cautions.append("The email address \(person) is not verified.")
+                view.cautions.append("The email address \(person) is not verified, which an approval needs.")
             }
             choice = review?.choice(for: access)
             if access.product != nil {

@@ -19,6 +19,12 @@ struct TeamTokenAPI: SubjectAPI {
             return Created(CreatedTeamToken(row, text: text))
         }
         .offered(on: TeamTokenPath.list(of: ":team"), by: "tenant token create")
+        Route(TeamTokenEndpoints.rotate) { call, rotation in
+            let (row, text) = try await service.teamTokens.rotate(
+                call.path("token"), of: call.path("tenant"), days: rotation.days, by: call.account)
+            return Created(CreatedTeamToken(row, text: text))
+        }
+        .offered(on: TeamTokenPath.rotate(":token", of: ":team"), by: "tenant token rotate")
         Route(TeamTokenEndpoints.revoke) { call in
             try await service.teamTokens.revoke(call.path("token"), of: call.path("tenant"), by: call.account)
             return Done()

@@ -10,6 +10,12 @@ struct TeamTokenPages: SubjectPages {
         [
             .get(TeamTokenPath.list(of: ":team")) { try await showTokens($0) },
             .post(TeamTokenPath.list(of: ":team"), createToken),
+            .post(TeamTokenPath.rotate(":token", of: ":team")) { visit in
+                let (row, text) = try await service.teamTokens.rotate(
+                    try visit.part("token"), of: try visit.part("team"), days: nil, by: visit.account)
+                return try await showTokens(
+                    visit, fresh: SecretView(lead: "The new secret of \(row.name)", secret: text))
+            },
             .post(TeamTokenPath.revoke(":token", of: ":team")) { visit in
                 let team = try visit.part("team")
                 try await service.teamTokens.revoke(try visit.part("token"), of: team, by: visit.account)
@@ -34,11 +40,12 @@ struct TeamTokenPages: SubjectPages {
         let team = try visit.part("team")
         let csrf = visit.session.csrfToken
         let tokens = try await service.teamTokens.list(of: team, for: visit.account)
-        let members = try await service.tenants.members(of: team, for: visit.account)
-            .filter { !$0.isDisabled && $0.standing != .invited }.flatMap { [$0.name] + $0.accounts }
         let table = TableView(
-            columns: [.text("Token"), .text("Role"), .text("Created by"), .text("Last used"), .figure("Action")],
-            rows: tokens.map { row(of: $0, isCreatorMember: members.contains($0.createdBy), csrf: csrf) })
+            columns: [
+                .text("Token"), .text("Role"), .text("Created by"), .text("Last used"), .text("Secret"),
+                .figure("Action"),
+            ],
+            rows: tokens.map { row(of: $0, csrf: csrf) })
         let fields: [FormField] = [
             .name("name", "Name", FormValues(""), help: "For example ci."),
             .choice("role", "Role", TenantRole.developer.rawValue, TenantRole.allCases.map { ($0.rawValue, $0.name) }),
@@ -48,22 +55,25 @@ struct TeamTokenPages: SubjectPages {
         let panel = Panel(
             "Team tokens",
             text: "A pipeline sets MYELIN_TOKEN to one of these, and acts for this team without a person’s account. "
-                + "A token changes no members and decides no requests.", [fresh, table, form])
+                + "A token changes no members and decides no requests. It stops when its creator leaves.",
+            [fresh, table, form])
         let added = try await frame.additions(to: .teamTokens(team), visit).panels
         return .page(PageView(try await TenantPages(self).teamHead(team, visit), at: .teams, [panel] + added))
     }
 
-    private func row(of token: TeamToken, isCreatorMember: Bool, csrf: String) -> [TableView.Cell] {
-        let revoke = PostButton(
-            csrf: csrf, label: "Revoke", href: TeamTokenPath.revoke(token.name, of: token.tenant), subject: token.name,
-            style: "link")
+    private func row(of token: TeamToken, csrf: String) -> [TableView.Cell] {
+        func cell(_ label: String, _ href: PagePath) -> TableView.Cell {
+            .init("", button: PostButton(csrf: csrf, label: label, href: href, subject: token.name, style: "link"))
+        }
         return [
-            .init(token.name, note: token.identity ?? "expires on \(Words.date(token.expiresAt))"),
-            .init(token.role.name),
-            .init(
-                token.createdBy,
-                tags: isCreatorMember || token.identity != nil ? [] : [Tag("not in the team", .warning)]),
-            .init(token.credential.lastUse), .init("", button: revoke),
+            .init(token.name, note: token.identity ?? "expires on \(Words.date(token.expiresAt))", tags: token.tags),
+            .init(token.role.name), .init(token.createdBy), .init(token.credential.lastUse),
+            token.identity == nil ? cell("Rotate", TeamTokenPath.rotate(token.name, of: token.tenant)) : .init("none"),
+            cell("Revoke", TeamTokenPath.revoke(token.name, of: token.tenant)),
         ]
     }
+}
+
+extension TeamToken {
+    var tags: [Tag] { isStopped ? [Tag("stopped", .bad)] : [] }
 }

@@ -12,6 +12,9 @@ enum TeamTokensSubject {
 
 package enum TeamTokenPath {
     package static func list(of team: String) -> PagePath { PagePath("teams", team, "tokens") }
+    static func rotate(_ token: String, of team: String) -> PagePath {
+        PagePath("teams", team, "tokens", token, "rotate")
+    }
     static func revoke(_ token: String, of team: String) -> PagePath {
         PagePath("teams", team, "tokens", token, "revoke")
     }

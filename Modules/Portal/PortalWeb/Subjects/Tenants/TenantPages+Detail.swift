@@ -129,7 +129,7 @@ extension TenantPages {
         }
         var email = FormField.name(
             "email", "Email", FormValues(""),
-            help: "Or group:NAME. An address without an account is invited.")
+            help: "Or group:NAME. An address that is not verified is invited.")
         email.autocomplete = "email"
         let roles = FormField.choice(
             "role", "Role", "developer", help: "Developers create topics and keys. Administrators also approve access.",
