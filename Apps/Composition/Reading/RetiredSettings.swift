@@ -4,7 +4,8 @@
 enum RetiredSettings {
     /// Why each has no effect.
     private static let reasons = [
-        "myelin.reserve.application.names": "the names of applications are always reserved"
+        "myelin.portal.first.admin": "the portal's first administrator registers with a setup code",
+        "myelin.reserve.application.names": "the names of applications are always reserved",
     ]
 
     static func drop(from draft: inout SettingsDraft) {
