@@ -12,6 +12,25 @@ public enum SubjectHash {
         return UInt128(hash.high) << 64 | UInt128(hash.low)
     }
 
+    /// The subject in lower case; nil if that changes nothing, or if the subject is binary.
+    public static func lowercased(_ subject: SharedBytes) -> SharedBytes? {
+        var (hasCapital, isASCII) = (false, true)
+        for index in 0..<subject.count {
+            let byte = subject[index]
+            guard byte >= 0x20 else { return nil }
+            hasCapital = hasCapital || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
+            isASCII = isASCII && byte < 0x80
+        }
+        guard hasCapital || !isASCII, let text = String(validating: subject.array, as: UTF8.self) else { return nil }
+        let lowered = SharedBytes(text.lowercased())
+        return lowered == subject ? nil : lowered
+    }
+
+    /// The hash that all spellings of a subject share which differ only in letter case.
+    public static func hash(ignoringCaseOf subject: SharedBytes, under key: UInt128) -> UInt128 {
+        hash(of: lowercased(subject) ?? subject, under: key)
+    }
+
     /// Keys or hashes as messages and records carry them: 16 bytes each, big-endian.
     public static func bytes(of numbers: [UInt128]) -> SharedBytes {
         var writer = ByteWriter(capacity: 16 * numbers.count)

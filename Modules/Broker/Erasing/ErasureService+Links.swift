@@ -33,7 +33,10 @@ extension ErasureService {
             guard !order.scopes.isEmpty else { continue }
             response.awaitingIDs.append(order.id)
             order.subjects = erasure.subjects(forTargetThatDecodes: request.decodes, of: order.scopes)
-            if !request.knownIDs.contains(order.id) { offered.append(order) }
+            guard !request.knownIDs.contains(order.id), !erasure.collectsKeys(of: order.scopes, in: image) else {
+                continue
+            }
+            offered.append(order)
         }
         if image.supports(.erasureHistory) {
             let archive = ErasureArchive(of: cluster)
@@ -47,7 +50,9 @@ extension ErasureService {
         }
         var room = Self.subjectCountMax
         for var order in offered where response.orders.count < Self.orderCountMax {
-            let size = order.subjectCount + order.scopes.reduce(0) { $0 + Self.subjectCountOfTopic + $1.ends.count }
+            let size =
+                order.subjectCount + order.erasedKeyCount
+                + order.scopes.reduce(0) { $0 + Self.subjectCountOfTopic + $1.ends.count }
             guard size <= room || response.orders.isEmpty else { break }
             // A partition without a leader delays this order alone.
             guard let scopes = try? await clamped(order.scopes) else { continue }

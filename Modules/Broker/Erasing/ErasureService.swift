@@ -74,6 +74,7 @@ package struct ErasureService: Sendable {
                 // Another topic, or one from a backup, may have given these offsets to later records.
                 let isSameLog = $0.id == scope.id && image.erasure(earlier.id) != nil
                 known.knownEnds = request.reachesEnd ? nil : scope.knownEnds ?? (isSameLog ? nil : [])
+                if !isSameLog { known.erasedKeys = nil }
                 return known
             }
         }

@@ -57,7 +57,7 @@ extension SnapshotFolder {
         try await forEachArchivedErasure(of: lost) { document, time in
             guard var erasure = Erasure(archived: document, at: time), lost.image.erasure(erasure.order.id) == nil
             else { return }
-            erasure.order.subjects = nil
+            erasure.order.forgetSubjects()
             dropped.append(erasure)
         }
         return dropped + lost.image.erasures()

@@ -26,7 +26,7 @@ extension ProduceFailure {
         case .internalTopic: .invalidTopicException
         // A takeover ends within seconds, and every client retries this code.
         case .readOnly(.takingOver): .notEnoughReplicas
-        case .tenantIsFull, .readOnly: .policyViolation
+        case .tenantIsFull, .readOnly, .unprotectedLetters: .policyViolation
         case .refused(let refusal): refusal.kafkaCode
         case .storage, .directory: .kafkaStorageError
         case .timedOut: .requestTimedOut
@@ -42,7 +42,7 @@ extension ProduceFailure {
         switch self {
         case .invalid(let refusal): refusal.message
         case .invalidRecords(let invalid): invalid.message
-        case .validationUndecided(let reason): reason
+        case .validationUndecided(let reason), .unprotectedLetters(let reason): reason
         case .tenantIsFull(let excess): excess.message
         case .readOnly(.mirroring): "the topic is a mirror: write to its source, or promote it"
         case .readOnly(.takingOver): "the topic is taking over from its source"

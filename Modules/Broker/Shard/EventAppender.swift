@@ -121,7 +121,7 @@ extension Replicas.EventBatchOutcome {
             message = failure.message ?? failure.kafkaCode.name
             switch failure {
             case .storage: isUnwritten = false
-            case .invalidRecords, .validationUndecided: isUnwritten = true
+            case .invalidRecords, .validationUndecided, .unprotectedLetters: isUnwritten = true
             default: isUnwritten = !hasWaited
             }
         }

@@ -20,6 +20,8 @@ package enum ProduceFailure: Error, Sendable {
     case invalidRecords(InvalidRecords)
     /// Why schema validation could not finish. Nothing was written, and the producer should try again.
     case validationUndecided(String)
+    /// Why the topic may not hold dead letters of the topics that the records name. Nothing was written.
+    case unprotectedLetters(String)
     /// The batch is transactional, but the request has no transactional id.
     case noTransactionalID
     /// Only brokers write control batches.
@@ -59,7 +61,7 @@ extension ProduceFailure {
         case .unknownPartition, .unknownTopicID, .partitionGone, .notLeader, .shuttingDown, .ofLeader: .leadershipLost
         case .notEnoughReplicas, .validationUndecided, .entranceIsFull: .notEnoughReplicas
         case .invalid, .malformed, .invalidAcks, .unauthorized, .noTransactionalID, .controlBatch, .coordinator,
-            .internalTopic, .invalidRecords, .tenantIsFull, .readOnly:
+            .internalTopic, .invalidRecords, .unprotectedLetters, .tenantIsFull, .readOnly:
             .recordsTooLarge
         case .refused, .storage, .directory: .storageFailed
         }

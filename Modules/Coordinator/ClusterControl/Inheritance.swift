@@ -49,7 +49,7 @@ struct Inheritance {
         guard image.supports(.copyGraph) else { return [] }
         // Dead letters keep the header that names their first topic. Any other records are the origin's as a whole.
         let above = graph.edges(into: name).map {
-            CopyOrigin($0.kind == .deadLetters ? $0.kind : .derived, of: $0.origin)
+            CopyOrigin($0.kind.isDeadLetters ? $0.kind : .derived, of: $0.origin)
         }
         return records(bridging: name, to: above, ofDeletedCopiesIn: image)
             + Dictionary(grouping: below, by: \.copy).sorted { $0.key < $1.key }.compactMap { copy, edges in
@@ -99,10 +99,10 @@ struct Inheritance {
     }
 
     /// What a copy gets from an origin. An application may give the records that it derives other keys, headers and
-    /// fields, so those do not get the erasure subject.
+    /// fields, so those do not get the erasure subject. Nor does a topic of which only some records are dead letters.
     private func protection(of origin: String, along edge: CopyGraph.Edge) -> Protection {
         var passed = protection(of: origin)
-        if edge.kind == .derived { passed.subject = .unnamed }
+        if edge.kind == .derived || edge.kind == .headers { passed.subject = .unnamed }
         return passed
     }
 

@@ -43,6 +43,7 @@ extension MetadataImage {
         if loses(.mirrorSettings), hasMirrorSettings { return true }
         // The leaders of any tier may be writing manifests with nonces.
         if loses(.manifestNonces), supports(.manifestNonces), hasTiers || storeOwnership != nil { return true }
+        if loses(.erasedKeys), hasErasedKeysOrSecrets { return true }
         if loses(.erasureEvidence), hasErasureEvidence { return true }
         if loses(.copyReports), !formerCopies().isEmpty { return true }
         if loses(.mirrorContinuity), hasContinuities { return true }

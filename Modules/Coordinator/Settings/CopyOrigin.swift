@@ -8,7 +8,12 @@ internal import Primitives
 public struct CopyOrigin: Hashable, Sendable, CustomStringConvertible {
     public enum Kind: String, Sendable, Codable, CaseIterable {
         case deadLetters = "dead-letters"
+        /// Some records name the origin in an `OriginHeader`. The others may have nothing to do with it.
+        case headers
         case unmirrored, archive, derived
+
+        /// Whether the copy's records keep the header that names their topic.
+        public var isDeadLetters: Bool { self == .deadLetters || self == .headers }
     }
 
     public static let settingName = TopicSetting.copyOrigins.name

@@ -11,6 +11,10 @@ public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
     /// The path of a field of the decoded record, written like a masked field.
     case field(String)
 
+    /// Where the records of a derived topic name the people that they were made from.
+    public static let stampHeader = header(stampHeaderName)
+    public static let stampHeaderName = "myelin.subject"
+
     public static func read(_ text: String?) -> ErasureSubject? {
         let parts = (text ?? "").split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
             .map(\.trimmingSpaces)

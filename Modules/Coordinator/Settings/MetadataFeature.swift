@@ -124,6 +124,12 @@ public struct MetadataFeature: Sendable {
     /// Tokens, certificates and Kerberos principals that log in as users of the cluster.
     public static let identityBindings = Self(level: 14)
 
+    /// An order keeps the keys that it has erased in compacted topics, and its subjects in lower case.
+    public static let erasedKeys = Self(level: 15)
+    /// The headers of produced dead letters make their topic a copy.
+    public static let headerOrigins = Self(level: 15)
+    /// Derived topics name people by stamps, which erasures open with the cluster's secret.
+    public static let subjectStamps = Self(level: 15)
     /// Leaders and controllers take an unset `min.insync.replicas` from the number of a partition's replicas.
     public static let replicaDefaults = Self(level: 15)
     /// ACLs that the controller removes at a given time.

@@ -2,7 +2,7 @@
 
 /// Broker settings of the cluster's snapshots in the object store.
 let snapshotSettings: [BrokerSetting] = [
-    .snapshotIntervalMilliseconds, .snapshotKeyFile, .servesUncheckedTopics, .lakeClusterIDs,
+    .snapshotIntervalMilliseconds, .snapshotKeyFile, .servesUncheckedTopics, .lakeClusterIDs, .stampSecret,
 ]
 
 extension BrokerSetting {
@@ -24,4 +24,8 @@ extension BrokerSetting {
         meaning: "The ids under which this cluster has had a lake, also before a restore. Lake workers set it for the "
             + "whole cluster, and no other value counts. Every erasure then waits until a worker has searched the "
             + "lake. Delete the setting only when the lake no longer exists.")
+    public static let stampSecret = BrokerKey<String?>(
+        "myelin.erasure.stamp.secret", .password, default: nil, scope: .clusterWide,
+        needs: [SettingGate(.subjectStamps)],
+        meaning: "The secret with which erasures read the header myelin.subject of derived topics. The portal sets it.")
 }

@@ -48,6 +48,8 @@ extension QueryLineage {
     /// Decides whom the headers of the output's records name.
     package mutating func traceSubjects(under protections: [String: Protection]) {
         let own = protections[input.topic] ?? Protection()
+        let isLeftOut = own.subject != .unnamed && !SubjectSearch(for: 0, under: own, in: self).isKeyOrSubjectSelected
+        dropsSubjectKeys = keepsKey && isLeftOut ? true : nil
         for (index, source) in sources.enumerated() {
             let trace = protections[source.topic].flatMap { SubjectSearch(for: index, under: $0, in: self).trace }
             // A join on a masked field of the input must not put that field into a header.

@@ -18,6 +18,13 @@ package struct RecordStamper: Sendable {
         case masked
     }
 
+    /// What an output record or a dead letter gets.
+    package struct Stamp: Sendable {
+        package var headers: [RecordHeader] = []
+        /// Whether the record must not have the key of its input, which names a person whom the query leaves out.
+        package var dropsKey = false
+    }
+
     /// Stands for a person who could not be read. It has two fields, so an erasure counts its record as not looked at.
     package static let unknownSubject = SharedBytes(#"{"subject":"unknown","cause":"masked or undecodable"}"#)
     private static let subjectHeader = SharedBytes(QueryLineage.subjectHeader)
@@ -27,20 +34,30 @@ package struct RecordStamper: Sendable {
     private struct Place {
         let source: SubjectReader.Source
         let reader: SubjectReader
+        /// Reads the whole key.
+        let keys: SubjectReader
         let mayBeBlank: Bool
         let isLookups: Bool
     }
 
     private let query: QueryLineage
+    private let topic: SharedBytes
+    private let stamps: SubjectStamps
     private let input: Protection
     private let access: Access
     private let masking: TopicMasking
     private let columnReader: SubjectReader?
 
-    /// - Parameter masking: That of the input, refreshed after the slice was fetched.
-    package init(_ query: QueryLineage, output: ParsedSchema, input: Protection, access: Access, masking: TopicMasking)
-    {
-        self.query = query
+    /// - Parameters:
+    ///   - masking: That of the input, refreshed after the slice was fetched.
+    ///   - stamps: If empty, the headers have the subjects themselves.
+    package init(
+        _ lineage: DerivedLineage, output: ParsedSchema, input: Protection, access: Access, masking: TopicMasking,
+        stamps: SubjectStamps
+    ) {
+        query = lineage.current
+        topic = SharedBytes(lineage.topic)
+        self.stamps = stamps
         self.input = input
         self.access = access
         self.masking = masking
@@ -49,25 +66,25 @@ package struct RecordStamper: Sendable {
     }
 
     /// - Parameter records: Each input record with the value that was made from it, which is nil for a dead letter.
-    /// - Returns: The headers of the first records, as far as their subjects fit into `byteCountMax`.
-    package func headers(for records: [(input: Record, output: SharedBytes?)], byteCountMax: Int = .max) async throws
-        -> [[RecordHeader]]
+    /// - Returns: The stamps of the first records, as far as their subjects fit into `byteCountMax`.
+    package func makeStamps(for records: [(input: Record, output: SharedBytes?)], byteCountMax: Int = .max) async throws
+        -> [Stamp]
     {
         guard query.sources.contains(where: { $0.trace != nil }) else {
-            return records.map { $0.output == nil ? [] : keyHeaders(of: $0.input) }
+            return records.map { Stamp(headers: $0.output == nil ? [] : keyHeaders(of: $0.input)) }
         }
         // Each turn settles at least one of the schema ids that the records name.
         while true {
             let places = inputPlaces()
-            var headers: [[RecordHeader]] = []
+            var all: [Stamp] = []
             var room = byteCountMax
             for record in records {
-                let own = self.headers(from: record.input, to: record.output, places)
-                for header in own { room -= MemoryLayout<RecordHeader>.stride + (header.value?.count ?? 0) }
+                let own = stamp(from: record.input, to: record.output, places)
+                for header in own.headers { room -= MemoryLayout<RecordHeader>.stride + (header.value?.count ?? 0) }
                 guard room >= 0 else { break }
-                headers.append(own)
+                all.append(own)
             }
-            guard masking.hasQuestions else { return headers }
+            guard masking.hasQuestions else { return all }
             try await masking.resolve()
         }
     }
@@ -75,22 +92,28 @@ package struct RecordStamper: Sendable {
     private func inputPlaces() -> [Place] {
         let view = masking.view
         let own = query.input.trace?.inInput ?? []
+        let keys = SubjectReader(.key, in: view.scope, registry: view.registry, isLatest: true)
         return Set(query.sources.flatMap { $0.trace?.inInput ?? [] }).sorted().compactMap { text in
             SubjectReader.Source(ErasureSubject.read(text) ?? .unnamed, of: query.input.topic).map {
                 Place(
                     source: $0, reader: SubjectReader($0, in: view.scope, registry: view.registry, isLatest: true),
-                    mayBeBlank: access != .owned && own.contains(text) && input.mayMask(text),
+                    keys: keys, mayBeBlank: access != .owned && own.contains(text) && input.mayMask(text),
                     isLookups: !own.contains(text))
             }
         }
     }
 
-    private func headers(from record: Record, to output: SharedBytes?, _ places: [Place]) -> [RecordHeader] {
+    private func stamp(from record: Record, to output: SharedBytes?, _ places: [Place]) -> Stamp {
         var subjects: [SharedBytes] = []
-        var isInDoubt = false
+        var digests: [UInt128] = []
+        var (isInDoubt, dropsKey) = (false, false)
         for place in places where output != nil || !place.isLookups {
-            let reading = place.reader.read(record)
+            let reading = place.reader.read(record, opening: stamps)
             subjects += reading.subjects
+            digests += reading.digests
+            if query.dropsSubjectKeys == true, !place.isLookups, namesPerson(inKeyOf: record, reading, place) {
+                dropsKey = true
+            }
             if reading.gap != nil || reading.lacksColumn { isInDoubt = true }
             if place.mayBeBlank, mayBeBlanked(reading, at: place.source) { isInDoubt = true }
         }
@@ -98,13 +121,37 @@ package struct RecordStamper: Sendable {
             subjects += reading.subjects
             if reading.gap != nil { isInDoubt = true }
         }
-        if isInDoubt { subjects.append(Self.unknownSubject) }
-        var headers: [RecordHeader] = []
-        var seen: Set<SharedBytes> = []
-        for subject in subjects where !subject.isEmpty && (subjects.count == 1 || seen.insert(subject).inserted) {
-            headers.append(RecordHeader(key: Self.subjectHeader, value: subject))
+        var values = headerValues(
+            for: subjects.filter { !$0.isEmpty && $0 != Self.unknownSubject }, digests, of: record)
+        if isInDoubt { values.append(Self.unknownSubject) }
+        let headers = values.map { RecordHeader(key: Self.subjectHeader, value: $0) }
+        return Stamp(
+            headers: output == nil || dropsKey ? headers : headers + keyHeaders(of: record), dropsKey: dropsKey)
+    }
+
+    /// Whether the key has the subject's field, or repeats the subject.
+    private func namesPerson(inKeyOf record: Record, _ reading: SubjectReader.Reading, _ place: Place) -> Bool {
+        guard let key = record.key else { return false }
+        let headers = record.headers.filter { $0.key == SharedBytes(SchemaTag.keyHeader) }
+        let bare = Record(timestamp: record.timestamp, key: key, value: nil, headers: headers)
+        return !place.reader.read(bare).subjects.isEmpty
+            || place.keys.read(bare).subjects.contains {
+                reading.subjects.contains($0) || reading.digests.contains(SubjectStamps.digest(of: $0))
+            }
+    }
+
+    /// One for each person.
+    private func headerValues(for subjects: [SharedBytes], _ digests: [UInt128], of record: Record) -> [SharedBytes] {
+        var values = subjects
+        if !stamps.isEmpty {
+            let position = UInt128(truncatingIfNeeded: record.timestamp.rawValue) << 64
+            let place = SharedBytes(joining: [
+                SubjectHash.bytes(of: [position ^ UInt128(truncatingIfNeeded: record.offset.rawValue)]), topic,
+            ])
+            values = (digests + subjects.map(SubjectStamps.digest(of:))).compactMap { stamps.stamp($0, at: place) }
         }
-        return output == nil ? headers : headers + keyHeaders(of: record)
+        var seen: Set<SharedBytes> = []
+        return values.count == 1 ? values : values.filter { seen.insert($0).inserted }
     }
 
     private func keyHeaders(of record: Record) -> [RecordHeader] {
@@ -114,6 +161,8 @@ package struct RecordStamper: Sendable {
 
     /// A masked field can become a default that looks like data. A plain key or header stays whole or is emptied.
     private func mayBeBlanked(_ reading: SubjectReader.Reading, at source: SubjectReader.Source) -> Bool {
+        // A mask leaves no stamp that can be opened.
+        guard reading.digests.isEmpty else { return false }
         guard let decoded = reading.subjects.last, !reading.subjects.contains(where: Self.blanks.contains) else {
             return true
         }

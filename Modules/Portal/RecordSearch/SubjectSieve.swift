@@ -8,8 +8,9 @@ package import Text
 
 /// Finds the records of a list of people, of whom it knows only keyed hashes.
 ///
-/// A record is a *hit* if the place where its topic names people has one of them, as an erasure reads it. Where no
-/// such place is known, a person's name anywhere in the record makes it only *possible*: 4711 may be an amount.
+/// A record is a *hit* if the place where its topic names people has one of them, as an erasure reads it. A dead
+/// letter is read like the topic that its header names. A person's name anywhere else in a record, or in other letter
+/// case, makes it only *possible*: 4711 may be an amount, and `aB` another id than `Ab`.
 package struct SubjectSieve: Sendable {
     /// How the records of one topic name people.
     package struct Naming: Sendable {
@@ -52,18 +53,27 @@ package struct SubjectSieve: Sendable {
         package var unreadCount: Int64 = 0
         /// Whether a dead letter names people otherwise than the topic that holds it.
         package var hasForeignLetters = false
+        /// The topics whose dead letters are among the hits.
+        package var letterOrigins: Set<String> = []
         package var need: Need?
 
         package init(rest: Range<Offset>) { self.rest = rest }
     }
 
-    /// The headers by which an erasure tells the origin of a dead letter.
-    private static let originHeaders = [SharedBytes("myelin.dead.letter.topic"), SharedBytes("__dlq.errors.topic")]
+    /// What one record has.
+    private struct Finding {
+        var subjects: [Int] = []
+        var isHit = false
+        var isComplete = false
+    }
+
     /// Producers can write any header. Letters of further origins are searched.
     private static let originCountMax = 2_000
+    /// Among the readers by origin, that of any record's key. No topic has this name.
+    private static let keyReaderName = " "
 
-    private let key: UInt128
-    private let indexes: [UInt128: [Int]]
+    private let people: SubjectIndex
+    private let stamps: SubjectStamps
     private let holdsLetters: Bool
     /// By origin, and under nil for the topic itself. A topic that does not say where it names people has nil.
     private var namings: [String?: Naming?]
@@ -71,9 +81,10 @@ package struct SubjectSieve: Sendable {
     private var encrypted: [SchemaTag: EncryptedFields] = [:]
     package var showsHits = false
 
-    package init(key: UInt128, hashes: [UInt128], naming: Naming?, holdsLetters: Bool) {
-        (self.key, self.holdsLetters, namings) = (key, holdsLetters, [nil: naming])
-        indexes = Dictionary(grouping: hashes.indices) { hashes[$0] }
+    /// - Parameter holdsLetters: Whether the topic is for dead letters, so that `naming` does not apply to those.
+    package init(_ people: SubjectIndex, naming: Naming?, holdsLetters: Bool, stamps: SubjectStamps = SubjectStamps()) {
+        (self.people, self.holdsLetters, namings) = (people, holdsLetters, [nil: naming])
+        self.stamps = people.hasDigests ? stamps : SubjectStamps()
     }
 
     package mutating func note(
@@ -126,30 +137,13 @@ package struct SubjectSieve: Sendable {
         _ slices: RecordSlices, _ progress: inout Progress, _ readers: inout [String?: SubjectReader],
         _ budget: WorkBudget
     ) -> Bool {
-        var next = (subjects: [Int](), isNamed: false, isComplete: false)
+        var next = Finding()
         var document: JSONValue?
         if slices.headerCount <= RecordSieve.headerCountMax {
             let record = slices.shared
             do throws(Need) {
-                let origin = try origin(of: record)
-                let naming = namings[origin] ?? nil
-                if naming?.source != (namings[nil] ?? nil)?.source { progress.hasForeignLetters = true }
-                let reader = readers[origin] ?? reader(naming ?? Naming(.key))
-                readers[origin] = reader
-                next.isComplete = true
-                if naming != nil {
-                    let (candidates, isComplete) = try read(record, with: reader)
-                    next = (subjects(among: candidates), true, isComplete)
-                }
-                if next.subjects.isEmpty, naming?.isInherited != false {
-                    try requireSchemas(of: record)
-                    let keys = naming == nil || naming?.source == .key ? reader : self.reader(Naming(.key))
-                    let words = RecordWords(schemas: schemas, budget: budget).all(of: record, keys: keys)
-                    let isSearched = words.isComplete && !hasEncryptedFields(record)
-                    next = (subjects(among: words.candidates), false, next.isComplete && isSearched)
-                }
-                if budget.refusal != nil { next.isComplete = false }
-                if showsHits, next.isNamed, !next.subjects.isEmpty {
+                next = try find(in: record, &progress, &readers, budget)
+                if showsHits, next.isHit {
                     try requireSchemas(of: record)
                     var shown = slices
                     shown.hideConnectorSettings()
@@ -164,7 +158,7 @@ package struct SubjectSieve: Sendable {
         progress.readCount += 1
         if next.subjects.isEmpty {
             if !next.isComplete { progress.unreadCount += 1 }
-        } else if next.isNamed {
+        } else if next.isHit {
             progress.hits.append(Hit(offset: slices.offset, subjects: next.subjects, document: document))
             progress.hitByteCount += showsHits ? slices.byteCount : 0
         } else {
@@ -175,14 +169,44 @@ package struct SubjectSieve: Sendable {
         return true
     }
 
-    private func subjects(among candidates: [SharedBytes]) -> [Int] {
-        Set(candidates.flatMap { indexes[SubjectHash.hash(of: $0, under: key)] ?? [] }).sorted()
+    private func find(
+        in record: Record, _ progress: inout Progress, _ readers: inout [String?: SubjectReader], _ budget: WorkBudget
+    ) throws(Need) -> Finding {
+        let origin = try origin(of: record)
+        let (own, letters) = (namings[nil] ?? nil, namings[origin] ?? nil)
+        if holdsLetters, letters?.source != own?.source { progress.hasForeignLetters = true }
+        var (finding, named, isNamed) = (Finding(isComplete: true), [SharedBytes](), false)
+        for topic in origin == nil || holdsLetters ? [origin] : [nil, origin] {
+            guard let naming = namings[topic] ?? nil else { continue }
+            let reader = readers[topic] ?? reader(naming)
+            readers[topic] = reader
+            let (reading, isComplete) = try read(record, with: reader)
+            if case let subjects = people.named(by: reading.subjects, digests: reading.digests), !subjects.isEmpty {
+                if let topic { progress.letterOrigins.insert(topic) }
+                return Finding(subjects: subjects, isHit: true, isComplete: true)
+            }
+            named += reading.subjects
+            finding.isComplete = finding.isComplete && isComplete
+            isNamed = isNamed || !naming.isInherited
+        }
+        try requireSchemas(of: record)
+        let keys = readers[Self.keyReaderName] ?? reader(Naming(.key))
+        readers[Self.keyReaderName] = keys
+        let words = RecordWords(schemas: schemas, budget: budget).all(of: record, keys: keys)
+        let elsewhere =
+            isNamed ? people.mentioned(in: words.candidates) : people.named(ignoringCaseBy: words.candidates)
+        let stamped = people.named(by: [], digests: record.headers.compactMap { stamps.digest(in: $0.value) })
+        finding.subjects = Set(people.named(ignoringCaseBy: named) + elsewhere + stamped).sorted()
+        // A record that says whom it is about has been looked at, also if its other parts cannot be decoded.
+        if !isNamed, !words.isComplete || hasEncryptedFields(record) || budget.refusal != nil {
+            finding.isComplete = false
+        }
+        return finding
     }
 
     /// Nil unless the record is a dead letter.
     private func origin(of record: Record) throws(Need) -> String? {
-        guard holdsLetters, let bytes = record.headers.first(where: { Self.originHeaders.contains($0.key) })?.value
-        else { return nil }
+        guard let bytes = record.headers.first(where: { OriginHeader.matches($0.key) })?.value else { return nil }
         let origin = String(decoding: bytes.array.prefix(256), as: UTF8.self)
         guard namings.index(forKey: origin) != nil || namings.count > Self.originCountMax else { throw .origin(origin) }
         return origin
@@ -194,13 +218,13 @@ package struct SubjectSieve: Sendable {
         }
     }
 
-    private func read(_ record: Record, with reader: SubjectReader) throws(Need) -> ([SharedBytes], Bool) {
-        let reading = reader.read(record)
+    private func read(_ record: Record, with reader: SubjectReader) throws(Need) -> (SubjectReader.Reading, Bool) {
+        let reading = reader.read(record, opening: stamps)
         if case .missingSchema(let tag, let part)? = reading.gap, let missing = schemas.missing(tag, for: part) {
             throw .schema(missing)
         }
-        let isSuspect = reading.lacksColumn && !subjects(among: reader.values(inRowOf: record)).isEmpty
-        return (reading.subjects, reading.gap == nil && !isSuspect)
+        let isSuspect = reading.lacksColumn && !people.named(by: reader.values(inRowOf: record)).isEmpty
+        return (reading, reading.gap == nil && !isSuspect)
     }
 
     private func hasEncryptedFields(_ record: Record) -> Bool {

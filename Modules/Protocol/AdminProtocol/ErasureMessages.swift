@@ -42,6 +42,8 @@ extension Admin {
         public var knowsVerdicts = false  // field 9
         /// With `hashes`, the hash of each subject's digest. Without them, tables do not find a masked subject.
         public var digestHashes = SharedBytes.empty  // field 10
+        /// With `hashes`, those of the subjects in lower case. By them the order notices other letter case.
+        public var lowercaseHashes = SharedBytes.empty  // field 11
         public init() {}
     }
 

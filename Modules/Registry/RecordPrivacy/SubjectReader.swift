@@ -51,6 +51,8 @@ package final class SubjectReader: Sendable {
     package struct Reading: Equatable, Sendable {
         /// The raw key or header, a decoded string as UTF-8, a number in decimal, a UUID in lower case.
         package var subjects: [SharedBytes] = []
+        /// Those in the record's `SubjectStamps`.
+        package var digests: [UInt128] = []
         /// Nil if the reader has seen all that can name a subject. `subjects` count in either case.
         package var gap: Gap?
         /// Whether the gap is in the bytes of a field, while the record around them was decoded.
@@ -72,7 +74,7 @@ package final class SubjectReader: Sendable {
     /// Bounds the parsing of one subject.
     private static let identifierByteCountMax = 4_096
 
-    private let source: Source
+    let source: Source
     private let paths: [String]
     /// For each path, whether it is the last name of its column. `email|contact` are two names of one.
     private let endsColumn: [Bool]

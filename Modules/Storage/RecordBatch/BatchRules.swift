@@ -34,6 +34,8 @@ public struct ValidatedBatch: Equatable, Sendable {
     public let maxTimestamp: Timestamp
     /// The offset delta of the first record with `maxTimestamp`.
     public let maxTimestampOffsetDelta: Int32
+    /// False only if no record has an `OriginHeader`.
+    public let mayHaveDeadLetters: Bool
     /// The uncompressed size of the records.
     public let recordsByteCount: Int
 
@@ -61,6 +63,7 @@ public struct ValidatedBatch: Equatable, Sendable {
     ) throws(RecordsError) -> ValidatedBatch {
         ValidatedBatch(
             batch: try batch.recompressed(to: codec, using: decompressor, compressor), maxTimestamp: maxTimestamp,
-            maxTimestampOffsetDelta: maxTimestampOffsetDelta, recordsByteCount: recordsByteCount)
+            maxTimestampOffsetDelta: maxTimestampOffsetDelta, mayHaveDeadLetters: mayHaveDeadLetters,
+            recordsByteCount: recordsByteCount)
     }
 }

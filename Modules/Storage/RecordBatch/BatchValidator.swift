@@ -75,25 +75,25 @@ public struct BatchValidator {
         let walk = RecordWalk(header: batch.header, rules: rules)
         let payload = batch.payload
         guard codec != .none else {
-            let times = try unsafe payload.withUnsafeBytes { bytes throws(BatchRefusal) in
+            let found = try unsafe payload.withUnsafeBytes { bytes throws(BatchRefusal) in
                 try unsafe walk.check(bytes)
             }
-            return ValidatedBatch(batch, times, recordsByteCount: payload.count)
+            return ValidatedBatch(batch, found, recordsByteCount: payload.count)
         }
         defer { decompressor.releaseExcess() }
         do throws(DecompressionRefusal) {
             try decompressor.expand(payload, codec: codec)
         } catch { throw .undecompressible(error) }
         // Proof: the expanded bytes stay until the next call of the decompressor, which comes after this walk.
-        let times = try unsafe walk.check(decompressor.expanded)
-        return unsafe ValidatedBatch(batch, times, recordsByteCount: decompressor.expanded.count)
+        let found = try unsafe walk.check(decompressor.expanded)
+        return unsafe ValidatedBatch(batch, found, recordsByteCount: decompressor.expanded.count)
     }
 }
 
 extension ValidatedBatch {
-    fileprivate init(_ batch: Batch, _ times: RecordWalk.Times, recordsByteCount: Int) {
+    fileprivate init(_ batch: Batch, _ found: RecordWalk.Findings, recordsByteCount: Int) {
         self.init(
-            batch: batch, maxTimestamp: times.max, maxTimestampOffsetDelta: times.maxOffsetDelta,
-            recordsByteCount: recordsByteCount)
+            batch: batch, maxTimestamp: found.maxTimestamp, maxTimestampOffsetDelta: found.maxTimestampOffsetDelta,
+            mayHaveDeadLetters: found.mayHaveDeadLetters, recordsByteCount: recordsByteCount)
     }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// Statistics collected while walking a batch's records.
 struct RecordExtremes {
     /// How many records were walked.
@@ -24,8 +26,10 @@ struct RecordExtremes {
 /// The broker's hot loop: a fast path that skips ordinary records and stops at the first unusual one.
 ///
 /// A record is ordinary if its lengths are below 8 KiB, it has at most 63 headers, and its timestamp is within 17
-/// minutes of the batch's base timestamp. This path never rejects a record; `RecordCursor` checks every record that it
-/// stops at. It loads eight bytes at a time and shifts varints out of them. That is safe because no load begins past a
+/// minutes of the batch's base timestamp. A dead letter is not. This path never rejects a record; `RecordCursor` checks
+/// every record that it stops at.
+///
+/// It loads eight bytes at a time and shifts varints out of them. That is safe because no load begins past a
 /// record's end, and at least eight bytes follow the end of each record it examines.
 @safe struct OrdinaryRecords {
     // Invariant: `position` ≤ `end`, in one buffer that the creator keeps alive while it uses this.
@@ -103,9 +107,10 @@ struct RecordExtremes {
             var word = unsafe Word(at: field)
             guard let key = word.length(), key != null else { return false }
             unsafe field += word.byteCount
-            guard unsafe skip(key, &field, before: recordEnd), unsafe skipField(&field, before: recordEnd) else {
-                return false
-            }
+            guard unsafe skip(key, &field, before: recordEnd),
+                unsafe !RecordCursor.mayBeOriginHeader(endingAt: field, byteCount: Int(key >> 1)),
+                unsafe skipField(&field, before: recordEnd)
+            else { return false }
         }
         return true
     }

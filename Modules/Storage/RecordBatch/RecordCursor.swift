@@ -9,6 +9,8 @@ internal import Primitives
     private let start: UnsafeRawPointer
     private let end: UnsafeRawPointer
     private var position: UnsafeRawPointer
+    /// Whether `next` has stepped over a header that may be an `OriginHeader`.
+    private(set) var mayHaveDeadLetters = false
 
     /// - Precondition: the bytes stay valid and unchanged for as long as the cursor is used.
     @unsafe init(_ bytes: UnsafeRawBufferPointer) {
@@ -58,9 +60,20 @@ internal import Primitives
     private mutating func skipHeaders(_ count: Int, before limit: UnsafeRawPointer) throws(RecordDefect) {
         guard count > 0 else { throw .negativeLength }
         for _ in 0..<count {
-            guard try unsafe skipField(before: limit) else { throw .negativeLength }
+            let byteCount = try unsafe readInt32(before: limit, orElse: .fieldTooLong)
+            guard byteCount >= 0 else { throw .negativeLength }
+            guard unsafe byteCount <= limit - position else { throw .fieldTooLong }
+            unsafe position += byteCount
+            if unsafe Self.mayBeOriginHeader(endingAt: position, byteCount: byteCount) { mayHaveDeadLetters = true }
             _ = try unsafe skipField(before: limit)
         }
+    }
+
+    /// - Precondition: the header's name lies within the buffer.
+    @inline(__always)
+    static func mayBeOriginHeader(endingAt end: UnsafeRawPointer, byteCount: Int) -> Bool {
+        OriginHeader.mayMatch(
+            byteCount: byteCount, lastFourBytes: unsafe UInt32(littleEndian: (end - 4).loadUnaligned(as: UInt32.self)))
     }
 
     /// Skips a length-prefixed field. Returns false if the field is null (length −1).

@@ -7,16 +7,17 @@ struct RecordWalk {
     let header: BatchHeader
     let rules: BatchRules
 
-    /// The latest timestamp in the batch, and the offset delta of the first record that has it.
-    struct Times {
-        let max: Timestamp
-        let maxOffsetDelta: Int32
+    /// What a `ValidatedBatch` says of its records.
+    struct Findings {
+        let maxTimestamp: Timestamp
+        let maxTimestampOffsetDelta: Int32
+        let mayHaveDeadLetters: Bool
     }
 
     /// Checks all records in `bytes`, which are uncompressed.
     ///
     /// The first pass collects only extremes. In the rare case that they break a rule, a second pass finds the records.
-    func check(_ bytes: UnsafeRawBufferPointer) throws(BatchRefusal) -> Times {
+    func check(_ bytes: UnsafeRawBufferPointer) throws(BatchRefusal) -> Findings {
         var cursor = unsafe RecordCursor(bytes)
         var extremes = RecordExtremes()
         let count = Int(header.recordCount)
@@ -33,7 +34,9 @@ struct RecordWalk {
         {
             try unsafe checkEach(bytes)
         }
-        return Times(max: Timestamp(last), maxOffsetDelta: Int32(extremes.latestIndex))
+        return Findings(
+            maxTimestamp: Timestamp(last), maxTimestampOffsetDelta: Int32(extremes.latestIndex),
+            mayHaveDeadLetters: cursor.mayHaveDeadLetters)
     }
 
     /// Steps over one record of any shape.

@@ -29,7 +29,7 @@ extension ValidatedBatch {
         let rest = rewriter.isEmpty ? withoutRecords : rewriter.build(using: compressor)
         return ValidatedBatch(
             batch: rest, maxTimestamp: rest.header.maxTimestamp, maxTimestampOffsetDelta: Int32(latest.index),
-            recordsByteCount: byteCount)
+            mayHaveDeadLetters: mayHaveDeadLetters, recordsByteCount: byteCount)
     }
 
     private var withoutRecords: Batch {

@@ -187,7 +187,11 @@ final class Model {
             let isExcused =
                 entry.mayBeGone || isHistory && excuse.coversHistory || isReplaced && excuse.coversOverwritten
             expect(isExcused, "no \(entry.isOld ? "old " : isReplaced ? "overwritten " : "")record is missing", place)
-            if entry.mayBeGone, let latest = shown.last(where: { $0.key == entry.key }), !latest.isTombstone {
+            // An order hides a person's record at once, and the earlier ones of its key once a pass has found it.
+            let isBeingErased = entry.canary.map { !$0.isErasedEverywhere } ?? false
+            if entry.mayBeGone, !isBeingErased, let latest = shown.last(where: { $0.key == entry.key }),
+                !latest.isTombstone
+            {
                 expect(latest.number > entry.number, "no deleted or overwritten value lives on", place)
             }
             return (entry, false)

@@ -2,6 +2,7 @@
 """Masks, erasures and lineage follow a query into its output (docs/guides/derived-topics.md)."""
 
 import json
+import re
 import secrets
 from collections.abc import Callable
 from contextlib import closing
@@ -156,12 +157,31 @@ def test_erasures_in_the_input_and_in_a_lookup_reach_the_output(portal: Portal, 
     query = f"SELECT cents::INT AS amount, home FROM {orders.topic} LEFT JOIN {sellers.lookup(2)} ON name = seller"
     sales = Derived(shop, "sales", query, key="amount")
     assert sales.rows(3) and sales.letters(1)
-    assert "not anonymous" in str(sales.show()["warnings"])
+    assert not re.search(r"b'(ann|bob|sam|sue)'", content(sales.reader, sales.topic))
     placed = [start_erasure(portal, orders.topic, "ann"), start_erasure(portal, sellers.topic, "sue")]
     assert [gaps(portal, one) for one in placed] == [[], []]
     assert committed(sales.reader, sales.dead_letter_topic) == []
     orders.write([order("bob", "sue", "4")])
     assert sales.rows(2) == [{"amount": 2, "home": "Rome"}, {"amount": 4, "home": None}]
+
+
+def test_no_header_or_key_names_a_person_whom_the_query_leaves_out(portal: Portal, shop: Team) -> None:
+    orders = Source(shop, "orders", {"email": "string", "store": "string"}, settings={SUBJECT: "field:email"})
+    for email, key in (("ann@example.com", "ann@example.com"), ("ann@example.com", "order-2"), ("bob@example.com", "order-3")):
+        orders.write([{"email": email, "store": "Rome"}], key=key)
+    sales = Derived(shop, "sales", f"SELECT store FROM {orders.topic}")
+    stores = Derived(shop, "stores", f"SELECT store FROM {sales.topic}")
+    records = sales.records(3)
+    assert [record.key() for record in records] == [None, b"order-2", b"order-3"]
+    assert len({dict(record.headers())["myelin.subject"] for record in records}) == 3
+    assert stores.records(3) and "example.com" not in content(sales.reader, sales.topic) + content(stores.reader, stores.topic)
+
+    # Release 0.6.0 has written the subject itself.
+    earlier = Producer(portal.node.client)
+    earlier.produce(stores.topic, records[0].value(), headers={"myelin.subject": "ann@example.com"})
+    assert earlier.flush(PATIENCE) == 0
+    assert erase(portal, orders.topic, "ann@example.com") == []
+    assert [[record.key() for record in committed(one.reader, one.topic)] for one in (sales, stores)] == [[b"order-3"]] * 2
 
 
 def test_an_erasure_waits_for_a_stalled_transaction_and_reaches_its_aborted_records(portal: Portal, shop: Team) -> None:

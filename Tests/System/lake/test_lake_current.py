@@ -9,6 +9,7 @@ import pyarrow.parquet
 import pytest
 
 from harness import compaction
+from harness.erasure import erase_and_wait
 from harness.lake.workers import PROMPT, Table, sql
 from harness.portal.api import Portal
 from harness.portal.command_line import tool
@@ -127,6 +128,19 @@ def test_a_growing_state_gets_more_files_and_a_change_rewrites_one(portal: Porta
         file.unlink()
     write(portal, topic, {"first": None})
     assert state(table) == sorted((values | {"7": "2"}).items())
+
+
+@pytest.mark.parametrize("masks", [[], pytest.param(["seat"], marks=pytest.mark.long)])
+def test_an_erasure_does_not_make_an_older_value_current(portal: Portal, masks: list[str]) -> None:
+    shop = Team(portal, "shop")
+    topic = shop.topic("seats", maskedFields=masks, settings={"cleanup.policy": "compact", "myelin.erasure.subject": "field:holder"})
+    for seat, holder in ((1, "bob"), (2, "cy"), (1, "ann")):
+        write(portal, topic, {json.dumps({"seat": seat}): json.dumps({"holder": holder})})
+    table = Table(shop.account, topic, current=True)
+    table.until(records=3)
+    assert erase_and_wait(portal.node, topic, "ann")["verdict"]["result"] == "passed"
+    table.until(records=1)
+    assert [json.loads(value) for _, value in state(table)] == [{"holder": "cy"}]
 
 
 @pytest.mark.long

@@ -62,8 +62,8 @@ def test_find_export_and_erase_agree_and_a_possible_hit_keeps_the_certificate_ba
     seen = {place: (one["reason"], one["found"], one["possible"]) for place, one in found["places"].items()}
     assert seen == {
         (home, orders): ("named", [1, 3], []), ("overseas", orders): ("copy", [1, 3], []), (home, sales): ("named", [1], []),
-        (home, notes): ("personal", [], [3]), (home, sums): ("derived", [], [])}
-    assert (found["state"], found["notFound"], found["progress"]["skippedTopicCount"]) == ("incomplete", [2], 1)
+        (home, notes): ("personal", [], [3]), (home, sums): ("derived", [], []), (home, weather): ("everywhere", [], [1])}
+    assert (found["state"], found["notFound"]) == ("incomplete", [2])
 
     finished(officer, export)
     download = f"privacy-requests/{export}/export"
@@ -83,6 +83,7 @@ def test_find_export_and_erase_agree_and_a_possible_hit_keeps_the_certificate_ba
     assert all(json.loads(line)["isGone"] for line in officer.get(download).text.splitlines())
 
     assert shop.account.call("PATCH", f"topics/{notes}", {"settings": {"myelin.erasure.subject": "field:about"}}).ok
+    assert shop.account.call("PATCH", f"topics/{weather}", {"settings": BY_KEY}).ok
     answered(officer.post(f"privacy-requests/{erase}/repeat"), 202)
     erased = finished(officer, erase)
     assert erased["isCertified"] and erased["notFound"] == [2], erased
@@ -95,7 +96,7 @@ def test_find_export_and_erase_agree_and_a_possible_hit_keeps_the_certificate_ba
     assert erased["summary"] in portal.tool(officer, "privacy", "show", erase).stdout
     certificate = portal.tool(officer, "privacy", "report", erase).stdout
     assert certificate.startswith("Certificate of erasure") and hashlib.sha256(certificate.encode()).hexdigest() == erased["reportHash"]
-    assert [len(shop.get(f"topics/{topic}/records")["items"]) for topic in (orders, sales, notes, weather)] == [1, 1, 0, 1]
+    assert [len(shop.get(f"topics/{topic}/records")["items"]) for topic in (orders, sales, notes, weather)] == [1, 1, 0, 0]
 
     until(lambda: notices(reports, "erasure.ordered") and notices(shop, "erasure.certified"))
     assert any("is certified" in one["text"] for one in answered(officer.get("notices"))["items"])
@@ -143,8 +144,8 @@ def test_the_search_leads_to_the_pages_and_their_form_makes_a_request(portal: Li
     pages, form = Pages(portal.address, officer), "/privacy-requests/new"
     assert "Type erase to confirm" in pages.submit(form, form, kind="erase", subjects="fred")
     assert "Line 1" in pages.submit(form, form, kind="find", subjects="4.00638E+12")
-    request = re.search(r"Privacy request (\w{12})", pages.submit(form, form, kind="find", subjects="fred", isEverywhere="on"))[1]
-    assert finished(officer, request)["progress"]["skippedTopicCount"] == 0
+    request = re.search(r"Privacy request (\w{12})", pages.submit(form, form, kind="find", subjects="fred"))[1]
+    assert finished(officer, request)["state"] == "done"
     assert "No record of these people" in pages.text(f"/privacy-requests/{request}")
     assert request in pages.text("/privacy-requests") and "POST /privacy-requests/new" in pages.text("/admin/audit")
     assert "Teams and quotas" not in pages.text("/admin/audit") + pages.text("/admin")

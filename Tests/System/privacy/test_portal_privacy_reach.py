@@ -92,7 +92,7 @@ def test_a_person_is_found_and_erased_among_ten_thousand_topics(portal: Portal) 
 
     for kind, result in (("find", "found: subject 1 (1 record)"), ("erase", "erased: subject 1"), ("find", "nothing found")):
         request = carry_out(officer, kind, seconds=10 * PATIENCE)
-        assert (request["state"], request["progress"]["skippedTopicCount"]) == ("done", TOPICS - len(named)), request["verdict"]
+        assert (request["state"], request["progress"]["placeCount"]) == ("done", TOPICS), request["verdict"]
         assert request["report"].count(f", read by key: {result}\n") == len(named)
     assert f"records that the portal has read and decoded: {len(named)}\n" in request["report"]
     assert links.values(node, named[-1]) == [b"bob"]

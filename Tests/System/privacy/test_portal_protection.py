@@ -2,6 +2,7 @@
 """A topic's protection is the same in catalogue and cluster, copies inherit it, and a second person weakens it."""
 
 import json
+import time
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
@@ -123,8 +124,10 @@ def test_the_topics_of_a_project_are_copies_of_its_source(portal: Portal) -> Non
 def test_a_letter_that_an_erasure_has_missed_is_not_sent_again(portal: Portal) -> None:
     shop = Team(portal, "shop")
     topic, letters = shop.topic("orders", settings={SUBJECT: "key"}), shop.topic("dlq")
-    assert not shop.application("job").write(letters, [{"key": "ann", "value": "1", "headers": {"__connect.errors.topic": topic}}])
+    letter = {"key": "ann", "value": "1", "timestamp": int(time.time() - 60) * 1_000, "headers": {"__connect.errors.topic": topic}}
     answered(shop.account.post("erasures", {"topic": topic, "subjects": ["ann"], "reference": "P-1"}), 202)
+    # A consumer that had fetched the record before the order writes its letter afterwards.
+    assert not shop.application("job").write(letters, [letter])
     wish = {"letters": [{"partition": 0, "offset": 0}]}
     assert "erased person" in answered(shop.account.post(f"topics/{letters}/dead-letters/resend", wish), 409)["detail"]
 

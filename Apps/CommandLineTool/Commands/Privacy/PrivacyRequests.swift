@@ -26,9 +26,6 @@ struct PrivacyOptions: ParsableArguments {
         transform: explained { try Moment(reading: $0) })
     var due: Moment?
 
-    @Flag(help: "Also search the topics that nothing marks as personal.")
-    var everywhere = false
-
     @Flag(help: "Return only once the request has finished, and fail if it is incomplete.")
     var wait = false
 
@@ -39,9 +36,7 @@ struct PrivacyOptions: ParsableArguments {
         agree: (PrivacyWish) async throws -> Bool = { _ in true }
     ) async throws {
         let given = try people.read(in: context)
-        let wish = PrivacyWish(
-            kind: kind, subjects: given.keys, reference: reference, due: due,
-            isEverywhere: everywhere)
+        let wish = PrivacyWish(kind: kind, subjects: given.keys, reference: reference, due: due)
         guard try await agree(wish) else { return }
         let made = try await portal.call(PortalCall(PrivacyEndpoints.open, body: wish))
         try await portal.show(privacyRequest: made.id, waiting: wait, of: given, as: format, in: context)
@@ -56,7 +51,7 @@ struct PrivacyFind: ParsableCommand, PortalCommand {
 
             EXAMPLES:
               myelin privacy find --subject customer-4711 --wait
-              myelin privacy find --subjects-file people.csv --column customer --everywhere
+              myelin privacy find --subjects-file people.csv --column customer
             """)
 
     @OptionGroup var request: PrivacyOptions

@@ -231,7 +231,7 @@ extension AlterConfigs.Change {
     fileprivate var auditText: String {
         guard let value, operation != .delete else { return "\(name) unset" }
         if operation == .subtract, name == AcknowledgedFinding.settingName { return "\(name) without \(value)" }
-        return "\(name)=\(value)"
+        return "\(name)=\(name == BrokerSetting.stampSecret.name ? "(hidden)" : value)"
     }
 
     fileprivate var edgeNeeds: [AccessNeed] {

@@ -22,6 +22,7 @@ package struct ErasureDocument: Codable {
         var knownEnds: [Int64]?
         var sourceID: String?
         var sharesOffsets: Bool?
+        var erasedKeys: String?
     }
 
     /// An earlier release refuses an order that decodes, because it would compare raw bytes and certify the result.
@@ -38,7 +39,7 @@ package struct ErasureDocument: Codable {
     private var key: String
     private var hashes: [String]
     /// In Base64, which keeps the largest order well below the size of a batch.
-    private var digests: String?
+    private var digests, lowercaseHashes, stampSecrets: String?
     private var reference: String
     private var orderedBy: String
     private var orderedAt: Int64
@@ -57,10 +58,13 @@ package struct ErasureDocument: Codable {
                 name: $0.name, id: "\($0.id)", ends: $0.ends.map(\.rawValue), lettersOf: $0.lettersOf,
                 subjectField: subjects.decodes ? $0.subjectField : nil, isDerived: $0.isDerived,
                 knownEnds: $0.knownEnds?.map(\.rawValue), sourceID: $0.source.map { "\($0.id)" },
-                sharesOffsets: $0.source?.sharesOffsets)
+                sharesOffsets: $0.source?.sharesOffsets,
+                erasedKeys: $0.erasedKeys.map { Base64.encode(ErasedKey.bytes(of: $0).array) })
         }
         (key, hashes) = (Self.digits(of: subjects.key), subjects.hashes.map(Self.digits))
-        digests = subjects.digestHashes.map { Base64.encode(SubjectHash.bytes(of: $0).array) }
+        digests = subjects.digestHashes.map(Self.base64)
+        lowercaseHashes = subjects.lowercaseHashes.map(Self.base64)
+        stampSecrets = order.stampSecrets.map(Self.base64)
         (orderedAt, rootTime) = (order.orderedAt.rawValue, order.rootTime?.rawValue)
     }
 
@@ -102,7 +106,7 @@ package struct ErasureDocument: Codable {
         guard numbers.count <= Admin.ErasureStartRequest.subjectCountMax else {
             throw Self.invalid("it has more than \(Admin.ErasureStartRequest.subjectCountMax) subjects")
         }
-        let digestHashes = digests.flatMap(Base64.decode).flatMap { SubjectHash.numbers(in: SharedBytes($0)) }
+        let digestHashes = try Self.numbers(inBase64: digests)
         guard digests == nil || digestHashes?.count == numbers.count else {
             throw Self.invalid("its digests must have 16 bytes for each hash")
         }
@@ -119,6 +123,12 @@ package struct ErasureDocument: Codable {
             scopes[number].knownEnds = topic.knownEnds?.map { Offset(max(0, $0)) }
             scopes[number].source = topic.sourceID.flatMap { TopicID($0) }.map {
                 ErasureScope.Source($0, sharesOffsets: topic.sharesOffsets == true)
+            }
+            if let text = topic.erasedKeys {
+                guard let keys = Base64.decode(text).flatMap({ ErasedKey.list(in: SharedBytes($0)) }) else {
+                    throw Self.invalid("its erasedKeys are damaged")
+                }
+                scopes[number].erasedKeys = keys
             }
             guard decodes, let own = topic.subjectField else { continue }
             scopes[number].subjectField = try Self.field(own, decodes: true)
@@ -137,6 +147,9 @@ package struct ErasureDocument: Codable {
                 digestHashes: digestHashes))
         (order.reference, order.orderedBy) = (reference.onOneLine, orderedBy.onOneLine)
         (order.orderedAt, order.rootTime) = (Timestamp(orderedAt), rootTime.map { Timestamp($0) })
+        order.subjects?.lowercaseHashes = try Self.numbers(inBase64: lowercaseHashes)
+        order.stampSecrets = try Self.numbers(inBase64: stampSecrets)
+        guard order.erasedKeyCount <= ErasedKey.countMax else { throw Self.invalid("it has too many erasedKeys") }
         return order
     }
 
@@ -146,6 +159,16 @@ package struct ErasureDocument: Codable {
         case .field where !decodes: throw invalid("version \(rawVersion) has no subjectField field:PATH")
         case let field?: return "\(field)"
         }
+    }
+
+    private static func base64(_ numbers: [UInt128]) -> String { Base64.encode(SubjectHash.bytes(of: numbers).array) }
+
+    private static func numbers(inBase64 text: String?) throws(RPCError) -> [UInt128]? {
+        guard let text else { return nil }
+        guard let numbers = Base64.decode(text).flatMap({ SubjectHash.numbers(in: SharedBytes($0)) }),
+            numbers.count <= Admin.ErasureStartRequest.subjectCountMax
+        else { throw invalid("its digests and other lists in Base64 must have 16 bytes for each hash") }
+        return numbers
     }
 
     private static func digits(of number: UInt128) -> String {

@@ -33,8 +33,13 @@ extension Admin.ErasureStartRequest {
         let digests =
             (SubjectHash.numbers(in: digestHashes) ?? [])
             + subjects.map { SubjectHash.hash(ofDigestOf: $0, under: key) }
-        return HashedSubjects(
+        var hashed = HashedSubjects(
             key: key, hashes: decodes ? all : Set(all).sorted(), decodes: decodes, digestHashes: digests)
+        let lowercase =
+            (SubjectHash.numbers(in: lowercaseHashes) ?? [])
+            + subjects.map { SubjectHash.hash(ignoringCaseOf: $0, under: key) }
+        if decodes, lowercase.count == all.count, lowercase != all { hashed.lowercaseHashes = lowercase }
+        return hashed
     }
 
     /// No message quotes the request's texts, because a refusal is audited.
@@ -45,6 +50,9 @@ extension Admin.ErasureStartRequest {
         }
         guard digestHashes.isEmpty || digestHashes.count == hashes.count else {
             throw RPCError(.invalidRequest, "an order has either no hashes of digests, or one for each hash")
+        }
+        guard lowercaseHashes.isEmpty || lowercaseHashes.count == hashes.count else {
+            throw RPCError(.invalidRequest, "an order has either no hashes in lower case, or one for each hash")
         }
         guard (1...Self.subjectCountMax).contains(subjectCount) else {
             throw RPCError(

@@ -32,7 +32,7 @@ extension [ErasureScope] {
             var scope = ErasureScope(
                 name: name, id: topic.id, ends: given[name]?.ends ?? [], lettersOf: reading.isWhole ? [] : letters)
             (scope.subjectField, scope.isDerived) = (reading.field, reading.isDerived ? true : nil)
-            scope.knownEnds = given[name]?.knownEnds
+            (scope.knownEnds, scope.erasedKeys) = (given[name]?.knownEnds, given[name]?.erasedKeys)
             return scope
         }
     }
@@ -112,7 +112,9 @@ private struct Reach {
         if edge.kind == .derived, !holdsOthersLetters(edge.copy) {
             return Reading(isWhole: true, isDerived: true, field: subject(of: edge.copy))
         }
-        guard origin.isWhole, edge.kind != .derived, edge.kind != .deadLetters || isDedicated(edge.copy) else {
+        guard origin.isWhole, edge.kind != .derived, edge.kind != .headers,
+            edge.kind != .deadLetters || isDedicated(edge.copy)
+        else {
             // The setting of a shared dead-letter topic may come from any of its origins.
             return Reading(isWhole: false, isDerived: origin.isDerived, field: origin.isDerived ? origin.field : nil)
         }
@@ -161,6 +163,13 @@ extension Erasure {
         guard mirrored.allSatisfy({ order.subjectFields(of: $0).contains(order.subjectField) }) else { return subjects }
         return progress.stage == .running
             ? nil : HashedSubjects(key: subjects.key, hashes: Set(subjects.hashes).sorted())
+    }
+
+    /// Whether the order may yet find keys whose earlier records have to go. A mirror that lags never gets the erased
+    /// record, and so has to wait for these keys.
+    func collectsKeys(of mirrored: [ErasureScope], in image: MetadataImage) -> Bool {
+        progress.stage == .running && image.supports(.erasedKeys)
+            && mirrored.contains { order.mayUncoverValues(in: $0) && image.isCompacted($0.name) }
     }
 
     /// The topics that a link mirrors, unless it has confirmed the order.

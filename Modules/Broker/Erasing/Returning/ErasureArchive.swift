@@ -26,7 +26,7 @@ package struct ErasureArchive: Sendable {
             guard ErasureDocument.id(in: document).flatMap(before.erasure) == nil,
                 var erasure = Erasure(archived: document, at: time)
             else { return }
-            erasure.order.subjects = nil
+            erasure.order.forgetSubjects()
             dropped.append(erasure)
         }
         // Orders may have been placed and dropped during the read.
@@ -73,7 +73,9 @@ package struct WantedSubjects {
         guard let id = ErasureDocument.id(in: document), places[id] != nil,
             let order = try? ErasureDocument.order(in: document)
         else { return }
-        for place in places.removeValue(forKey: order.id) ?? [] { orders[place].subjects = order.subjects }
+        for place in places.removeValue(forKey: order.id) ?? [] {
+            (orders[place].subjects, orders[place].stampSecrets) = (order.subjects, order.stampSecrets)
+        }
     }
 }
 

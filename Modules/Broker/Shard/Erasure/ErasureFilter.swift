@@ -16,6 +16,7 @@ struct ErasureFilter {
     static let byteCountMax = 256 << 10
 
     private var topicsByOrder: [String: [TopicID]] = [:]
+    private var erasedKeys: [[ErasedKey]?] = []
     private var rules: [TopicID: [(scope: ErasureScope, cutoff: Timestamp, rule: ErasureRule)]] = [:]
     /// Present while there are rules.
     private var codecs: CompactionCodecs?
@@ -27,9 +28,10 @@ struct ErasureFilter {
         guard image.hasOpenErasures || !isEmpty else { return [] }
         let orders = image.openErasures().filter { $0.progress.stage == .running }.map(\.order)
         let current = Dictionary(uniqueKeysWithValues: orders.map { ($0.id, $0.scopes.map(\.id)) })
-        guard current != topicsByOrder else { return [] }
+        let keys = orders.flatMap { $0.scopes.map(\.erasedKeys) }
+        guard current != topicsByOrder || keys != erasedKeys else { return [] }
         let erased = Set(topicsByOrder.filter { current[$0.key] == nil }.flatMap(\.value))
-        (topicsByOrder, rules) = (current, [:])
+        (topicsByOrder, erasedKeys, rules) = (current, keys, [:])
         for order in orders {
             for scope in order.scopes {
                 // A fetch cannot wait for a schema that may never come. The pass has the last word.
@@ -83,11 +85,13 @@ extension ErasureOrder {
         let header: String? = if case .header(let name) = ErasureSubject.read(subjectField) { name } else { nil }
         let fields = subjectFields(of: scope)
         // An order that compares raw bytes knows only its own field.
-        let hashes = subjects.decodes || fields.contains(subjectField) ? subjects.hashes : []
-        var rule = ErasureRule(header: header, key: subjects.key, hashes: hashes, lettersOf: scope.lettersOf)
+        let isRead = subjects.decodes || fields.contains(subjectField)
+        let index = isRead ? subjects.index : SubjectIndex(key: subjects.key, hashes: [])
+        var rule = ErasureRule(header: header, subjects: index, lettersOf: scope.lettersOf)
         guard subjects.decodes else { return rule }
         rule.decoder = RecordSubjects(
             fields.compactMap(ErasureSubject.read), in: SchemaScope(scope.name, in: image), registry,
+            stamps: SubjectStamps(secrets: index.hasDigests ? stampSecrets ?? [] : []),
             isCurrent: isCurrent, hasEarlierPeers: !image.supports(.untaggedErasure))
         return rule
     }
@@ -98,6 +102,7 @@ extension ErasureRule {
     package func limited(to index: PartitionIndex, of scope: ErasureScope, cutoff: Timestamp) -> ErasureRule {
         var rule = self
         rule.end = scope.end(of: index)
+        rule.keys.erased = scope.erasedKeys?.offsets(in: index) ?? [:]
         if case let known = scope.knownEnd(of: index), known < rule.end { rule.cutoff = (known, cutoff) }
         return rule
     }

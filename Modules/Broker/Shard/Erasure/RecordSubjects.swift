@@ -19,14 +19,15 @@ final class RecordSubjects: SubjectDecoder {
     private let sources: [SubjectReader.Source]
     private let scope: SchemaScope
     private let registry: SchemaRegistrySlot
+    private let stamps: SubjectStamps
     private let isCurrent, hasEarlierPeers: Bool
     private let cached = Mutex<Readers?>(nil)
 
     init(
-        _ fields: [ErasureSubject], in scope: SchemaScope, _ registry: SchemaRegistrySlot, isCurrent: Bool,
-        hasEarlierPeers: Bool
+        _ fields: [ErasureSubject], in scope: SchemaScope, _ registry: SchemaRegistrySlot, stamps: SubjectStamps,
+        isCurrent: Bool, hasEarlierPeers: Bool
     ) {
-        self.hasEarlierPeers = hasEarlierPeers
+        (self.stamps, self.hasEarlierPeers) = (stamps, hasEarlierPeers)
         sources = fields.compactMap {
             switch $0 {
             case .unnamed: nil
@@ -43,13 +44,14 @@ final class RecordSubjects: SubjectDecoder {
         var readers = cached.withLock { $0 } ?? renewReaders()
         var subjects = DecodedSubjects([], isComplete: !sources.isEmpty)
         for place in sources.indices {
-            var reading = readers.bySource[place].read(record)
+            var reading = readers.bySource[place].read(record, opening: stamps)
             if case .missingSchema = reading.gap, readers.generation == nil || readers.generation != generation {
                 readers = renewReaders()
-                reading = readers.bySource[place].read(record)
+                reading = readers.bySource[place].read(record, opening: stamps)
             }
             if case .missingSchema = reading.gap, readers.generation == nil || !isCurrent { return nil }
             subjects.candidates += reading.subjects
+            subjects.digests += reading.digests
             if reading.lacksColumn { subjects.suspects += readers.bySource[place].values(inRowOf: record) }
             guard reading.gap != nil else { continue }
             subjects.isComplete = false
@@ -57,6 +59,13 @@ final class RecordSubjects: SubjectDecoder {
             subjects.candidates += UndecodedSubjects.guess(in: record, at: sources[place])
         }
         return subjects
+    }
+
+    func subjects(inKeyOf stored: StoredRecord) throws(RecordsError) -> [SharedBytes] {
+        var record = try stored.contents()
+        record.value = nil
+        record.headers.removeAll { $0.key != SharedBytes(SchemaTag.keyHeader) }
+        return (cached.withLock { $0 } ?? renewReaders()).bySource.flatMap { $0.read(record).subjects }
     }
 
     /// The broker serves and erases before its process has attached the registry.

@@ -67,6 +67,8 @@ final class ReplicaEraser {
 
     func start(_ rule: ErasureRule) {
         guard isHere else { return end("has changed meanwhile") }
+        var rule = rule
+        rule.keys.decidedEnd = partition.log.lastStableOffset(below: partition.highWatermark)
         guard
             let erasure = change({ log throws(LogFault) in
                 try log.beginErasure(rule, at: shard.wallClock, on: shard.blockingDisk)
@@ -127,6 +129,9 @@ final class ReplicaEraser {
         }
         outcome.scannedCount += pass.counts.readRecordCount
         outcome.unreadCount += pass.counts.unreadRecordCount
+        if pass.counts.hasUndecidedRecord {
+            outcome.obstacle = "\(partition.folder) has a record to erase that is not committed or aborted yet"
+        }
         var erasure = erasure
         erasure.next = pass.offsets.upperBound
         advance(erasure)

@@ -50,6 +50,7 @@ package struct ShardEraser {
             return reply(ErasureOutcome(obstacle: "\(partition.folder) is being compacted"))
         }
         partition.scheduled.isRewriting = true
+        let (witness, rule) = witness.observing(partition, by: rule, in: shard.image)
         let eraser = ReplicaEraser(of: partition, on: shard, witness, with: worker) { outcome in
             partition.scheduled.isRewriting = false
             reply(outcome)

@@ -26,7 +26,8 @@ extension ShardEraser {
         guard leader.hasPieces else { return reply(ErasureOutcome()) }
         partition.scheduled.isRewriting = true
         var outcome = ErasureOutcome()
-        let compactor = TierCompactor(for: leader, .erasure(rule)) { ended in
+        let (witness, observed) = witness.observing(partition, by: rule, in: shard.image)
+        let compactor = TierCompactor(for: leader, .erasure(observed)) { ended in
             partition.scheduled.isRewriting = false
             switch ended {
             case .finished(let counts):

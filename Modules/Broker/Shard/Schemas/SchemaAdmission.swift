@@ -14,7 +14,8 @@ internal import Transport
 /// Lets batches into the partitions of one shard that validate records (docs/guides/schemas.md).
 ///
 /// A small batch whose schema ids are known to fit passes at once. Every other batch waits while the worker checks it
-/// and its dead letters are stored, and the later batches of its producer wait behind it.
+/// and its dead letters are stored, and the later batches of its producer wait behind it. In any topic, so does a batch
+/// with the first dead letter of another topic, until the controller has recorded that origin.
 final class SchemaAdmission {
     /// A produced batch on its way into a partition.
     private struct Arrival {
@@ -52,13 +53,19 @@ final class SchemaAdmission {
         let registry = shard.node.registry.port
         let settings = partition.settings.schemas
         let passes = settings.map { hasAcceptedTags(batch, $0.requirements, checks, registry) } ?? true
-        if passes, !checks.isWaiting(batch.header.producerID) { return append(batch, arrival) }
+        let origins = LetterOrigins(shard: shard)
+        let entries = origins.missingEntries(for: batch, in: partition.topic, by: records.terms.client)
+        if passes, entries.isEmpty, !checks.isWaiting(batch.header.producerID) { return append(batch, arrival) }
         guard let finish = hold(arrival, in: checks) else {
             return reply(.failure(.validationUndecided("too many records wait for schema validation")))
         }
-        guard !passes, let settings else { return finish(.success(batch)) }
-        guard let registry else { return finish(.failure(.validationUndecided("the schema registry is starting"))) }
-        check(arrival, settings, registry, checks, then: finish)
+        let validate = { [self] (failure: ProduceFailure?) in
+            if let failure { return finish(.failure(failure)) }
+            guard !passes, let settings else { return finish(.success(batch)) }
+            guard let registry else { return finish(.failure(.validationUndecided("the schema registry is starting"))) }
+            check(arrival, settings, registry, checks, then: finish)
+        }
+        entries.isEmpty ? validate(nil) : origins.declare(entries, in: partition.topic, then: validate)
     }
 
     private func hasAcceptedTags(

@@ -49,7 +49,7 @@ extension Erasure {
         guard progress.finishedAt == nil else { return progress.gaps }
         let all =
             sourceGaps(in: image) + mirrorGaps(in: image) + sinkGaps(in: image) + copyGaps(in: image)
-            + storeGaps(in: image) + readingGaps
+            + storeGaps(in: image) + keyGaps(in: image) + readingGaps
             + progress.gaps
         return all.filter { $0.kind == .remains } + all.filter { $0.kind != .remains }
     }
@@ -181,7 +181,7 @@ extension Erasure {
                         "the records in \(edge.copy) that are derived from \(edge.origin), among other topics' dead letters",
                         remedy: "Trim them, remove the edge derived:\(edge.origin), and repeat the order.")
                 }
-                guard edge.kind == .deadLetters, !origins.contains(edge.origin) else { return nil }
+                guard edge.kind.isDeadLetters, !origins.contains(edge.origin) else { return nil }
                 return ErasureGap(
                     .notLookedAt, "letters:\(edge.copy)/\(edge.origin)",
                     "the dead letters of \(edge.origin) in \(edge.copy), which name people elsewhere than its others",
@@ -221,6 +221,22 @@ extension Erasure {
         return deleted + [versions]
     }
 
+    private func keyGaps(in image: MetadataImage) -> [ErasureGap] {
+        guard image.supports(.erasedKeys) else {
+            return order.scopes.filter {
+                order.mayUncoverValues(in: $0) && image.isCompacted($0.name) && !progress.found(in: $0.name).isEmpty
+            }.map {
+                ErasureGap(
+                    .notLookedAt, "earlier:\($0.name)",
+                    "the earlier records of the erased records' keys in \($0.name), which may be the latest again",
+                    remedy: "Write a tombstone for each such key, and finalize the upgrade before the next order.")
+            }
+        }
+        guard order.erasedKeyCount >= ErasedKey.countMax else { return [] }
+        let problem = "the records of further keys in compacted topics, because an order takes \(ErasedKey.countMax)"
+        return [ErasureGap(.notLookedAt, "keys", problem, remedy: "Place a new order for the same people.")]
+    }
+
     private var readingGaps: [ErasureGap] {
         guard decodes else {
             let problem =
@@ -247,8 +263,10 @@ extension Erasure {
                 ) : ("", "")
             return ErasureGap(
                 .notLookedAt, "undecoded:\(scope.name)",
-                "the records of \(scope.name) that could not be decoded\(origin)\(later): \(count), counting each replica",
+                "the records of \(scope.name) that could not be decoded, or have a subject in other letter case"
+                    + "\(origin)\(later): \(count), counting each replica",
                 remedy: laterRemedy
+                    + "Order each spelling of a person. "
                     + "Register their schemas and repeat the order, or trim the topic. For a key with several fields "
                     + "or a nested field, give its whole path in myelin.erasure.subject=field:PATH. If a schema rule "
                     + "encrypts the field, name people by a clear pseudonym in the key or a header, and trim the "
@@ -261,15 +279,7 @@ extension Erasure {
         let names = Set(order.scopes.map(\.name))
         let origins = Set(CopyGraph(of: image).edges(into: order.topic).map { CopyOrigin.name(behind: $0.origin) })
             .subtracting(names).sorted()
-        let compacted = order.scopes.filter { scope in
-            order.subjectFields(of: scope).contains { $0 != "key" } && !progress.found(in: scope.name).isEmpty
-                && image.configValue("cleanup.policy", of: .topic(scope.name))?.contains("compact") == true
-        }
-        return (origins.isEmpty ? [] : ["The topics from which \(order.topic) has its records: \(origins.count)."])
-            + compacted.map {
-                "Earlier records of an erased record's key in the compacted topic \($0.name) that do not name the "
-                    + "person. One of them can now be the key's latest."
-            }
+        return origins.isEmpty ? [] : ["The topics from which \(order.topic) has its records: \(origins.count)."]
     }
 }
 

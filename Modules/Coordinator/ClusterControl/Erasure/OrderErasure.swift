@@ -67,11 +67,29 @@ public struct OrderErasure: ControllerCommand {
             // A broker of an earlier release would erase more than its peers.
             if !image.supports(.takeoverHistory) { (order.scopes[place].knownEnds, order.rootTime) = (nil, nil) }
         }
+        order.adapt(to: image)
         progress.copies = order.scopes.flatMap { image.copies(of: $0.id) + image.formerCopies(of: $0.id) }.filter {
             !image.hasTakenOver($0)
         }
         return Decision(
             .success(Done()), records: [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, progress))])
+    }
+}
+
+extension ErasureOrder {
+    /// Adds this cluster's stamp secret, and drops what does not hold here or what the metadata's level cannot store.
+    fileprivate mutating func adapt(to image: MetadataImage) {
+        for (place, scope) in scopes.enumerated() {
+            // In another history of the log, the erased record may never have replaced the key's earlier ones.
+            let known = scope.erasedKeys?.filter { $0.offset < scope.knownEnd(of: $0.partition) } ?? []
+            scopes[place].erasedKeys = known.isEmpty || !image.supports(.erasedKeys) ? nil : known
+        }
+        if !image.supports(.erasedKeys) { subjects?.lowercaseHashes = nil }
+        let own = image.configValue(BrokerSetting.stampSecret.name, of: .brokerDefaults)
+            .flatMap { UInt128($0, radix: 16) }
+        let secrets = Set((stampSecrets ?? []) + (own.map { [$0] } ?? []))
+        let readsHeaders = scopes.contains { subjectFields(of: $0).contains("\(ErasureSubject.stampHeader)") }
+        stampSecrets = secrets.isEmpty || !readsHeaders || !image.supports(.subjectStamps) ? nil : secrets.sorted()
     }
 }
 
@@ -92,6 +110,7 @@ extension [ErasureOrder] {
             var order = given
             (order.scopes[0].id, order.scopes[0].name) = (topic, name)
             order.scopes[0].source = mirror?.erasureSource
+            order.adapt(to: image)
             return [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, ErasureProgress()))]
         }
     }

@@ -51,6 +51,8 @@ public struct ReportErasure: ControllerCommand {
         /// A broker is about to remove records of these subjects. `isDecoded` is whether raw bytes would not have
         /// matched.
         case found(SubjectSet, in: TopicID, isDecoded: Bool)
+        /// A broker is about to remove records of these keys from one partition of a compacted topic.
+        case foundKeys([ErasedKey], in: TopicID)
         /// After the last round, a broker has searched the object store for old versions and unknown folders.
         case searchedStore(deletedVersionCount: Int64, gaps: [ErasureGap])
         /// Something that the order waited for is gone: a broker, a replica, a mirror or a retired tier.
@@ -74,6 +76,7 @@ public struct ReportErasure: ControllerCommand {
         case .confirmed(let confirmation, let places, let limits, let evidence):
             erasure.note(confirmation, places, limits, state.image.supports(.erasureEvidence) ? evidence : nil)
         case .found(let subjects, let topic, let isDecoded): erasure.note(subjects, in: topic, isDecoded: isDecoded)
+        case .foundKeys(let keys, let topic): erasure.note(keys, in: topic)
         case .searchedStore(let count, let gaps):
             guard erasure.awaitsStoreSearch(in: state.image) else { break }
             erasure.progress.deletedVersionCount = count
@@ -83,14 +86,14 @@ public struct ReportErasure: ControllerCommand {
             guard erasure.progress.stage == .recording else { break }
             (erasure.progress.stage, erasure.progress.certificate) = (.certified, certificate)
             erasure.progress.hasDecoded = erasure.decodes
-            erasure.order.subjects = nil
+            erasure.order.forgetSubjects()
         }
         erasure.advance(in: state.image, at: state.time)
-        guard erasure.progress != before.progress else { return Decision(Done()) }
+        guard erasure.progress != before.progress || erasure.order != before.order else { return Decision(Done()) }
         var records: [ErasureRecord] = [.progressSet(id: id, erasure.progress)]
+        if erasure.order != before.order { records.append(.orderSet(erasure.order)) }
         if erasure.progress.stage == .certified {
             let certified = state.image.erasures().filter { $0.progress.stage == .certified }
-            records.append(.orderSet(erasure.order))
             records += certified.dropLast(Self.certifiedCountMax - 1).map { .orderRemoved(id: $0.order.id) }
         }
         return Decision(Done(), records: records.map(MetadataRecord.erasure))
@@ -136,6 +139,14 @@ extension Erasure {
         }
         progress.add(ErasureFinding(subjects, in: scope.name), among: order.subjectCount)
         progress.hasDecodedMatch = progress.hasDecodedMatch || isDecoded
+    }
+
+    fileprivate mutating func note(_ keys: [ErasedKey], in topic: TopicID) {
+        guard progress.stage == .running, let place = order.scopes.firstIndex(where: { $0.id == topic }) else { return }
+        let known = order.scopes[place].erasedKeys
+        order.scopes[place].add(keys, room: ErasedKey.countMax - order.erasedKeyCount)
+        // The places that this round has visited may have earlier records of the keys.
+        if order.scopes[place].erasedKeys != known { progress.hasFound = true }
     }
 
     fileprivate mutating func note(

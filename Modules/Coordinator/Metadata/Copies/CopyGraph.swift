@@ -45,12 +45,20 @@ public struct CopyGraph: Sendable {
         return has(entry) || entry.kind == .deadLetters && has(.anyDeadLetters)
     }
 
+    /// The entries that a topic lacks for the dead letters of these topics. A name that no topic has needs none.
+    public func missingEntries(forLettersOf origins: some Sequence<String>, in copy: String) -> [CopyOrigin] {
+        origins.filter { origin in
+            origin != copy && image.topic(named: origin) != nil && InternalTopic(rawValue: origin) == nil
+                && !CopyOrigin.Kind.allCases.contains { isRecorded(CopyOrigin($0, of: origin), in: copy) }
+        }.sorted().map { CopyOrigin(.headers, of: $0) }
+    }
+
     /// Whether the graph would have the edge even if no setting recorded it.
     public func isImplied(_ entry: CopyOrigin, in copy: String) -> Bool {
         switch entry.kind {
         case .deadLetters: image.configValue(CopyIndex.deadLetterSetting, of: .topic(entry.topic)) == copy
         case .unmirrored: Mirror.unmirroredName(of: entry.topic) == copy
-        case .archive, .derived: false
+        case .headers, .archive, .derived: false
         }
     }
 

@@ -65,7 +65,7 @@ public struct CopyMap: Sendable {
 
         init(_ kind: CopyOrigin.Kind) {
             switch kind {
-            case .deadLetters: self = .deadLetters
+            case .deadLetters, .headers: self = .deadLetters
             case .unmirrored: self = .unmirrored
             case .archive: self = .archive
             case .derived: self = .derived

@@ -57,6 +57,20 @@ extension ErasureProgress {
 }
 
 extension MetadataImage {
+    /// As far as the metadata tells, which lacks the defaults in the brokers' files.
+    package func isCompacted(_ topic: String) -> Bool {
+        let policy =
+            configValue("cleanup.policy", of: .topic(topic)) ?? configValue("log.cleanup.policy", of: .brokerDefaults)
+        return policy?.contains("compact") == true
+    }
+
+    /// Whether an order has something that needs metadata level 15. Only one that is not certified can.
+    public var hasErasedKeysOrSecrets: Bool {
+        openErasures().map(\.order).contains {
+            $0.erasedKeyCount > 0 || $0.stampSecrets != nil || $0.subjects?.lowercaseHashes != nil
+        }
+    }
+
     /// Whether an order needs metadata level 12.
     public var hasErasureEvidence: Bool {
         erasures().contains {

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Says whose records are to be removed from which topics. It never changes, except that it loses its subjects.
+/// Says whose records are to be removed from which topics. It only gains erased keys, and loses its subjects.
 ///
 /// - SeeAlso: docs/contributing/decisions/0040-erasure.md
 public struct ErasureOrder: Hashable, Sendable, Codable {
@@ -28,6 +28,9 @@ public struct ErasureOrder: Hashable, Sendable, Codable {
     public var origin: Origin?
     /// When the order of `rootID` was placed; nil in that order itself.
     public var rootTime: Timestamp?
+    /// Those of the clusters that the order has passed, which open the stamps of their derived topics; nil if there are
+    /// none, and once the order is certified.
+    public var stampSecrets: [UInt128]?
 
     public init(id: String, scopes: [ErasureScope], subjectField: String, subjects: HashedSubjects?) {
         (self.id, self.scopes, self.subjectField) = (id, scopes, subjectField)
@@ -45,6 +48,17 @@ public struct ErasureOrder: Hashable, Sendable, Codable {
         return inherited + (scope.subjectField.map { inherited.contains($0) ? [] : [$0] } ?? [])
     }
 
+    /// Whether records with one key can be about different people, so that erasing the latest can uncover another.
+    public func mayUncoverValues(in scope: ErasureScope) -> Bool { subjectFields(of: scope).contains { $0 != "key" } }
+
+    public var erasedKeyCount: Int { scopes.reduce(0) { $0 + ($1.erasedKeys?.count ?? 0) } }
+
+    /// Drops all that could lead to the people.
+    package mutating func forgetSubjects() {
+        (subjects, stampSecrets) = (nil, nil)
+        for place in scopes.indices { scopes[place].erasedKeys = nil }
+    }
+
     /// The id of the order that somebody gave. An order that a link takes over, or that is repeated, has that id, a dot
     /// and more. So it tells in every cluster whether a topic has had these subjects erased.
     public var rootID: String { Self.rootID(of: id) }
@@ -59,12 +73,18 @@ public struct HashedSubjects: Hashable, Sendable, Codable {
     public var hashes: [UInt128]
     /// For tables, `SubjectHash.hash(ofDigestOf:under:)` of each subject; nil if an earlier release has passed it on.
     public private(set) var digestHashes: [UInt128]?
+    /// `SubjectHash.hash(ignoringCaseOf:under:)` of each subject; nil if these equal `hashes`, or are not known.
+    public var lowercaseHashes: [UInt128]?
     /// 2 if the order decodes. Commands of earlier releases lack it.
     private var version: Int?
 
     public init(key: UInt128, hashes: [UInt128], decodes: Bool = false, digestHashes: [UInt128]? = nil) {
         (self.key, self.hashes, version) = (key, hashes, decodes ? 2 : nil)
         self.digestHashes = decodes && digestHashes?.count == hashes.count ? digestHashes : nil
+    }
+
+    public var index: SubjectIndex {
+        SubjectIndex(key: key, hashes: hashes, digestHashes: digestHashes ?? [], lowercaseHashes: lowercaseHashes ?? [])
     }
 
     /// Whether subjects are compared with decoded keys, headers and fields, and the order notes whom it finds. An order
@@ -100,6 +120,8 @@ public struct ErasureScope: Hashable, Sendable, Codable {
     public var knownEnds: [Offset]?
     /// As of when the order was placed. It outlives the mirror.
     public var source: Source?
+    /// Ascending by partition and hash; nil if there are none.
+    public var erasedKeys: [ErasedKey]?
 
     public init(name: String, id: TopicID, ends: [Offset], lettersOf: [String] = []) {
         (self.name, self.id, self.ends, self.lettersOf) = (name, id, ends, lettersOf)
@@ -118,6 +140,21 @@ public struct ErasureScope: Hashable, Sendable, Codable {
     /// Whether timestamps decide about any offset.
     public var needsTimestamps: Bool {
         ends.indices.contains { knownEnd(of: PartitionIndex(Int32($0))) < ends[$0] }
+    }
+
+    /// Adds keys of one partition, or raises their offsets.
+    ///
+    /// - Parameter room: How many keys may be new.
+    package mutating func add(_ keys: [ErasedKey], room: Int) {
+        guard let partition = keys.first?.partition else { return }
+        var offsets = erasedKeys?.offsets(in: partition) ?? [:]
+        let countMax = offsets.count + room
+        for key in keys where key.partition == partition && (offsets[key.hash] != nil || offsets.count < countMax) {
+            offsets[key.hash] = max(key.offset, offsets[key.hash] ?? .zero)
+        }
+        let others = erasedKeys?.filter { $0.partition != partition } ?? []
+        let all = others + offsets.map { ErasedKey($0.key, in: partition, at: $0.value) }
+        erasedKeys = all.isEmpty ? nil : all.sorted { ($0.partition, $0.hash) < ($1.partition, $1.hash) }
     }
 
     private static func offset(of index: PartitionIndex, in offsets: [Offset]) -> Offset {

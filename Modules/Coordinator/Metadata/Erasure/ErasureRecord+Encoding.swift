@@ -26,9 +26,11 @@ extension ErasureOrder {
             fields.flag(6, scope.isDerived == true)
             fields.flag(7, scope.knownEnds != nil)
             fields.integersUnlessEmpty(8, scope.knownEnds ?? [])
-            guard let source = scope.source else { return }
-            fields.id(9, high: source.id.high, low: source.id.low)
-            fields.flag(10, source.sharesOffsets)
+            if let source = scope.source {
+                fields.id(9, high: source.id.high, low: source.id.low)
+                fields.flag(10, source.sharesOffsets)
+            }
+            if let keys = scope.erasedKeys { fields.bytes(11, ErasedKey.bytes(of: keys).array) }
         }
         fields.text(3, subjectField)
         fields.integer(4, subjectCount)
@@ -43,6 +45,8 @@ extension ErasureOrder {
         fields.flag(11, subjects?.decodes == true)
         if let rootTime { fields.integer(12, rootTime.rawValue) }
         if let hashes = subjects?.digestHashes { fields.bytes(13, SubjectHash.bytes(of: hashes).array) }
+        if let hashes = subjects?.lowercaseHashes { fields.bytes(14, SubjectHash.bytes(of: hashes).array) }
+        if let stampSecrets { fields.bytes(15, SubjectHash.bytes(of: stampSecrets).array) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -54,6 +58,7 @@ extension ErasureOrder {
             scope.isDerived = fields.has(6) ? true : nil
             if fields.has(7) { scope.knownEnds = try fields.integers(8) as [Offset] }
             if fields.has(9) { scope.source = .init(try fields.topicID(9), sharesOffsets: fields.has(10)) }
+            if fields.has(11) { scope.erasedKeys = ErasedKey.list(in: SharedBytes(try fields.bytes(11))) }
             return scope
         }
         guard !scopes.isEmpty else { throw fields.invalid(2, 0) }
@@ -64,6 +69,7 @@ extension ErasureOrder {
         (reference, orderedBy) = (try fields.text(6), try fields.text(7))
         orderedAt = Timestamp(try fields.integer(8, default: nil))
         if fields.has(12) { rootTime = Timestamp(try fields.integer(12)) }
+        stampSecrets = try fields.numbers(15)
         if fields.has(9) { origin = Origin(link: try fields.text(9), id: try fields.text(10)) }
     }
 }
@@ -74,8 +80,9 @@ extension HashedSubjects {
         guard let numbers = SubjectHash.numbers(in: SharedBytes(bytes)), let key = numbers.first else {
             throw fields.invalid(5, Int64(bytes.count))
         }
-        let digestHashes = fields.has(13) ? SubjectHash.numbers(in: SharedBytes(try fields.bytes(13))) : nil
+        let digestHashes = try fields.numbers(13)
         self.init(key: key, hashes: Array(numbers.dropFirst()), decodes: fields.has(11), digestHashes: digestHashes)
+        lowercaseHashes = try fields.numbers(14)
     }
 }
 
@@ -174,6 +181,10 @@ extension FieldWriter {
 }
 
 extension FieldReader {
+    fileprivate func numbers(_ number: UInt32) throws(DecodeError) -> [UInt128]? {
+        has(number) ? SubjectHash.numbers(in: SharedBytes(try bytes(number))) : nil
+    }
+
     fileprivate func partitions(_ number: UInt32) throws(DecodeError) -> Set<PartitionID> {
         let topics = try elements(number) { fields throws(DecodeError) -> [PartitionID] in
             let (topic, indexes): (TopicID, [PartitionIndex]) = (try fields.topicID(1), try fields.integers(2))

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// What the headers of a dead letter say about the record that failed.
 ///
 /// Any writer of the dead-letter topic can set these headers, so they prove nothing.
@@ -38,7 +40,7 @@ package struct DeadLetter: Hashable, Sendable {
     /// The header of a record that was sent again. It says where its letter is.
     package static let resentHeader = "myelin.resent.from"
     /// The headers that name a letter's original topic.
-    package static let originHeaders = Convention.allCases.map { "\($0.headerPrefix)\($0.names.origin)topic" }
+    package static let originHeaders = OriginHeader.names
     private static let textLengthMax = 500
 
     package let convention: Convention

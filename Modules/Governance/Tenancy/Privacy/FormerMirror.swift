@@ -29,26 +29,18 @@ public struct FormerMirror: Sendable {
     /// - Parameters:
     ///   - environment: That of the source.
     ///   - covered: The ids of the request's clusters. Each of them lists its own mirrors.
-    ///   - skipped: The topics there that nothing marks as personal.
-    public func unreadPlaces(
-        of request: PrivacyRequest, from environment: String, covered: Set<String>, skipped: Set<Location>
-    ) -> [PrivacyPlace] {
-        ([location] + (covered.contains(location.cluster) ? [] : further)).compactMap { each in
-            let isCovered = covered.contains(each.cluster)
-            guard !isCovered || skipped.contains(each) else { return nil }
+    public func unreadPlaces(of request: PrivacyRequest, from environment: String, covered: Set<String>)
+        -> [PrivacyPlace]
+    {
+        guard !covered.contains(location.cluster) else { return [] }
+        return ([location] + further).filter { !covered.contains($0.cluster) }.map { each in
             let kind = each == location ? "a former mirror" : "a mirror of a former mirror"
-            let what = "it is \(kind) of \(origin) in \(environment)"
             var place = PrivacyPlace(outside: each.topic, in: "cluster \(each.cluster)", of: request)
-            place.obstacle =
-                isCovered
-                ? .init(
-                    "\(what), and nothing in its own cluster marks it as personal",
-                    remedy: "set myelin.erasure.subject on it or delete it, and repeat the request")
-                : .init(
-                    "\(what), in a cluster that the portal cannot read",
-                    remedy: "have the request carried out there, and then close this one; or, once it is deleted, run "
-                        + "'myelin link forget \(link) --deleted --topics \(origin)' in \(environment), and repeat "
-                        + "the request")
+            place.obstacle = .init(
+                "it is \(kind) of \(origin) in \(environment), in a cluster that the portal cannot read",
+                remedy: "have the request carried out there, and then close this one; or, once it is deleted, run "
+                    + "'myelin link forget \(link) --deleted --topics \(origin)' in \(environment), and repeat "
+                    + "the request")
             return place
         }
     }
@@ -66,12 +58,10 @@ public struct FormerMirror: Sendable {
 extension PrivacyInventory {
     /// Those of the cluster's former mirrors that a request has to account for.
     ///
-    /// - Parameter places: The request's places in this cluster.
-    public func relevant(
-        _ mirrors: [FormerMirror], to request: PrivacyRequest, besides places: [PrivacyPlace]
-    ) -> [FormerMirror] {
+    /// - Parameter places: The request's places in this cluster that may be about people.
+    public func relevant(_ mirrors: [FormerMirror], besides places: [PrivacyPlace]) -> [FormerMirror] {
         // A later topic of the name can add a reason, but says nothing against one.
         let read = derived.union(places.map(\.topic))
-        return mirrors.filter { $0.mayBePersonal || request.isEverywhere || read.contains($0.origin) }
+        return mirrors.filter { $0.mayBePersonal || read.contains($0.origin) }
     }
 }

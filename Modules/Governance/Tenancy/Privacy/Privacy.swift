@@ -94,12 +94,18 @@ extension Privacy<Draft> {
     /// Begins an incomplete request anew, with the same people and deadline.
     public mutating func `repeat`(_ id: String, in environments: [String], by account: Account) throws -> PrivacyRequest
     {
-        var request = try request(id, for: account)
+        let request = try request(id, for: account)
         guard request.state == .incomplete else {
             throw TenancyRefusal.conflict(
                 .wrongState, "only an incomplete request can be repeated, and this is \(request.state)")
         }
+        return beginAttempt(of: request, in: environments)
+    }
+
+    private mutating func beginAttempt(of earlier: PrivacyRequest, in environments: [String]) -> PrivacyRequest {
+        var request = earlier
         (request.state, request.attempt, request.outcome) = (.running, request.attempt + 1, nil)
+        request.isEverywhere = true
         (request.environments, request.skippedCounts, request.changedAt) = (environments, [:], now)
         put(request)
         return request
@@ -152,10 +158,10 @@ extension Privacy<Draft> {
     }
 
     /// Records that all places of an environment are added.
-    public mutating func endPlanning(of seen: PrivacyRequest, in environment: String, skippedCount: Int) throws {
+    public mutating func endPlanning(of seen: PrivacyRequest, in environment: String) throws {
         guard var request = try running(seen.id, attempt: seen.attempt), request.skippedCounts[environment] == nil
         else { return }
-        (request.skippedCounts[environment], request.changedAt) = (skippedCount, now)
+        (request.skippedCounts[environment], request.changedAt) = (0, now)
         put(request)
     }
 
@@ -170,7 +176,13 @@ extension Privacy<Draft> {
         return true
     }
 
-    /// Takes over what the order of a place has erased, there and in its copies.
+    /// Begins a running request anew, because its scans have found copies that its orders did not know.
+    public mutating func restart(_ seen: PrivacyRequest) throws {
+        guard let request = try running(seen.id, attempt: seen.attempt) else { return }
+        _ = beginAttempt(of: request, in: request.environments)
+    }
+
+    /// Takes over what the order of a place has erased, there and in its copies. All of these are then scanned anew.
     ///
     /// - Parameter environment: Names the cluster of a mirror.
     public mutating func take(
@@ -178,9 +190,7 @@ extension Privacy<Draft> {
     ) throws {
         var new = old
         (new.orderHash, new.orderVerdict, new.isReached) = (hash, certificate.verdict, true)
-        // The order's verdict says what remains, and what it could not decode.
-        (new.found, new.foundCount, new.unreadCount) = (SubjectSet(), 0, 0)
-        new.end(at: now)
+        new.awaitScan()
         guard let request = try running(old.request, attempt: old.attempt), try advance(old, to: new) else { return }
         for reach in certificate.reached ?? [] {
             // The name of a table does not say which environment has it.
@@ -195,11 +205,8 @@ extension Privacy<Draft> {
             if place.isOutside {
                 (place.attempt, place.obstacle) = (request.attempt, nil)
                 place.end(at: now)
-            }
-            if place.tableOf != nil, place.attempt == request.attempt {
-                // As for the topic itself, the order's verdict says what remains.
-                (place.found, place.foundCount, place.unreadCount) = (SubjectSet(), 0, 0)
-                if place.field != nil { place.end(at: now) }
+            } else if place.attempt == request.attempt, place.phase != .ordering, place.obstacle == nil {
+                place.awaitScan()
             }
             place.add(reach)
             place.isReached = true

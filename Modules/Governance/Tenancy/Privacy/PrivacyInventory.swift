@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// The topics of one cluster, as far as they decide where a `PrivacyRequest` looks.
+/// The topics of one cluster, as far as they decide how a `PrivacyRequest` reads them.
 public struct PrivacyInventory: Sendable {
     public struct Topic: Sendable {
         public enum Source: Hashable, Sendable {
@@ -46,10 +46,8 @@ public struct PrivacyInventory: Sendable {
     /// The topics that are known to be about people, or were until they were deleted.
     public var marked: [String] { (topics + deleted).filter(\.isMarked).map(\.name) }
 
-    /// The places of a request in this cluster, and the number of topics that it does not look at.
-    public func places(
-        of request: PrivacyRequest, in environment: String
-    ) -> (places: [PrivacyPlace], skippedCount: Int) {
+    /// The places of a request in this cluster: one for each topic.
+    public func places(of request: PrivacyRequest, in environment: String) -> [PrivacyPlace] {
         let byName = Dictionary(topics.map { ($0.name, $0) }) { $1 }
         let hasMarked = topics.contains(where: \.isMarked)
         var places: [PrivacyPlace] = []
@@ -61,7 +59,7 @@ public struct PrivacyInventory: Sendable {
             let isCopy =
                 ancestors.contains { $0.isMarked || derived.contains($0.name) } || topic.takesAnyLetters && hasMarked
                 || isOrphan
-            guard let reason = reason(for: topic, isCopy: isCopy, request) else { continue }
+            let reason = reason(for: topic, isCopy: isCopy)
             var place = PrivacyPlace(topic.name, id: topic.id, in: environment, reason, of: request)
             let holdsLetters = ([topic] + ancestors).contains(where: \.holdsLetters)
             let inherited = holdsLetters || isDerived ? nil : ancestors.compactMap(\.field).first
@@ -71,15 +69,15 @@ public struct PrivacyInventory: Sendable {
                 guard copy.isDerived, let field = place.field, (copy.field ?? field) == field else { return false }
                 return copy.origins.contains { byName[$0]?.field == field }
             }
-            if case .foreign(let source)? = topic.source { place.foreignSource = source }
-            if request.action == .erase, place.field != nil || holdsLetters {
+            if case .foreign(let source)? = topic.source, reason != .everywhere { place.foreignSource = source }
+            if request.action == .erase {
                 let isRoot = place.isOrderable && reason == .named && !holdsLetters
                 place.phase = isRoot ? .ordering : .waiting
             }
             places.append(place)
         }
         for topic in deleted {
-            guard let reason = reason(for: topic, isCopy: false, request) else { continue }
+            let reason = reason(for: topic, isCopy: false)
             var place = PrivacyPlace(topic.name, id: topic.id, in: environment, reason, of: request)
             place.isDeleted = true
             let obstacle = PrivacyPlace.Obstacle(
@@ -88,15 +86,15 @@ public struct PrivacyInventory: Sendable {
             place.end(at: request.changedAt, because: obstacle)
             places.append(place)
         }
-        return (places, topics.count + deleted.count - places.count)
+        return places
     }
 
-    private func reason(for topic: Topic, isCopy: Bool, _ request: PrivacyRequest) -> PrivacyPlace.Reason? {
+    private func reason(for topic: Topic, isCopy: Bool) -> PrivacyPlace.Reason {
         let hasField = topic.field != nil || topic.formerField != nil
         if isCopy || topic.source == .reachable && topic.isMarked { return .copy }
         if hasField { return .named }
         if topic.isPersonal { return .personal }
-        return derived.contains(topic.name) ? .derived : request.isEverywhere ? .everywhere : nil
+        return derived.contains(topic.name) ? .derived : .everywhere
     }
 
     /// The existing origins of a topic and theirs, the nearest first, and the names of those that are gone.

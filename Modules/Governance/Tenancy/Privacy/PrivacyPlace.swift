@@ -7,7 +7,7 @@ public struct PrivacyPlace: Row, Hashable {
     public static let kind = "privacy-place"
 
     public enum Phase: String, Codable, CaseIterable, Sendable {
-        /// A copy, which is read once the orders of all originals have ended.
+        /// It is read once all orders have ended.
         case waiting
         case scanning
         /// The brokers erase the topic.
@@ -24,6 +24,7 @@ public struct PrivacyPlace: Row, Hashable {
         case personal
         /// Lineage suggests that it is made from such a topic.
         case derived
+        /// Nothing marks it as personal.
         case everywhere
     }
 
@@ -82,13 +83,17 @@ public struct PrivacyPlace: Row, Hashable {
     /// The subjects whose records the scan has found, and the number of those.
     public var found = SubjectSet()
     public var foundCount: Int64 = 0
-    /// The subjects that stand somewhere in records which do not say whom they are about.
+    /// The subjects that stand somewhere else in a record, or in other letter case.
     public var possible = SubjectSet()
     public var possibleCount: Int64 = 0
     /// The partition and offset of the first such record, for a person to look at.
     public var firstPossible: String?
     /// Whether it has dead letters that `field` does not apply to, so that an order would erase the wrong ones.
     public var hasForeignLetters = false
+    /// The topics whose dead letters about the subjects the scan has found, ascending; nil if there are none.
+    public var letterOrigins: [String]?
+    /// True if the request has made the topic a copy of one of those, so that a further order erases the letters.
+    public var hasNewOrigin: Bool?
 
     /// The subjects whose records orders have erased, in this attempt or an earlier one.
     public var erased = SubjectSet()
@@ -157,12 +162,19 @@ public struct PrivacyPlace: Row, Hashable {
         (phase, doneAt, trouble, self.obstacle) = (.done, time, nil, obstacle ?? self.obstacle)
     }
 
+    /// Forgets what a scan has found before an order.
+    mutating func awaitScan() {
+        (phase, cursor, trouble, doneAt) = (.waiting, Cursor(), nil, nil)
+        (readCount, unreadCount, found, foundCount) = (0, 0, SubjectSet(), 0)
+        (possible, possibleCount, firstPossible, letterOrigins) = (SubjectSet(), 0, nil, nil)
+    }
+
     /// Moves on from a scan that has read everything.
     ///
     /// A topic that still has the people's records, or that no order has covered, gets an order of its own. The scan
     /// has seen only what the leaders serve, and an order also cleans the other replicas and the object store.
     public mutating func endScan(of action: PrivacyRequest.Action, at time: Timestamp) {
-        let needsOrder = action == .erase && (!found.isEmpty || !isReached)
+        let needsOrder = action == .erase && orderHash == nil && (!found.isEmpty || !isReached)
         if needsOrder, isOrderable, !hasForeignLetters {
             (phase, trouble) = (.ordering, nil)
         } else {

@@ -50,8 +50,8 @@ public struct PrivacyRequest: Row, Hashable {
     public var action: Action
     public var subjectCount: Int
     public var reference = ""
-    /// Whether the topics are searched too that nothing marks as personal.
-    public var isEverywhere = false
+    /// False only in an attempt of release 0.6.0, which has left out the topics that nothing marks as personal.
+    public internal(set) var isEverywhere = true
     public var createdBy: String
     public var createdAt, dueAt: Timestamp
     /// Those of the portal when the attempt began.
@@ -59,7 +59,7 @@ public struct PrivacyRequest: Row, Hashable {
     public internal(set) var state = State.running
     /// Rises each time that the request is repeated.
     public internal(set) var attempt = 1
-    /// For each environment whose places are listed, how many of its topics are not among them.
+    /// For each environment whose places are listed, how many topics release 0.6.0 has left out there.
     public internal(set) var skippedCounts: [String: Int] = [:]
     /// The last time that a person or the planning of an environment has changed the request.
     public internal(set) var changedAt: Timestamp
@@ -109,17 +109,29 @@ public struct PrivacySubjects: Row, Hashable {
     private var numbers: String
     /// The hashes of the subjects' digests, in Base64; nil from an earlier release.
     private var digests: String?
+    /// The hashes of the subjects in lower case, in Base64; nil if they are the same, and from an earlier release.
+    private var lowercase: String?
 
     public init(_ subjects: [String], of request: String, under key: UInt128) {
         let hashes = subjects.map { SubjectHash.hash(of: SharedBytes($0), under: key) }
         (id, numbers) = (request, Base64.encode(SubjectHash.bytes(of: [key] + hashes).array))
         let digestHashes = subjects.map { SubjectHash.hash(ofDigestOf: SharedBytes($0), under: key) }
         digests = Base64.encode(SubjectHash.bytes(of: digestHashes).array)
+        let lowercaseHashes = subjects.map { SubjectHash.hash(ignoringCaseOf: SharedBytes($0), under: key) }
+        lowercase = lowercaseHashes == hashes ? nil : Base64.encode(SubjectHash.bytes(of: lowercaseHashes).array)
     }
 
     /// Those by which tables find the people; empty from an earlier release.
-    public var digestHashes: [UInt128] {
-        digests.flatMap(Base64.decode).flatMap { SubjectHash.numbers(in: SharedBytes($0)) } ?? []
+    public var digestHashes: [UInt128] { Self.hashes(in: digests) }
+    public var lowercaseHashes: [UInt128] { Self.hashes(in: lowercase) }
+
+    private static func hashes(in base64: String?) -> [UInt128] {
+        base64.flatMap(Base64.decode).flatMap { SubjectHash.numbers(in: SharedBytes($0)) } ?? []
+    }
+
+    public func index() throws -> SubjectIndex {
+        let (key, hashes) = try decoded()
+        return SubjectIndex(key: key, hashes: hashes, digestHashes: digestHashes, lowercaseHashes: lowercaseHashes)
     }
 
     /// Whether it was made from this list.

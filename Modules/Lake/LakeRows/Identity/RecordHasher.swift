@@ -10,6 +10,7 @@ internal import SchemaRegistry
 final class RecordHasher {
     let identity: RowIdentity
     private var keys: KeyHasher
+    private let stamps: SubjectStamps
     /// Made on first use, because only a table with masks needs them.
     private var readers: [(reader: SubjectReader, seal: SubjectSeal)]?
     /// `"id":` for each of the two columns that the table has.
@@ -18,6 +19,7 @@ final class RecordHasher {
 
     init(_ identity: RowIdentity) {
         self.identity = identity
+        stamps = identity.stamps
         keys = KeyHasher(secret: identity.secret)
     }
 
@@ -49,9 +51,10 @@ final class RecordHasher {
         cell.rewind(to: 0)
         cell.append(bigEndian: SubjectSeal.version)
         for (reader, seal) in readers ?? [] {
-            let found = reader.read(record)
+            let found = reader.read(record, opening: stamps)
             seal.write(
-                found.subjects, isComplete: found.gap == nil && !(found.lacksColumn && mayLoseSubject(record, plans)),
+                found.subjects, stamped: found.digests,
+                isComplete: found.gap == nil && !(found.lacksColumn && mayLoseSubject(record, plans)),
                 partition: Int(partition), offset: record.offset,
                 to: cell)
         }

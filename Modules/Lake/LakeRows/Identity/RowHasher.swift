@@ -16,7 +16,8 @@ package final class RowHasher {
         self.masked = masked
         keys = KeyHasher(secret: identity.secret)
         places = identity.sources.map {
-            ($0, RowSieve([$0], of: topic, registry, masked: masked), SubjectSeal($0, secret: identity.secret))
+            let sieve = RowSieve([$0], of: topic, registry, masked: masked, stamps: identity.stamps)
+            return ($0, sieve, SubjectSeal($0, secret: identity.secret))
         }
     }
 
@@ -40,7 +41,8 @@ package final class RowHasher {
             let found = sieve.read(row)
             let mayBeElsewhere = found.subjects.isEmpty && Self.mayHaveAnotherName(source, in: row)
             seal.write(
-                found.subjects, isComplete: !found.isBlind && !mayBeElsewhere, partition: row.partition,
+                found.subjects, stamped: found.digests, isComplete: !found.isBlind && !mayBeElsewhere,
+                partition: row.partition,
                 offset: row.offset, to: cell)
         }
         return (addingKeyHash(to: row) ?? row).setting(.subjectHashes, to: cell.finished)
@@ -70,6 +72,9 @@ package final class RowHasher {
 extension StoredRow {
     /// Whether a mask has taken its key before that was hashed.
     package var hasLostKey: Bool { self[.keyHash]?.stringValue == "" }
+
+    /// Nil if the row has none, or has lost its key.
+    package var keyHash: String? { hasLostKey ? nil : self[.keyHash]?.stringValue }
 
     package var hasHashes: Bool { self[.subjectHashes] != nil }
 

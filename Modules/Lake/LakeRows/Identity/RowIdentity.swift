@@ -11,12 +11,16 @@ package struct RowIdentity: Equatable, Sendable {
     let secret: UInt128
     /// Each has at most one path.
     let sources: [SubjectReader.Source]
+    private let stampSecret: UInt128?
 
     /// - Parameter sources: Where the topic names people.
-    package init(secret: UInt128, sources: [SubjectReader.Source] = []) {
+    package init(secret: UInt128, sources: [SubjectReader.Source] = [], stampSecret: UInt128? = nil) {
+        self.stampSecret = stampSecret
         self.secret = secret
         self.sources = sources.flatMap(\.singlePaths)
     }
+
+    var stamps: SubjectStamps { SubjectStamps(secret: stampSecret) }
 
     /// The comment of `_key_hash`, which tells the secrets apart.
     private var keyNote: String {

@@ -36,16 +36,21 @@ struct SubjectSeal: Sendable {
         padKey = RowIdentity.key(for: "pads", from: secret)
     }
 
-    func write(_ subjects: [SharedBytes], isComplete: Bool, partition: Int, offset: Offset, to cell: LineBuffer) {
+    /// - Parameter stamped: The digests of further subjects.
+    func write(
+        _ subjects: [SharedBytes], stamped: [UInt128], isComplete: Bool, partition: Int, offset: Offset,
+        to cell: LineBuffer
+    ) {
         let room = (Self.cellByteCountMax - cell.count - Self.headByteCount) / 16
         guard room > 0 else { return }
-        if subjects.count == 1 {
-            let digest = CollectionOfOne(SubjectHash.hash(of: subjects[0], under: 0))
+        if subjects.count == 1, stamped.isEmpty {
+            let digest = CollectionOfOne(SubjectStamps.digest(of: subjects[0]))
             return write(digests: digest, isComplete: isComplete, partition: partition, offset: offset, to: cell)
         }
+        let digests = stamped + subjects.prefix(room + 1).map(SubjectStamps.digest(of:))
         write(
-            digests: Set(subjects.prefix(room).map { SubjectHash.hash(of: $0, under: 0) }).sorted(),
-            isComplete: isComplete && subjects.count <= room, partition: partition, offset: offset, to: cell)
+            digests: Set(digests.prefix(room)).sorted(), isComplete: isComplete && digests.count <= room,
+            partition: partition, offset: offset, to: cell)
     }
 
     private func write(

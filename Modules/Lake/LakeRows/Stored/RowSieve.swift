@@ -13,41 +13,11 @@ internal import Text
 /// may have other names than the fields.
 /// - SeeAlso: docs/reference/tables.md
 package struct RowSieve: Sendable {
-    /// People, of whom only keyed hashes are known.
-    package struct People: Sendable {
-        private let key: UInt128
-        private let indexes, digestIndexes: [UInt128: [Int]]
-
-        /// - Parameter digestHashes: Empty from an earlier release.
-        package init(key: UInt128, hashes: [UInt128], digestHashes: [UInt128] = []) {
-            self.key = key
-            indexes = Dictionary(grouping: hashes.indices) { hashes[$0] }
-            digestIndexes =
-                digestHashes.count == hashes.count ? Dictionary(grouping: hashes.indices) { digestHashes[$0] } : [:]
-        }
-
-        /// Whether they can be compared with the hashes of rows.
-        package var hasDigests: Bool { !digestIndexes.isEmpty }
-
-        /// The positions in the list of those whom a row is about.
-        package func named(in reading: Reading) -> [Int] {
-            let sealed = reading.digests.flatMap {
-                digestIndexes[SubjectHash.hash(of: SubjectHash.bytes(of: [$0]), under: key)] ?? []
-            }
-            return Set(sealed + named(by: reading.subjects)).sorted()
-        }
-
-        /// Their positions in the list.
-        package func named(by candidates: [SharedBytes]) -> [Int] {
-            Set(candidates.flatMap { indexes[SubjectHash.hash(of: $0, under: key)] ?? [] }).sorted()
-        }
-    }
-
     package struct Reading: Sendable {
         /// What stands where the topic names people.
         package var subjects: [SharedBytes] = []
-        /// The digests of what stood there before any mask.
-        var digests: [UInt128] = []
+        /// The digests of what stood there before any mask, and those in stamps.
+        package var digests: [UInt128] = []
         /// All other values of a row that names nobody there. One of them may be the subject under another name.
         package var words: [SharedBytes] = []
         /// Whether the row can be about somebody whom no list has.
@@ -58,6 +28,7 @@ package struct RowSieve: Sendable {
     /// For the paths that begin at `payload`, a level that the columns from Connect's JSON do not have.
     private let payloadReaders: [SubjectReader.Source: SubjectReader]
     private let keys: SubjectReader
+    private let stamps: SubjectStamps
     private let decodes: Bool
     private let masked: MaskedRows
     /// Whether a row may have ciphertext where it names people.
@@ -66,10 +37,10 @@ package struct RowSieve: Sendable {
     /// - Parameters:
     ///   - sources: Empty if the topic does not say where it names people.
     ///   - decodes: False for an order that compares raw bytes.
-    ///   - secret: The table's. It must be nil unless the people to be found have digests.
+    ///   - secret: The table's. It must be nil, and `stamps` empty, unless the people to be found have digests.
     package init(
         _ sources: [SubjectReader.Source], of topic: String, _ registry: RegistryImage, decodes: Bool = true,
-        masked: MaskedRows, secret: UInt128? = nil
+        masked: MaskedRows, secret: UInt128? = nil, stamps: SubjectStamps = SubjectStamps()
     ) {
         func reader(_ source: SubjectReader.Source) -> SubjectReader {
             SubjectReader(source, in: SchemaScope(topic: topic), registry: registry, isLatest: true)
@@ -84,6 +55,7 @@ package struct RowSieve: Sendable {
         payloadReaders = inner
         readers = single.map { source in (source, reader(source), secret.map { SubjectSeal(source, secret: $0) }) }
         keys = reader(.key)
+        self.stamps = stamps
         self.decodes = decodes
         self.masked = masked
         let searched = single.isEmpty ? [reader(.field("*"))] : readers.map(\.reader)
@@ -93,7 +65,8 @@ package struct RowSieve: Sendable {
     /// The columns that `read` needs.
     package func columns(in layout: RowLayout) -> Set<Int> {
         let readsValues = readers.isEmpty || readers.contains(where: \.source.readsValues)
-        return readsValues ? layout.allIDs : layout.ids(with: [.key, .keyBytes, .headers, .tombstone, .subjectHashes])
+        return readsValues
+            ? layout.allIDs : layout.ids(with: [.key, .keyBytes, .keyHash, .headers, .tombstone, .subjectHashes])
     }
 
     package func read(_ row: StoredRow) -> Reading {
@@ -118,16 +91,17 @@ package struct RowSieve: Sendable {
                 reading.isBlind = reading.isBlind || wasMasked && !row.hasPlainKey
             case .header(let name):
                 let values = record.headers.filter { $0.key == SharedBytes(name) }.map(\.value)
-                if decodes { found = [reader.read(record)] }
+                let clear = values.filter { stamps.digest(in: $0) == nil }
+                if decodes { found = [reader.read(record, opening: stamps)] }
                 if decodes, source.readsValues, values.isEmpty {
                     let members = documents(of: row).flatMap { Cell($0).objectMembers }
                     let event = members.reduce(JSONValue.object([])) { Cell($0).setting($1.name, to: $1.value) }
                     let value = row.value ?? SharedBytes(event.text)
                     found.append(reader.read(Record(timestamp: .none, value: value, headers: row.headers)))
                 }
-                reading.subjects += values.compactMap(\.self)
+                reading.subjects += clear.compactMap(\.self)
                 // A mask also takes away a header whose name repeats a masked value.
-                reading.isBlind = reading.isBlind || wasMasked && (values.isEmpty || !values.allSatisfy(Self.isPlain))
+                reading.isBlind = reading.isBlind || wasMasked && (values.isEmpty || !clear.allSatisfy(Self.isPlain))
             case .field:
                 let documents = documents(of: row)
                 let attributes = EventBinding.attributes(among: record.headers)
@@ -148,11 +122,20 @@ package struct RowSieve: Sendable {
                 namesNobody = namesNobody || found.allSatisfy(\.subjects.isEmpty)
             }
             reading.subjects += found.flatMap(\.subjects)
+            reading.digests += found.flatMap(\.digests)
             reading.isBlind = reading.isBlind || found.contains { $0.gap != nil }
         }
         if mayBeEncrypted || reading.subjects.contains(SharedBytes(Spellings.incomplete)) { reading.isBlind = true }
         if namesNobody { addWords(of: row, record, to: &reading) }
         return reading
+    }
+
+    /// All values of a row, for a search that looks beyond the place where the topic names people.
+    package func words(in row: StoredRow) -> [SharedBytes] {
+        guard row[.tombstone] != nil else { return [] }
+        var reading = Reading()
+        addWords(of: row, Record(timestamp: .none, key: row.key, value: nil, headers: row.headers), to: &reading)
+        return reading.words
     }
 
     /// The column `_key` has a key that was decoded when the registry may still have had its schema.
@@ -223,6 +206,11 @@ package struct RowSieve: Sendable {
     fileprivate static func isPlain(_ bytes: SharedBytes?) -> Bool {
         bytes?.array.first { $0 > 0x20 }.map { $0 < 0x80 && !"{[\"".utf8.contains($0) } ?? false
     }
+}
+
+extension SubjectIndex {
+    /// The people whom a row is about.
+    package func named(in reading: RowSieve.Reading) -> [Int] { named(by: reading.subjects, digests: reading.digests) }
 }
 
 extension StoredRow {

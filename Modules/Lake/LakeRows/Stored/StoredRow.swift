@@ -55,7 +55,7 @@ package struct StoredRow {
             && !headers.contains { $0.key == SharedBytes(SchemaTag.keyHeader) }
     }
 
-    var key: SharedBytes? { Self.bytes(self[.keyBytes], or: self[.key]) }
+    package var key: SharedBytes? { Self.bytes(self[.keyBytes], or: self[.key]) }
     /// Of a value without a schema, or one that did not fit.
     var value: SharedBytes? { Self.bytes(self[.valueBytes], or: self[.value]) }
 

@@ -55,7 +55,7 @@ struct SliceRouting {
     func outputs(of result: DerivedSlice, from slices: [PartitionSlice], stampedBy stamper: RecordStamper)
         async throws -> [Int32: PartitionOutput]
     {
-        let stamps = try await stamper.headers(
+        let stamps = try await stamper.makeStamps(
             for: result.records.map { ($0.origin.record, $0.value) }, byteCountMax: Self.headerByteCountMax)
         var result = result
         result.cut(
@@ -66,11 +66,9 @@ struct SliceRouting {
             let next = slice.position(before: result.nextOffsets[slice.index] ?? slice.start.offset)
             if next != slice.start || slice.batches.isEmpty { outputs[slice.index] = PartitionOutput(next: next) }
         }
-        let rows = zip(result.records, stamps).map { row, headers in
-            (
-                row.origin,
-                Record(timestamp: row.origin.record.timestamp, key: row.key, value: row.value, headers: headers)
-            )
+        let rows = zip(result.records, stamps).map { row, stamp in
+            let (time, key) = (row.origin.record.timestamp, stamp.dropsKey ? nil : row.key)
+            return (row.origin, Record(timestamp: time, key: key, value: row.value, headers: stamp.headers))
         }
         let oversized = failures(ofOversized: rows)
         var partitioner = Partitioner()
@@ -84,12 +82,12 @@ struct SliceRouting {
         }
         let failures = (result.failures + oversized.values.flatMap(\.values))
             .sorted { $0.origin.record.offset < $1.origin.record.offset }
-        for (failure, headers) in zip(
-            failures, try await stamper.headers(for: failures.map { ($0.origin.record, nil) }))
+        for (failure, stamp) in zip(
+            failures, try await stamper.makeStamps(for: failures.map { ($0.origin.record, nil) }))
         {
             let index = failure.origin.partition
             outputs[index]?.append(
-                letter(for: failure, adding: headers), to: deadLetters.partition(index),
+                letter(for: failure, adding: stamp.headers), to: deadLetters.partition(index),
                 batchByteCountMax: deadLetters.byteCountMax)
         }
         return outputs

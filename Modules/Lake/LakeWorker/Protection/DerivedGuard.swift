@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
 internal import AdminProtocol
 internal import Derivation
 internal import DerivedProtection
 internal import MaskedReading
 internal import Primitives
+internal import RecordPrivacy
 internal import SchemaRegistry
 internal import Settings
 internal import Tenancy
@@ -66,7 +68,8 @@ actor DerivedGuard {
     func clear(since before: Mark) async throws -> RecordStamper? {
         guard try await mark() == before else { return nil }
         let (lineage, access) = try await lineageAndAccess()
-        guard try await source.brokers.clusterInfo().lifeName == lineage.life else {
+        let info = try await source.brokers.clusterInfo()
+        guard info.lifeName == lineage.life else {
             throw DerivedHold(reason: "It waits for the portal, after a failover or a restore.")
         }
         let protection = try await review(lineage)
@@ -78,7 +81,20 @@ actor DerivedGuard {
             try await requireProtection(of: lookup, protection.sources[lookup.topic], before[lookup.topicID] ?? [:])
         }
         let output = try ParsedSchema(.avro, SchemaSource(derived.definition.schema))
-        return RecordStamper(lineage.current, output: output, input: protection.input, access: access, masking: masking)
+        return RecordStamper(
+            lineage, output: output, input: protection.input, access: access, masking: masking,
+            stamps: try await stamps(for: lineage.current, in: info))
+    }
+
+    /// Empty during an upgrade, while some brokers could not erase a record with a stamp.
+    private func stamps(for query: QueryLineage, in info: Admin.ClusterInfoResponse) async throws -> SubjectStamps {
+        guard info.supports(.subjectStamps), query.sources.contains(where: { $0.trace != nil }) else {
+            return SubjectStamps()
+        }
+        guard let secret = try await rows.read({ try $0.derivedLineage.stampSecret() }) else {
+            throw DerivedHold(reason: "It waits until the portal has made the secret that hides people in its headers.")
+        }
+        return SubjectStamps(secret: secret)
     }
 
     /// Call it before a slice is written. It notes CloudEvents in the lineage, also for masks that come later.

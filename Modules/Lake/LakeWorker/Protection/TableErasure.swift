@@ -21,6 +21,8 @@ struct ErasurePass {
     var fruitless: Set<String> = []
     var isReplay: Bool
     var unreadCounts: [String: Int64] = [:]
+    /// Whether the orders have seen the rows of their erased keys.
+    var hasNotedKeys = false
 }
 
 /// Carries out the orders that wait for a table, and confirms them when no file has the people any more.
@@ -52,7 +54,7 @@ struct TableErasure {
         }
         guard round.tools.store.mayDelete else { return memory.protection.erasure = nil }
         try await round.askRegistry(round.masking.refresh)
-        if !planned.orders.isEmpty { try await erase(planned) }
+        if !planned.orders.isEmpty { try await erase(notingKeys(for: planned)) }
         let remains = try await round.purge()
         // The portal's rows of an order stay open for a moment, or for as long as a mirror takes.
         let open = try await round.rows.read { [head = round.head] rows in
@@ -131,6 +133,28 @@ struct TableErasure {
             let isFound = order.findings.contains { $0.topic == round.topic.name && !$0.found.isEmpty }
             if order.tracksSubjects, !isFound { pass.fruitless.insert(order.id) }
         }
+        return pass
+    }
+
+    /// A mask may have changed the keys of rows, so that only their hashes tell which rows have an erased key.
+    private func notingKeys(for pass: ErasurePass) async throws -> ErasurePass {
+        guard round.head.custody.wasMasked, !pass.hasNotedKeys, pass.orders.contains(where: \.hasErasedKeys) else {
+            return pass
+        }
+        var pass = pass
+        try await round.pass("erased keys", for: "\(pass.orders.map(\.id))") { _, copy, table in
+            let lost = try await round.positions().lost
+            try await round.scan(copy, of: table, columns: RowLayout(table.metadata.schema).ids(with: [.keyHash])) {
+                row in
+                guard lost.range(ofGeneration: row.generation, partition: row.partition, offset: row.offset) == nil
+                else { return }
+                for place in pass.orders.indices { pass.orders[place].noteKey(of: row) }
+            }
+            memory.protection.erasure = pass
+            return []
+        }
+        pass.hasNotedKeys = true
+        memory.protection.erasure = pass
         return pass
     }
 

@@ -49,7 +49,10 @@ struct TableIdentity {
     /// What the table's rows are hashed by. It ends the round if stored rows had to be hashed again.
     func load() async throws -> RowIdentity {
         let source = SubjectReader.Source(Protection(reading: round.setting).subject, of: round.topic.name)
-        let identity = RowIdentity(secret: try await secret(), sources: source.map { [$0] } ?? [])
+        let identity = RowIdentity(
+            secret: try await secret(), sources: source.map { [$0] } ?? [],
+            stampSecret: source == .header(ErasureSubject.stampHeaderName)
+                ? try await round.rows.read { try $0.derivedLineage.stampSecret() } : nil)
         guard let table = try await round.table(), identity.isForeign(to: table.metadata.schema) else {
             return identity
         }

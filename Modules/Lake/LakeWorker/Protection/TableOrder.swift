@@ -28,6 +28,7 @@ package struct TableOrder {
     package struct Reading: Hashable {
         let fields: [String]
         let decodes, hasDigests: Bool
+        let stampSecrets: [UInt128]
     }
 
     private struct Document: Decodable {
@@ -38,18 +39,17 @@ package struct TableOrder {
             let lettersOf: [String]
             let subjectField: String?
             let isDerived: Bool?
+            let erasedKeys: String?
         }
 
         let version: Int
         let id, subjectField, key: String
         let hashes: [String]
-        let digests: String?
+        let digests, lowercaseHashes, stampSecrets: String?
         let topics: [Topic]
         let orderedAt: Int64
         let rootTime: Int64?
     }
-
-    private static let originHeaders = ["myelin.dead.letter.topic", "__dlq.errors.topic"]
 
     package let id: String
     /// Orders with the same `reading` can share one sieve.
@@ -57,7 +57,13 @@ package struct TableOrder {
     private let topic: Document.Topic
     private let cutoff: Timestamp
     private let isOriginal: Bool
-    private let people: RowSieve.People
+    private let people: SubjectIndex
+    /// By partition and by the hash of a key, the offset up to which the key's rows are removed.
+    private let erasedKeys: [Int: [UInt128: Offset]]
+    /// The partitions and offsets of `erasedKeys`.
+    private let erasedPlaces: [Int: Set<Offset>]
+    /// The same keys by their `_key_hash`, which a row keeps when a mask changes its key.
+    private var maskedKeys: [Int: [String: Offset]] = [:]
 
     /// Throws for an order that this release cannot read, or that is not about the topic.
     package init(_ text: String, for topicID: TopicID) throws {
@@ -68,10 +74,20 @@ package struct TableOrder {
         else { throw TablePause(cause: "erasure", reason: "An erasure needs a lake worker of a later release.") }
         (id, self.topic, cutoff) = (document.id, topic, Timestamp(document.rootTime ?? document.orderedAt))
         isOriginal = cutoff.rawValue == document.orderedAt
-        let digests = document.digests.flatMap(Base64.decode).flatMap { SubjectHash.numbers(in: SharedBytes($0)) }
-        people = RowSieve.People(key: numbers[0], hashes: Array(numbers.dropFirst()), digestHashes: digests ?? [])
+        func list(_ base64: String?) -> [UInt128] {
+            base64.flatMap(Base64.decode).flatMap { SubjectHash.numbers(in: SharedBytes($0)) } ?? []
+        }
+        people = SubjectIndex(
+            key: numbers[0], hashes: Array(numbers.dropFirst()), digestHashes: list(document.digests),
+            lowercaseHashes: list(document.lowercaseHashes))
+        let keys = topic.erasedKeys.flatMap(Base64.decode).flatMap { ErasedKey.list(in: SharedBytes($0)) } ?? []
+        erasedKeys = Dictionary(grouping: keys) { Int($0.partition.rawValue) }
+            .mapValues { $0.offsets(in: $0[0].partition) }
+        erasedPlaces = erasedKeys.mapValues { Set($0.values) }
         let fields = [topic.isDerived == true ? nil : document.subjectField, topic.subjectField].compactMap(\.self)
-        reading = Reading(fields: Set(fields).sorted(), decodes: document.version > 1, hasDigests: people.hasDigests)
+        reading = Reading(
+            fields: Set(fields).sorted(), decodes: document.version > 1, hasDigests: people.hasDigests,
+            stampSecrets: people.hasDigests ? list(document.stampSecrets) : [])
     }
 
     package func sieve(_ registry: RegistryImage, masked: MaskedRows, secret: UInt128?) -> RowSieve {
@@ -80,12 +96,29 @@ package struct TableOrder {
         }
         return RowSieve(
             sources, of: topic.name, registry, decodes: reading.decodes, masked: masked,
-            secret: reading.hasDigests ? secret : nil)
+            secret: reading.hasDigests ? secret : nil, stamps: SubjectStamps(secrets: reading.stampSecrets))
+    }
+
+    var hasErasedKeys: Bool { !erasedKeys.isEmpty }
+
+    /// Learns the `_key_hash` of an erased key from the row of its erased record.
+    package mutating func noteKey(of row: StoredRow) {
+        guard erasedPlaces[row.partition]?.contains(row.offset) == true, let hash = row.keyHash else { return }
+        maskedKeys[row.partition, default: [:]][hash] = row.offset
+    }
+
+    /// Whether the brokers have erased this or a later record of the row's key from a compacted topic.
+    private func hasErasedKey(_ row: StoredRow) -> Bool {
+        guard let offsets = erasedKeys[row.partition] else { return false }
+        let offset =
+            row.key.flatMap { offsets[SubjectHash.hash(of: $0, under: people.key)] }
+            ?? row.keyHash.flatMap { maskedKeys[row.partition]?[$0] }
+        return offset.map { row.offset <= $0 } ?? false
     }
 
     /// Whether a key that is one of the subjects has become the name of a column, which outlasts the rows.
     package func namesColumn(of schema: IcebergSchema) -> Bool {
-        !people.named(by: OwnColumn.inferredNames(in: schema).map { SharedBytes($0) }).isEmpty
+        !people.named(ignoringCaseBy: OwnColumn.inferredNames(in: schema).map { SharedBytes($0) }).isEmpty
     }
 
     /// - Parameter isReplay: Whether the order had ended before, so that its subjects may have come back since.
@@ -102,17 +135,20 @@ package struct TableOrder {
         let isEarlier = row.timestamp <= cutoff || loss.map { isOriginal && !isReplay || row.timestamp > $0.at } == true
         let isBelowEnd = isBelow(topic.ends) || loss != nil && isEarlier
         guard isBelowEnd || isEarlier else { return .keep }
-        let origins = topic.lettersOf.isEmpty ? [] : row.headerValues(named: Self.originHeaders)
+        let origins = topic.lettersOf.isEmpty ? [] : row.headerValues(named: OriginHeader.names)
         let isReached = topic.lettersOf.isEmpty || origins.contains(where: topic.lettersOf.contains)
         // A mask may have emptied the header that named the origin.
         let mayBeReached = isReached || origins.contains("")
-        guard mayBeReached || origins.isEmpty else { return .keep }
         let subjects = people.named(in: found)
         // A table can have earlier rows beyond the order's ends, which a failover or a restore has cut.
-        if !subjects.isEmpty, isReached, isEarlier || isBelow(topic.knownEnds ?? topic.ends) { return .erase(subjects) }
+        if isEarlier || isBelow(topic.knownEnds ?? topic.ends) {
+            if !subjects.isEmpty, isReached { return .erase(subjects) }
+            if hasErasedKey(row) { return .erase([]) }
+        }
+        guard mayBeReached || origins.isEmpty else { return .keep }
         let isUnread = reading.fields.isEmpty || found.isBlind && mayBeReached
-        return isBelowEnd && (isUnread || !subjects.isEmpty || !people.named(by: found.words).isEmpty)
-            ? .askTopic : .keep
+        let isPossible = !subjects.isEmpty || !people.named(ignoringCaseBy: found.subjects + found.words).isEmpty
+        return isBelowEnd && (isUnread || isPossible) ? .askTopic : .keep
     }
 }
 

@@ -17,19 +17,13 @@ package struct PrivacyWish: APIBody {
     package var reference: String?
     /// Absent: in one month.
     package var due: Moment?
-    /// Whether to search also the topics that nothing marks as personal.
-    package var isEverywhere: Bool?
 
-    package init(
-        kind: PrivacyRequest.Action, subjects: [String], reference: String? = nil, due: Moment? = nil,
-        isEverywhere: Bool? = nil
-    ) {
-        (self.kind, self.subjects, self.reference) = (kind, subjects, reference)
-        (self.due, self.isEverywhere) = (due, isEverywhere)
+    package init(kind: PrivacyRequest.Action, subjects: [String], reference: String? = nil, due: Moment? = nil) {
+        (self.kind, self.subjects, self.reference, self.due) = (kind, subjects, reference, due)
     }
 
     package static let example = PrivacyWish(
-        kind: .find, subjects: ["customer-4711"], reference: "PRIVACY-128", due: .example, isEverywhere: false)
+        kind: .find, subjects: ["customer-4711"], reference: "PRIVACY-128", due: .example)
     package static let rules: [String: JSONValue] = [
         "subjects": ["minItems": 1, "maxItems": 10_000], "reference": .text(200),
     ]
@@ -39,7 +33,7 @@ package struct PrivacyItem: APIBody {
     /// The part that only the answer about one request has.
     package struct Progress: Codable, Sendable {
         package var placeCount, finishedPlaceCount: Int
-        /// The topics that the request does not look at.
+        /// The topics that a request of release 0.6.0 has left out.
         package var skippedTopicCount: Int
         /// What holds it back, as sentences.
         package var awaited: [String]
@@ -92,7 +86,7 @@ package struct PrivacyItem: APIBody {
         (item.reportHash, item.verdict, item.notFound) = (String(repeating: "5e", count: 32), .example, [2])
         item.summary = "Erased 12 records from payments.orders. Each replica of a record is counted."
         item.progress = Progress(
-            placeCount: 12, finishedPlaceCount: 11, skippedTopicCount: 40, awaited: ["Broker 3 is unavailable."])
+            placeCount: 12, finishedPlaceCount: 11, skippedTopicCount: 0, awaited: ["Broker 3 is unavailable."])
         return item
     }
 

@@ -30,7 +30,7 @@ struct AuditedRequests: RouterMiddleware {
     /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
     private static let shownFields = priceFields.union([
         "application", "classification", "cleanup.policy", "decision", "environment", "isDisabled", "isPlatformAdmin",
-        "isEverywhere", "isPrivacyOfficer", "keepForEver", "kind", "loss", "masked", "maskedFields", "masks",
+        "isPrivacyOfficer", "keepForEver", "kind", "loss", "masked", "maskedFields", "masks",
         "myelin.residency", "name", "operation", "partitions", "plan", "region",
         "residency", "retention.ms", "role",
         "team",

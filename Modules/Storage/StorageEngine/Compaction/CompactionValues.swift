@@ -113,6 +113,10 @@ public struct CompactionCounts: Equatable, Sendable {
     /// Of an erasure: whose records it has removed, and whether a comparison of raw bytes would have missed one.
     public var found = SubjectSet()
     public var hasDecodedMatch = false
+    /// Of an erasure in a compacted partition: the offset of the latest removed record, by the hash of its key.
+    public var erasedKeys: [UInt128: Offset] = [:]
+    /// Whether a subject's record has stayed there because it is not committed yet.
+    public var hasUndecidedRecord = false
 
     public init() {}
 }

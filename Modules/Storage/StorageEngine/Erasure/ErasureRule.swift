@@ -9,8 +9,22 @@ package import RecordBatch
 /// transaction, open or not, are the same before and after.
 /// - SeeAlso: docs/contributing/decisions/0040-erasure.md
 package struct ErasureRule: Sendable {
-    /// The headers in which dead letters of schema validation, and of share groups, name the topic that they come from.
-    private static let originHeaders = [SharedBytes("myelin.dead.letter.topic"), SharedBytes("__dlq.errors.topic")]
+    /// What a rule needs in a compacted partition, where erasing a record must not make an earlier one the latest.
+    package struct Keys: Sendable {
+        /// By the hash of a key, the offset before which its records are removed.
+        package var erased: [UInt128: Offset] = [:]
+        /// Whether the pass adds the keys of the subjects' records to its counts. The caller has to store those before
+        /// it swaps the result in.
+        package var areCollected = false
+        /// Whether the order takes further keys. If not, a subject's record with another key stays.
+        package var hasRoom = true
+        /// From here on a record may yet be aborted or truncated, and the earlier one would be the latest by right.
+        package var decidedEnd = Offset(.max)
+        /// Those that overlap the batches at hand.
+        package var aborted: [AbortedTransaction] = []
+
+        package init() {}
+    }
 
     /// The first offset that is left alone.
     package var end = Offset(.max)
@@ -19,19 +33,16 @@ package struct ErasureRule: Sendable {
     package var cutoff: (offset: Offset, time: Timestamp)?
     /// If set, it says whom a record is about, in place of the raw key or header.
     package var decoder: (any SubjectDecoder)?
+    package var keys = Keys()
     private let header: SharedBytes?
-    private let key: UInt128
-    /// Ascending by hash, each with its index in the order's list.
-    private let subjects: [(hash: UInt128, index: Int)]
+    private let subjects: SubjectIndex
     private let origins: [SharedBytes]
 
     /// - Parameters:
     ///   - header: The header that names a record's subject; nil if the record's key does.
-    ///   - hashes: Of the subjects under `key`.
     ///   - origins: If not empty, only dead letters that come from these topics are removed.
-    package init(header: String?, key: UInt128, hashes: [UInt128], lettersOf origins: [String] = []) {
-        (self.header, self.key) = (header.map { SharedBytes($0) }, key)
-        subjects = hashes.enumerated().map { (hash: $1, index: $0) }.sorted { $0.hash < $1.hash }
+    package init(header: String?, subjects: SubjectIndex, lettersOf origins: [String] = []) {
+        (self.header, self.subjects) = (header.map { SharedBytes($0) }, subjects)
         self.origins = origins.map { SharedBytes($0) }
     }
 
@@ -51,7 +62,8 @@ package struct ErasureRule: Sendable {
             while isDecided, let record = try records.next() {
                 let isLater =
                     cutoff.map { record.offset >= $0.offset && record.timestamp(in: header) > $0.time } == true
-                let isRemoved = isLater ? try spare(record, counting: &counts) : try removes(record, counting: &counts)
+                let isRemoved =
+                    isLater ? try spare(record, counting: &counts) : try removes(record, of: header, counting: &counts)
                 isDecided = isRemoved != nil
                 if isRemoved == false { kept.append(record) }
             }
@@ -82,55 +94,76 @@ package struct ErasureRule: Sendable {
     /// Returns false, or nil while the decoder cannot tell.
     private func spare(_ record: StoredRecord, counting counts: inout CompactionCounts) throws(RecordsError) -> Bool? {
         var ignored = CompactionCounts()
-        guard let isSubjects = try removes(record, counting: &ignored) else { return nil }
+        guard let isSubjects = try isSubjects(record, counting: &ignored) else { return nil }
         if isSubjects { counts.unreadRecordCount += 1 }
         return false
     }
 
     /// Returns nil while the decoder cannot tell.
-    private func removes(_ record: StoredRecord, counting counts: inout CompactionCounts) throws(RecordsError) -> Bool?
+    private func removes(_ record: StoredRecord, of batch: BatchHeader, counting counts: inout CompactionCounts)
+        throws(RecordsError) -> Bool?
+    {
+        let unreadCount = counts.unreadRecordCount
+        guard let isSubjects = try isSubjects(record, counting: &counts) else { return nil }
+        let collectsKey = isSubjects && keys.areCollected
+        guard collectsKey || !keys.erased.isEmpty, let bytes = record.key else { return isSubjects }
+        let hash = SubjectHash.hash(of: bytes, under: subjects.key)
+        if let erased = keys.erased[hash], record.offset < min(erased, end) || isSubjects && record.offset == erased {
+            counts.unreadRecordCount = unreadCount
+            return true
+        }
+        guard collectsKey, !isAborted(batch), try !namesSubject(inKeyOf: record) else { return isSubjects }
+        guard keys.hasRoom || keys.erased[hash] != nil else { return false }
+        guard record.offset < keys.decidedEnd else {
+            counts.hasUndecidedRecord = true
+            return false
+        }
+        counts.erasedKeys[hash] = record.offset
+        return true
+    }
+
+    private func isAborted(_ batch: BatchHeader) -> Bool {
+        batch.isTransactional
+            && keys.aborted.contains {
+                $0.producerID == batch.producerID && $0.firstOffset < batch.nextOffset
+                    && batch.baseOffset < $0.lastOffset
+            }
+    }
+
+    /// Whether the key alone makes the record a subject's, and so all earlier records of the key too.
+    private func namesSubject(inKeyOf record: StoredRecord) throws(RecordsError) -> Bool {
+        guard origins.isEmpty, let named = try decoder?.subjects(inKeyOf: record) else { return false }
+        return !subjects.named(by: named).isEmpty
+    }
+
+    /// Returns nil while the decoder cannot tell.
+    private func isSubjects(_ record: StoredRecord, counting counts: inout CompactionCounts) throws(RecordsError)
+        -> Bool?
     {
         guard record.offset < end else { return false }
         let isReached =
-            origins.isEmpty ? true : try record.hasHeader { Self.originHeaders.contains($0) && origins.contains($1) }
+            origins.isEmpty ? true : try record.hasHeader { OriginHeader.matches($0) && origins.contains($1) }
         guard let decoder else { return isReached ? try matchesRawBytes(record) : false }
-        if !isReached, try record.hasHeader(where: { name, _ in Self.originHeaders.contains(name) }) { return false }
+        if !isReached, try record.hasHeader(where: { name, _ in OriginHeader.matches(name) }) { return false }
         guard let reading = try decoder.subjects(of: record) else { return nil }
-        guard isReached else {
-            // A subject's letter that does not name its origin may be another topic's. It stays, and is counted.
-            if (reading.candidates + reading.suspects).contains(where: { !matches(of: $0).isEmpty }) {
-                counts.unreadRecordCount += 1
-            }
+        let found = subjects.named(by: reading.candidates, digests: reading.digests)
+        guard isReached, !found.isEmpty else {
+            // A subject's letter that does not name its origin may be another topic's, and other letter case may be
+            // another person's. Such a record stays, and is counted.
+            let isInDoubt =
+                !found.isEmpty || isReached && !reading.isComplete
+                || !subjects.named(ignoringCaseBy: reading.candidates + reading.suspects).isEmpty
+            if isInDoubt { counts.unreadRecordCount += 1 }
             return false
         }
-        var isFound = false
-        for candidate in reading.candidates {
-            for subject in matches(of: candidate) {
-                counts.found.insert(subject.index)
-                isFound = true
-            }
-        }
-        if isFound, !counts.hasDecodedMatch { counts.hasDecodedMatch = try !matchesRawBytes(record) }
-        if !isFound, !reading.isComplete || reading.suspects.contains(where: { !matches(of: $0).isEmpty }) {
-            counts.unreadRecordCount += 1
-        }
-        return isFound
+        for index in found { counts.found.insert(index) }
+        if !counts.hasDecodedMatch { counts.hasDecodedMatch = try !matchesRawBytes(record) }
+        return true
     }
 
     private func matchesRawBytes(_ record: StoredRecord) throws(RecordsError) -> Bool {
-        guard let header else { return record.key.map { !matches(of: $0).isEmpty } ?? false }
-        return try record.hasHeader { $0 == header && !matches(of: $1).isEmpty }
-    }
-
-    /// Several if the list repeats a subject.
-    private func matches(of bytes: SharedBytes) -> ArraySlice<(hash: UInt128, index: Int)> {
-        let hash = SubjectHash.hash(of: bytes, under: key)
-        var (low, high) = (0, subjects.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if subjects[middle].hash < hash { low = middle + 1 } else { high = middle }
-        }
-        return subjects[low...].prefix { $0.hash == hash }
+        guard let header else { return record.key.map { !subjects.named(by: [$0]).isEmpty } ?? false }
+        return try record.hasHeader { $0 == header && !subjects.named(by: [$1]).isEmpty }
     }
 }
 
@@ -138,6 +171,13 @@ package struct ErasureRule: Sendable {
 package protocol SubjectDecoder: AnyObject, Sendable {
     /// Returns nil if the record needs a schema and the registry is not ready.
     func subjects(of record: StoredRecord) throws(RecordsError) -> DecodedSubjects?
+
+    /// Those that the record's key names, whatever its value and its own headers are.
+    func subjects(inKeyOf record: StoredRecord) throws(RecordsError) -> [SharedBytes]
+}
+
+extension SubjectDecoder {
+    package func subjects(inKeyOf record: StoredRecord) throws(RecordsError) -> [SharedBytes] { [] }
 }
 
 /// The names under which an order may list the person of one record.
@@ -147,6 +187,8 @@ package struct DecodedSubjects: Sendable {
     package var isComplete: Bool
     /// Values of which one may be the subject under another name. A match keeps the record, and counts it as unread.
     package var suspects: [SharedBytes] = []
+    /// Of the people whom the record names by a stamp.
+    package var digests: [UInt128] = []
 
     package init(_ candidates: [SharedBytes], isComplete: Bool) {
         (self.candidates, self.isComplete) = (candidates, isComplete)

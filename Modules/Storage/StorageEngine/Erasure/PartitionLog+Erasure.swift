@@ -49,7 +49,26 @@ extension PartitionLog {
         do throws(DiskFault) { try loadAborted(ofSegment: number, on: disk) } catch { throw .disk(error) }
         // The pass loads the segment from the device into the page cache, so readers must verify it again.
         segments[number].verified = VerifiedRanges()
-        return SegmentErasure(of: segments[number], in: self, erasure.rule)
+        var rule = erasure.rule
+        if rule.keys.areCollected {
+            do throws(DiskFault) { rule.keys.aborted = try aborted(overlappingSegment: number, on: disk) } catch {
+                throw .disk(error)
+            }
+        }
+        return SegmentErasure(of: segments[number], in: self, rule)
+    }
+
+    /// A transaction is listed with the segment of its marker, which may be any later one.
+    private mutating func aborted(overlappingSegment first: Int, on disk: any Disk) throws(DiskFault)
+        -> [AbortedTransaction]
+    {
+        let end = segments[first].nextOffset
+        var found: [AbortedTransaction] = []
+        for number in first..<segments.count where found.last?.lastStableOffset ?? .zero < end {
+            try loadAborted(ofSegment: number, on: disk)
+            found += segments[number].aborted ?? []
+        }
+        return found.filter { $0.firstOffset < end }
     }
 
     /// The paths of the files in the folder that may hold records, and are no segments of the log.

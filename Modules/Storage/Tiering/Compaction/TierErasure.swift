@@ -31,7 +31,7 @@ package struct TierErasure: TierPass {
     package private(set) var aborted: [AbortedTransaction] = []
     package var cleanedOffset: Offset? { nil }
 
-    private let rule: ErasureRule
+    private var rule: ErasureRule
     private let codecs = CompactionCodecs()
     /// The first is the one that is read.
     private var pieces: ArraySlice<PieceEntry>
@@ -58,6 +58,7 @@ package struct TierErasure: TierPass {
             do throws(TierFormatError) { aborted = try PieceFooter(verifying: object, of: piece).aborted } catch {
                 throw .piece(piece, error)
             }
+            rule.keys.aborted = aborted
             batches = Batches(object.slice(from: 0, count: piece.byteCount))
         }
         guard let stop = batches.map({ $0.position + Self.stepByteCount }) else { return .needs(piece) }

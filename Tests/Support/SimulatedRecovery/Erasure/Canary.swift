@@ -34,6 +34,8 @@ final class Canary {
         orderID = "e\(number)"
     }
 
+    var isErasedEverywhere: Bool { !cleanSites.isEmpty && cleanSites.isSuperset(of: knownSites) }
+
     var key: String? { subject == "key" ? name : nil }
 
     var headers: [RecordHeader] {

@@ -98,9 +98,15 @@ final class Privacy {
     private func write(_ canary: Canary) async throws(Stall) -> [Model.Entry] {
         guard let topic = apps.topics.first(where: { $0.name == canary.topic }) else { return [] }
         let partition = dice.pick(topic.partitions)
-        let entries = (0..<dice.number(in: 1...4)).map { _ in op.model.add(to: partition, key: op.model.entries.count) }
+        let (first, count) = (op.model.entries.count, dice.number(in: 1...4))
+        // In a compacted topic, the canary takes a key over from the first record, which must not come back.
+        let takesKeyOver = topic.isCompacted && canary.key == nil && count > 1
+        let entries = (0..<count).map {
+            op.model.add(to: partition, key: takesKeyOver && $0 == count - 1 ? first : first + $0)
+        }
         let own = entries.filter { $0 === entries.last || dice.chance(1, in: 3) }
         for entry in own { (entry.canary, entry.mayBeGone) = (canary, topic.isCompacted && canary.key != nil) }
+        if takesKeyOver { entries[0].mayBeGone = true }
         try await apps.write(entries, to: topic, codec: dice.pick(Codec.allCases))
         world.tell(
             "writes \(entries.map { "\($0.number)@\($0.offset, default: "?")" }) to \(partition); \(canary.name) has \(own.map(\.number))"

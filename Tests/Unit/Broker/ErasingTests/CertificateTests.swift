@@ -179,7 +179,11 @@ struct CertificateTests {
         #expect(throws: RPCError.self) { try order(version: 3, field: "key") }
         var hashed = try order(version: 2, field: "key")
         hashed.subjects = HashedSubjects(key: 1, hashes: [2, 1], decodes: true, digestHashes: [.max, 3])
+        hashed.subjects?.lowercaseHashes = [5, 1]
+        hashed.stampSecrets = [9]
+        hashed.scopes[0].erasedKeys = [ErasedKey(.max, in: PartitionIndex(0), at: Offset(3))]
         let text = try #require(ErasureDocument(hashed)).text
+        #expect(try ErasureDocument.order(in: text) == hashed)
         #expect(try ErasureDocument.order(in: text).subjects?.digestHashes == [.max, 3])
     }
 

@@ -44,6 +44,17 @@ struct CopyScopeTests {
         #expect(exported.text.contains(#""isDerived":true"#))
     }
 
+    @Test("a topic whose headers name the origin gets its masks but not its subject, and loses only those letters")
+    func headers() throws {
+        let store = try Store()
+        try store.create("people", [subject: "key", "myelin.masked.fields": "card"])
+        try store.create("mixed", [edges: "headers:orders,headers:people"])
+        try store.create("own", [edges: "headers:orders"])
+        let image = store.cluster.snapshot.image
+        #expect(["myelin.masked.fields", subject].map { image.configValue($0, of: .topic("mixed")) } == ["card", nil])
+        #expect(readings(in: store) == ["orders key", "mixed key orders", "own key orders"])
+    }
+
     @Test("the records of a derived topic without a subject are a gap, and a repetition takes its new subject")
     func withoutSubject() throws {
         let store = try Store()

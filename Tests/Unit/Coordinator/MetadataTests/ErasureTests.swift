@@ -67,6 +67,27 @@ struct ErasureTests {
         #expect(erasing.world.image.erasure("e")?.order.subjects == nil)
     }
 
+    @Test("erased keys call for another round, are bounded, and go with the certificate")
+    func erasedKeys() throws {
+        var erasing = try Erasing()
+        func report(_ hashes: Range<Int>, at offset: Int64) throws {
+            let keys = hashes.map { ErasedKey(UInt128($0), in: erasing.partition.index, at: Offset(offset)) }
+            try erasing.world.run(ReportErasure("e", .foundKeys(keys, in: erasing.partition.topic)))
+        }
+        try erasing.work(1, 2, 3)
+        try report(0..<2, at: 5)
+        try report(1..<2, at: 3)
+        try erasing.work(1, 2, 3)
+        #expect(erasing.progress.stage == .running && erasing.progress.round == 3)
+        #expect(erasing.world.image.erasure("e")?.order.scopes[0].erasedKeys?.map(\.offset) == [Offset(5), Offset(5)])
+        try report(0..<ErasedKey.countMax + 1, at: 6)
+        #expect(erasing.world.image.erasure("e")?.order.erasedKeyCount == ErasedKey.countMax)
+        for _ in 0..<2 { try erasing.work(1, 2, 3) }
+        try erasing.world.run(ReportErasure("e", .recorded(certificate: "text")))
+        #expect(erasing.progress.gaps.contains { $0.name == "keys" })
+        #expect(erasing.world.image.erasure("e")?.order.erasedKeyCount == 0)
+    }
+
     @Test("a broker that is away holds the order back, even without a replica, until it is unregistered")
     func away() throws {
         var erasing = try Erasing()

@@ -6,10 +6,10 @@ import Testing
 
 @Suite("former mirrors in a privacy request")
 struct FormerMirrorTests {
-    private var request = PrivacyRequest("p1", .erase, subjectCount: 1, in: ["production"], by: "ann", at: Timestamp(0))
+    private let request = PrivacyRequest("p1", .erase, subjectCount: 1, in: ["production"], by: "ann", at: Timestamp(0))
 
     @Test("one counts unless nothing has marked its topic, and a later topic of the name does not clear it")
-    mutating func relevance() {
+    func relevance() {
         let mirrors = ["gone", "again", "marked", "sums", "rain"].map { name in
             var mirror = FormerMirror(.init(name, inCluster: "far"), of: name, link: "dr")
             mirror.mayBePersonal = ["gone", "again"].contains(name)
@@ -18,24 +18,21 @@ struct FormerMirrorTests {
         var inventory = PrivacyInventory()
         inventory.topics = [.init("again", id: .zero), .init("marked", id: .zero)]
         (inventory.topics[1].field, inventory.derived) = ("key", ["sums"])
-        let places = inventory.places(of: request, in: "production").places
-        let relevant = inventory.relevant(mirrors, to: request, besides: places)
+        let places = inventory.places(of: request, in: "production")
+        let relevant = inventory.relevant(mirrors, besides: places.filter { $0.reason != .everywhere })
         #expect(relevant.map(\.origin) == ["gone", "again", "marked", "sums"])
-        request.isEverywhere = true
-        #expect(inventory.relevant(mirrors, to: request, besides: []).count == mirrors.count)
     }
 
     @Test("it and its mirrors are not looked at, unless the request reads them in their own clusters")
     func places() {
         var mirror = FormerMirror(.init("m", inCluster: "far"), of: "orders", link: "dr")
         mirror.further = [.init("mm", inCluster: "farther")]
-        func unread(covered: Set<String>, skipped: Set<FormerMirror.Location> = []) -> [String] {
-            mirror.unreadPlaces(of: request, from: "production", covered: covered, skipped: skipped)
+        func unread(covered: Set<String>) -> [String] {
+            mirror.unreadPlaces(of: request, from: "production", covered: covered)
                 .filter { $0.obstacle != nil }.map { "\($0.topic) in \($0.environment)" }
         }
         #expect(unread(covered: []) == ["m in cluster far", "mm in cluster farther"])
         #expect(unread(covered: ["farther"]) == ["m in cluster far"])
         #expect(unread(covered: ["far"]) == [])
-        #expect(unread(covered: ["far"], skipped: [mirror.location]) == ["m in cluster far"])
     }
 }

@@ -100,7 +100,7 @@ struct PrivacyTests {
         #expect(!String(describing: refusal).contains("canary"))
     }
 
-    @Test("originals get orders, copies wait for them, doubtful topics are searched, and the rest is counted")
+    @Test("originals get orders, and every other topic is searched after them")
     func places() {
         var inventory = PrivacyInventory()
         inventory.topics = [
@@ -115,18 +115,16 @@ struct PrivacyTests {
         ]
         inventory.deleted = [Self.topic("orders") { $0.isPersonal = true }, Self.topic("rain")]
         inventory.derived = ["sums"]
-        var request = Self.wish(.erase)
-        let (places, skippedCount) = inventory.places(of: request, in: "production")
+        let places = inventory.places(of: Self.wish(.erase), in: "production")
         let expected = [
             "orders named ordering key", "letters copy waiting key", "tail copy waiting key", "mirror copy waiting key",
-            "abroad named ordering key", "orphan named ordering header:id", "people personal scanning -",
-            "sums derived scanning -", "sums-tail copy scanning -", "orders personal done -",
+            "abroad named ordering key", "orphan named ordering header:id", "people personal waiting -",
+            "sums derived waiting -", "sums-tail copy waiting -", "weather everywhere waiting -",
+            "orders personal done -", "rain everywhere done -",
         ]
         #expect(places.map { "\($0.topic) \($0.reason) \($0.phase) \($0.field ?? "-")" } == expected)
-        #expect(skippedCount == 2 && Set(places.map(\.id)).count == places.count)
-        #expect(places[1].deletedOrigins == ["gone"] && places[4].foreignSource == "far" && places[9].obstacle != nil)
-        request.isEverywhere = true
-        #expect(inventory.places(of: request, in: "production").skippedCount == 0)
+        #expect(Set(places.map(\.id)).count == places.count)
+        #expect(places[1].deletedOrigins == ["gone"] && places[4].foreignSource == "far" && places[10].obstacle != nil)
     }
 
     @Test("a derived topic is never read by its origin's subject, and is searched also when that is deleted")
@@ -137,8 +135,8 @@ struct PrivacyTests {
             Self.topic("sums") { ($0.origins, $0.isDerived) = (["orders"], true) },
             Self.topic("orphan") { ($0.origins, $0.isDerived) = (["gone"], true) },
         ]
-        let places = inventory.places(of: Self.wish(.erase), in: "production").places
-        #expect(places.map(\.field) == ["key", nil, nil] && places.map(\.phase) == [.ordering, .scanning, .scanning])
+        let places = inventory.places(of: Self.wish(.erase), in: "production")
+        #expect(places.map(\.field) == ["key", nil, nil] && places.map(\.phase) == [.ordering, .waiting, .waiting])
     }
 
     @Test("a copy gets its own order if records remain or no order has reached it, unless that would erase others")
@@ -153,6 +151,7 @@ struct PrivacyTests {
         #expect(phase { _ in } == .done)
         #expect(phase { $0.isReached = false } == .ordering)
         #expect(phase { $0.found = SubjectSet([0]) } == .ordering)
+        #expect(phase { ($0.found, $0.orderHash) = (SubjectSet([0]), "5e") } == .done, "the last scan ends it")
         #expect(phase { ($0.found, $0.hasForeignLetters) = (SubjectSet([0]), true) } == .done)
     }
 
@@ -173,6 +172,7 @@ struct PrivacyTests {
         var certificate = ErasureCertificate(id: "production/o", text: "", limits: [])
         certificate.reached = ["", "far"].map { .init("orders", inCluster: $0, found: SubjectSet([1])) }
         try world.rows.decide { try $0.privacy.take(certificate, hash: "5e", for: place) { "cluster \($0)" } }
+        #expect(try world.rows.find(PrivacyPlace.self, place.id)?.phase == .waiting, "a scan follows the order")
         try finish("unknown")
         #expect(try stored().state == .incomplete && !stored().isCertified && keepsHashes())
 

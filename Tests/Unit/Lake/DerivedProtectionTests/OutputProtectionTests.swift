@@ -249,7 +249,7 @@ struct OutputProtectionTests {
         }
     }
 
-    @Test("the author is warned of a person in a header, of ids that may clash, and of a masked condition")
+    @Test("the author is warned of ids that may clash, and of a masked condition")
     func warnings() {
         let both = [
             "orders": Protection(maskedFields: ["email"], subject: .field("id")),
@@ -266,7 +266,7 @@ struct OutputProtectionTests {
         same.conditionFields = [field("email")]
         #expect(beginnings(same) == ["A condition"])
         let others = query(note, joining: [field("note"), field("id", of: 1)], under: both)
-        #expect(beginnings(others) == ["The output", "An erasure"])
+        #expect(beginnings(others) == ["An erasure"])
     }
 
     @Test("a later subject is read from a column only if all queries have it there")

@@ -42,7 +42,7 @@ extension Table {
         for person: String, in row: StoredRow, at source: SubjectReader.Source, secret: UInt128? = 9
     ) -> String {
         let digest = SubjectHash.bytes(of: [SubjectHash.hash(of: SharedBytes(person), under: 0)])
-        let people = RowSieve.People(
+        let people = SubjectIndex(
             key: 1, hashes: [SubjectHash.hash(of: SharedBytes(person), under: 1)],
             digestHashes: [SubjectHash.hash(of: digest, under: 1)])
         let reading = RowSieve([source], of: "sales", image, masked: .markedRows, secret: secret).read(row)

@@ -31,7 +31,7 @@ extension Table {
     {
         let reading = RowSieve([source], of: "sales", image, masked: wasMasked ? .allRows : .noRows).read(
             try stored(record))
-        let people = RowSieve.People(key: 1, hashes: [SubjectHash.hash(of: SharedBytes("c7"), under: 1)])
+        let people = SubjectIndex(key: 1, hashes: [SubjectHash.hash(of: SharedBytes("c7"), under: 1)])
         if !people.named(by: reading.subjects).isEmpty { return "found" }
         return !people.named(by: reading.words).isEmpty ? "possible" : reading.isBlind ? "blind" : "other"
     }

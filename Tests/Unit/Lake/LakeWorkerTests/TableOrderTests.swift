@@ -70,6 +70,16 @@ struct TableOrderTests {
         #expect(try erases(generation: 1, offset: 5, time: 4_000, isReplay: false))
     }
 
+    @Test("it erases the earlier rows of an erased key, and doubts a subject in other letter case")
+    func keysAndCase() throws {
+        let key = ErasedKey(SubjectHash.hash(of: SharedBytes("seat"), under: 7), in: PartitionIndex(0), at: Offset(6))
+        let compacted = try order(#""lettersOf":[],"erasedKeys":"\#(Base64.encode(ErasedKey.bytes(of: [key]).array))""#)
+        #expect(try decide(compacted, key: "seat") == .erase([]))
+        #expect(try decide(compacted, key: "seat", offset: 7) == .keep)
+        #expect(try decide(compacted, key: "other seat") == .keep)
+        #expect(try decide(order(), key: "Ann") == .askTopic)
+    }
+
     @Test("an order that compares raw bytes removes no more than that, and a later version is refused")
     func versions() throws {
         #expect(try decide(order(), key: #"{"id":"ann"}"#) == .erase([1]))

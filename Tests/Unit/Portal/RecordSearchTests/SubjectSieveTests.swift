@@ -10,9 +10,19 @@ import Text
 
 @Suite("Finding people in batches")
 struct SubjectSieveTests {
+    private func people(_ names: String...) -> SubjectIndex {
+        let subjects = names.map { SharedBytes($0) }
+        return SubjectIndex(
+            key: 7, hashes: subjects.map { SubjectHash.hash(of: $0, under: 7) },
+            digestHashes: subjects.map {
+                SubjectHash.hash(of: SubjectHash.bytes(of: [SubjectStamps.digest(of: $0)]), under: 7)
+            },
+            lowercaseHashes: subjects.map { SubjectHash.hash(ignoringCaseOf: $0, under: 7) })
+    }
+
     private func sieve(_ source: SubjectReader.Source?, holdsLetters: Bool = false) -> SubjectSieve {
         SubjectSieve(
-            key: 7, hashes: ["ann", "4711", "ann"].map { SubjectHash.hash(of: SharedBytes($0), under: 7) },
+            people("ann", "4711", "ann"),
             naming: source.map { SubjectSieve.Naming($0) }, holdsLetters: holdsLetters)
     }
 
@@ -52,7 +62,42 @@ struct SubjectSieveTests {
         let records = [record("ann", "1"), record("bob", #"{"cents": 4711}"#), record("4711", nil), record(nil, "ann")]
         let progress = sift(batch(records, codec: codec), with: sieve(.key))
         #expect(progress.hits.map(\.offset.rawValue) == [0, 2] && progress.hits.map(\.subjects) == [[0, 2], [1]])
-        #expect(progress.possible.isEmpty && progress.readCount == 4 && progress.unreadCount == 0)
+        #expect(progress.readCount == 4 && progress.unreadCount == 0)
+        #expect(progress.possibleCount == 1 && progress.firstPossible == Offset(3), "a name elsewhere, but no number")
+    }
+
+    @Test("other letter case is possible, whichever of the two has the capitals", arguments: [nil, "key"])
+    func letterCase(subject: String?) {
+        let sieve = SubjectSieve(
+            people("ann@example.com", "Özil"), naming: subject.map { _ in .init(.key) }, holdsLetters: false)
+        let progress = sift(batch(["Ann@EXAMPLE.com", "özil", "ÖZIL", "ozil"].map { record($0, "1") }), with: sieve)
+        #expect(progress.hits.isEmpty && progress.possibleCount == 3 && progress.possible == SubjectSet([0, 1]))
+    }
+
+    @Test("a dead letter is a hit in any topic, whose own subject counts too", arguments: OriginHeader.names)
+    func undeclaredLetters(header: String) {
+        let records = [record("ann", "1", [header: "orders"]), record("1", "1", [header: "orders", "who": "ann"])]
+        let progress = sift(batch(records), with: sieve(.header("who")), origins: ["orders": .key])
+        #expect(progress.hits.count == 2 && progress.letterOrigins == ["orders"] && !progress.hasForeignLetters)
+    }
+
+    @Test("a stamp and a clear subject are both hits, and a stamp without its secret is not looked at")
+    func stamps() throws {
+        let stamps = SubjectStamps(secret: 5)
+        let values = try [("ann", "1"), ("ann", "2"), ("bob", "1")].map { name, place in
+            let stamp = stamps.stamp(SubjectStamps.digest(of: SharedBytes(name)), at: SharedBytes(place))
+            return String(decoding: try #require(stamp).array, as: UTF8.self)
+        }
+        #expect(values[0] != values[1])
+        let batch = batch((values + ["ann"]).map { record(nil, "1", ["who": $0]) })
+        func counts(secret: UInt128?) -> [Int] {
+            let sieve = SubjectSieve(
+                people("ann"), naming: .init(.header("who")), holdsLetters: false, stamps: SubjectStamps(secret: secret)
+            )
+            let progress = sift(batch, with: sieve)
+            return [progress.hits.count, Int(progress.unreadCount)]
+        }
+        #expect([counts(secret: 5), counts(secret: 6), counts(secret: nil)] == [[3, 0], [1, 3], [1, 3]])
     }
 
     @Test("a captured row that lacks the subject's column, and has the name in another, counts as unread")
@@ -90,7 +135,7 @@ struct SubjectSieveTests {
     @Test("a record that an inherited subject does not match is searched")
     func inherited() {
         let sieve = SubjectSieve(
-            key: 7, hashes: [SubjectHash.hash(of: SharedBytes("ann"), under: 7)],
+            people("ann"),
             naming: SubjectSieve.Naming(.key, isInherited: true), holdsLetters: false)
         let records = [record("ann", "1"), record("order-1", #"{"who": "ann"}"#), record("bob", "2")]
         let progress = sift(batch(records), with: sieve)

@@ -227,7 +227,8 @@ struct TierErasureTests {
     func erases(seed: UInt64) throws {
         var tier = CompactedTier(seed: seed)
         while !tier.tail.isEmpty { tier.upload(batchCount: 5) }
-        var rule = ErasureRule(header: nil, key: 1, hashes: [SubjectHash.hash(of: [3], under: 1)])
+        var rule = ErasureRule(
+            header: nil, subjects: SubjectIndex(key: 1, hashes: [SubjectHash.hash(of: [3], under: 1)]))
         rule.end = Offset(tier.end.rawValue * 3 / 4)
         func stays(_ record: Record) -> Bool { record.key != [3] || record.offset >= rule.end }
         let (before, old) = (try tier.stored(), tier.manifest.pieces)

@@ -31,7 +31,7 @@ package struct ReturningTopic {
             entries.contains(.anyDeadLetters) || configs[TopicSetting.takesDeadLetters.name]?.lowercased() == "true"
         subject = Protection(settings: configs).subject
         var open = (entries + graph.edges(into: name).map(\.entry)).map {
-            ($0.topic, $0.kind == .deadLetters, $0.kind == .derived)
+            ($0.topic, $0.kind.isDeadLetters, $0.kind == .derived)
         }
         while let (origin, isLetters, isDerived) = open.popLast() {
             guard origin != name else { continue }
@@ -39,7 +39,7 @@ package struct ReturningTopic {
             guard isNewlyDerived || origins[origin].map({ $0 && !isLetters }) ?? true else { continue }
             origins[origin] = isLetters && origins[origin] != false
             open += graph.edges(into: origin).map {
-                ($0.origin, isLetters || $0.kind == .deadLetters, isDerived || $0.kind == .derived)
+                ($0.origin, isLetters || $0.kind.isDeadLetters, isDerived || $0.kind == .derived)
             }
             for successor in graph.successors(of: origin) {
                 if !CopyOrigin.isAlias(origin) { formerNames[successor, default: []].append(origin) }
@@ -93,7 +93,7 @@ package struct ReturningTopic {
             guard deletedAt != nil else { return own }
             if exactIDs?.contains(order.id) != true {
                 // The ends may be those of another topic of the name.
-                (own.ends, own.knownEnds) = ([], known)
+                (own.ends, own.knownEnds, own.erasedKeys) = ([], known, nil)
             } else if own.knownEnds != nil {
                 // After a takeover, the lost cluster may have had a longer tail.
                 own.ends = []
@@ -111,7 +111,7 @@ package struct ReturningTopic {
             (scope.isDerived, scope.subjectField) = (true, subject == .unnamed ? nil : "\(subject)")
             scope.lettersOf = []
         }
-        (scope.name, scope.ends, scope.knownEnds) = (name, [], known)
+        (scope.name, scope.ends, scope.knownEnds, scope.erasedKeys) = (name, [], known, nil)
         // A letter of a letter keeps the header that names the first topic.
         if whole == nil {
             let names = order.scopes.flatMap { $0.lettersOf.isEmpty ? [$0.name] : $0.lettersOf }

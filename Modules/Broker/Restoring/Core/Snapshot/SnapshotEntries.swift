@@ -4,6 +4,7 @@ internal import ClusterSecurity
 internal import Metadata
 package import Primitives
 internal import RecordBatch
+internal import Settings
 package import ShareGroups
 
 /// Where one group stands.
@@ -128,10 +129,12 @@ extension MetadataRecord {
         case .security(.scramCredentialChanged), .security(.scramCredentialAdded), .security(.decoySecretSet):
             return [(.credentials, self)]
         case .erasure(.orderSet(var order)) where order.subjects != nil:
-            order.subjects = nil
+            order.forgetSubjects()
             return [(.metadata, .erasure(.orderSet(order))), (.credentials, self)]
         case .tierCommitted: return [(.uploads, self)]
         case .configSet(.broker, _, _): return []
+        // This part is not encrypted. The portal gives the secret to a restored cluster again.
+        case .configSet(_, BrokerSetting.stampSecret.name, _): return []
         case .configSet(let resource, _, _) where resource.isOfAgreement: return []
         case .topicCreated, .partitionCreated, .configSet, .producerIDsAllocated, .clientQuotaChanged, .security,
             .policySet, .tierSet, .link, .erasure:

@@ -9,7 +9,7 @@ public import Settings
 /// - SeeAlso: docs/guides/derived-topics.md
 public struct DerivedLineage: Row, Hashable {
     public static let kind = "derived-lineage"
-    public static let headerSubject = ErasureSubject.header(QueryLineage.subjectHeader)
+    public static let headerSubject = ErasureSubject.stampHeader
 
     public var environment, topic: String
     /// Never empty. The last is the present one.

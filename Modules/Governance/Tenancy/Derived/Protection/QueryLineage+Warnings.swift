@@ -8,22 +8,21 @@ extension QueryLineage {
     /// - Parameter protections: Those of the sources, by topic.
     func warnings(given protections: [String: Protection]) -> [String] {
         let input = protections[input.topic] ?? Protection()
-        return [keyWarning(under: input), headerWarning, sharingWarning, conditionWarning(given: protections)]
+        return [keyWarning(under: input), sharingWarning, conditionWarning(given: protections)]
             .compactMap(\.self)
     }
 
     private func keyWarning(under protection: Protection) -> String? {
         guard keepsKey, protection.subject == .key || !protection.maskedFields.isEmpty else { return nil }
+        if protection.subject == .key, dropsSubjectKeys == true {
+            return "The records have no key, because the input's key names a person. To keep it, select _key."
+        }
+        if protection.subject == .key, SubjectSearch(for: 0, under: protection, in: self).isKeyOrSubjectSelected {
+            return nil
+        }
         let content = protection.subject == .key ? "names a person" : "may repeat a masked value"
         return "Each record keeps the key of its input record, which \(content). Readers with full access get it, "
             + "whichever columns the query selects."
-    }
-
-    private var headerWarning: String? {
-        let topics = stampedSources.filter { places(of: $0) == nil }.map { sources[$0].topic }
-        guard !topics.isEmpty else { return nil }
-        return "The output is not anonymous. The query leaves out the erasure subject of \(listing(topics)), but each "
-            + "record has it in the header \(Self.subjectHeader), so that erasures find the record."
     }
 
     /// Sources that are joined on their subjects name the same person.

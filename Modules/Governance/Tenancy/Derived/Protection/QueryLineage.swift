@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Settings
+
 /// A field of a topic that a query reads. It stands for all that is within it.
 public struct LineageField: Codable, Hashable, Sendable {
     /// The index in `QueryLineage.sources`. A query can have one topic both as its input and as a lookup.
@@ -56,8 +58,8 @@ public struct QueryLineage: Codable, Hashable, Sendable {
         }
     }
 
-    /// A record has this header once for each person that it was made from.
-    public static let subjectHeader = "myelin.subject"
+    /// A record has this header once for each person that it was made from, with that person's stamp.
+    public static let subjectHeader = ErasureSubject.stampHeaderName
     /// Repeats the key of the input record. A broker hides a key that repeats a masked value, and the query may have
     /// dropped the field that told it so. Masking this header has the same effect.
     public static let keyHeader = "myelin.key"
@@ -72,6 +74,9 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     public var equalities: [[LineageField]] = []
     /// Whether an output record has the key of its input record, and therefore `keyHeader`.
     public var keepsKey: Bool
+    /// True if a record loses that key where it names a person, because the query selects neither the key nor the
+    /// subject. A query that release 0.6.0 has saved keeps every key.
+    public var dropsSubjectKeys: Bool?
     /// The name of the cluster's life in which the query was saved.
     public var life = ""
 

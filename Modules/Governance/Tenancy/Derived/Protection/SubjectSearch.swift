@@ -54,7 +54,9 @@ package struct SubjectSearch {
         var places: Set<ErasureSubject> = []
         for path in paths {
             let carriers = carriers(of: path)
-            if query.keepsKey, carriers.contains(where: { $0.source == 0 && $0.steps == Self.keyPath }) {
+            if query.keepsKey, query.dropsSubjectKeys != true,
+                carriers.contains(where: { $0.source == 0 && $0.steps == Self.keyPath })
+            {
                 places.insert(.key)
             } else if let column = column(among: carriers) {
                 places.insert(.field(column))
@@ -63,6 +65,12 @@ package struct SubjectSearch {
             }
         }
         return places
+    }
+
+    /// Whether the query has the source's key or its subject as an unchanged column.
+    package var isKeyOrSubjectSelected: Bool {
+        column(among: fields(at: Self.keyPath)) != nil
+            || !paths.isEmpty && paths.allSatisfy { column(among: fields(at: $0)) != nil }
     }
 
     /// A lookup that only filters leaves nothing of its people in the output.

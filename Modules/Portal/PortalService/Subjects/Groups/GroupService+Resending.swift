@@ -131,7 +131,7 @@ extension GroupService {
                     order.topics.contains($0.letter.topic) && $0.record.timestamp <= order.orderedAt
                 })
             else { continue }
-            let (shortfall, remedy) = Self.shortfall(of: order, in: name, from: letter.topic)
+            let (shortfall, remedy) = Self.shortfall(of: order, in: name)
             throw TenancyRefusal.conflict(
                 .protected,
                 "letter \(record.place.partition):\(record.place.offset) is older than erasure \(order.id) of "
@@ -139,13 +139,11 @@ extension GroupService {
         }
     }
 
-    private static func shortfall(
-        of order: Admin.ErasureDescription, in name: String, from origin: String
-    ) -> (String, remedy: String) {
+    private static func shortfall(of order: Admin.ErasureDescription, in name: String) -> (String, remedy: String) {
         guard order.topics.contains(name) else {
             return (
                 "has not reached '\(name)'",
-                "Add dead-letters:\(origin) to the myelin.copy.of of '\(name)', so that later erasures do"
+                "Run 'myelin erase repeat \(order.id)', or erase the people with a privacy request"
             )
         }
         guard order.stage != .erasing, order.stage != .scanning else {

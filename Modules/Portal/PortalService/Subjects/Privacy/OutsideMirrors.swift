@@ -2,7 +2,6 @@
 
 internal import AdminClient
 internal import AdminProtocol
-internal import Settings
 internal import Tenancy
 internal import WireProtocol
 
@@ -16,11 +15,14 @@ struct OutsideMirrors {
     /// The Iceberg tables of those environments, which the request reads itself.
     let tables: Set<String>
 
-    /// - Parameter own: The request's places in the environment.
-    func places(besides own: [PrivacyPlace], in inventory: PrivacyInventory) async throws -> [PrivacyPlace] {
-        let former = inventory.relevant(status.formerCopies.map(FormerMirror.init), to: request, besides: own)
-        let (ids, skipped) = (Set(covered.keys), try await skipped(among: former))
-        var places = former.flatMap { $0.unreadPlaces(of: request, from: cluster.name, covered: ids, skipped: skipped) }
+    /// Leaves out the copies of the topics that nothing marks as personal. A subject in such a topic keeps the request
+    /// from passing anyway.
+    ///
+    /// - Parameter all: The request's places in the environment.
+    func places(besides all: [PrivacyPlace], in inventory: PrivacyInventory) async throws -> [PrivacyPlace] {
+        let own = all.filter { $0.reason != .everywhere }
+        let former = inventory.relevant(status.formerCopies.map(FormerMirror.init), besides: own)
+        var places = former.flatMap { $0.unreadPlaces(of: request, from: cluster.name, covered: Set(covered.keys)) }
         if !status.knowsFormerCopies { places.append(FormerMirror.unknownPlace(of: request, from: cluster.name)) }
         return (places + (try await fedMirrors(of: own))).map { place in
             var place = place
@@ -37,19 +39,6 @@ struct OutsideMirrors {
             }
             return place
         }
-    }
-
-    /// The topics that the planners of these mirrors' environments have no reason to read.
-    private func skipped(among mirrors: [FormerMirror]) async throws -> Set<FormerMirror.Location> {
-        guard !request.isEverywhere else { return [] }
-        var skipped: Set<FormerMirror.Location> = []
-        for id in Set(mirrors.flatMap { [$0.location] + $0.further }.map(\.cluster)) {
-            for topic in try await covered[id]?.admin.topicsWithoutSizes(includingInternal: true) ?? [] {
-                let settings = Dictionary(topic.protection.map { ($0.name, $0.value) }) { $1 }
-                if !Protection(settings: settings).isAboutPeople { skipped.insert(.init(topic.name, inCluster: id)) }
-            }
-        }
-        return skipped
     }
 
     /// The mirrors that links feed from these places, and the mirrors of those.

@@ -72,6 +72,7 @@ struct PlaceOrders: SubjectService {
                 ($0.topic, $0.id, $0.orderedFor) = (topic, id, request.createdBy)
                 ($0.hashKey, $0.hashes) = (SubjectHash.bytes(of: [key]), SubjectHash.bytes(of: hashes))
                 $0.digestHashes = SubjectHash.bytes(of: subjects.digestHashes)
+                $0.lowercaseHashes = SubjectHash.bytes(of: subjects.lowercaseHashes)
                 $0.reference = request.reference.isEmpty ? "privacy request \(request.id)" : request.reference
             })
     }

@@ -42,10 +42,10 @@ struct PlaceReader {
         _ store: TenancyStore
     ) async throws {
         (self.place, self.cluster, self.store, contexts) = (place, cluster, store, [place.context])
-        let (key, hashes) = try subjects.decoded()
         sieve = SubjectSieve(
-            key: key, hashes: hashes, naming: try await Self.naming(of: place, in: cluster),
-            holdsLetters: place.deletedOrigins != nil)
+            try subjects.index(), naming: try await Self.naming(of: place, in: cluster),
+            holdsLetters: place.deletedOrigins != nil,
+            stamps: SubjectStamps(secret: try await store.read { try $0.derivedLineage.stampSecret() }))
         sieve.showsHits = showsHits
     }
 

@@ -2,6 +2,7 @@
 
 internal import Primitives
 internal import RecordSearch
+internal import Settings
 internal import Tenancy
 
 /// Scans one place of a request for a moment, and stores how far it has come.
@@ -25,7 +26,10 @@ struct PlaceScan: SubjectService {
             do { try await read(&place, &finds) } catch { place.trouble = "\(error)" }
             // Fetches go by name, so what they have brought counts only if the topic is still the same.
             if let partitionCount = try await cluster.topics.partitionCount(of: old) {
-                if place.cursor.partition >= partitionCount { place.endScan(of: request.action, at: clock.now) }
+                if place.cursor.partition >= partitionCount {
+                    if request.action == .erase { try await declareOrigins(of: &place) }
+                    place.endScan(of: request.action, at: clock.now)
+                }
             } else {
                 (place, finds) = (old, [])
                 place.end(at: clock.now, because: .deleted)
@@ -36,6 +40,25 @@ struct PlaceScan: SubjectService {
         }
         try Task.checkCancellation()
         try await store.changeIfNeeded { [place, finds] in try $0.privacy.advance(old, to: place, finds: finds) }
+    }
+
+    /// Makes a topic a copy of the topics whose dead letters it still has. The brokers do that when a letter is
+    /// produced, but not for an earlier release's letter, nor for a producer that may not read the origin.
+    private func declareOrigins(of place: inout PrivacyPlace) async throws {
+        guard let origins = place.letterOrigins,
+            let settings = try await cluster.topics.sightings(of: [place.topic])[place.topic]?.settings
+        else { return }
+        let known = CopyOrigin.list(settings[CopyOrigin.settingName]).map(\.topic) + [place.topic]
+        let missing = origins.filter { !known.contains($0) }.map { CopyOrigin(.headers, of: $0) }
+        guard !missing.isEmpty else { return }
+        let addition = [CopyOrigin.settingName: CopyOrigin.text(of: missing)]
+        if let refusal = try await cluster.protection.add([(place.topic, addition)])[place.topic] {
+            place.obstacle = .init(
+                "it has dead letters of \(missing[0].topic), and cannot become a copy of that topic: \(refusal)",
+                remedy: "remove that cause or trim the topic, and repeat the request")
+        } else {
+            place.hasNewOrigin = true
+        }
     }
 
     private func read(_ place: inout PrivacyPlace, _ finds: inout [PrivacyFinds]) async throws {
@@ -86,6 +109,9 @@ extension PrivacyPlace {
         possible.formUnion(progress.possible)
         firstPossible = firstPossible ?? progress.firstPossible.map { "partition \(partition), offset \($0)" }
         hasForeignLetters = hasForeignLetters || progress.hasForeignLetters
+        if !progress.letterOrigins.isEmpty {
+            letterOrigins = progress.letterOrigins.union(letterOrigins ?? []).sorted()
+        }
     }
 }
 

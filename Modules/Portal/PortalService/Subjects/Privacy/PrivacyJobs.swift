@@ -72,7 +72,7 @@ private struct PrivacyWork: SubjectService {
                 context: context, erasureService: erasureService, cluster: cluster, request: request, subjects: subjects
             )
             try await orders.round(retries: retries)
-            try await releaseCopies(of: request)
+            try await beginScans(of: request)
         }
         let places = try await store.read { rows in
             let some = try rows.privacy.places(of: request, in: cluster.name, .scanning, atMost: Self.choiceCount)
@@ -89,8 +89,8 @@ private struct PrivacyWork: SubjectService {
         return !sound.isEmpty
     }
 
-    /// Lets the scans of copies begin once the orders of their originals have ended.
-    private func releaseCopies(of request: PrivacyRequest) async throws {
+    /// Lets the scans begin once all orders have ended.
+    private func beginScans(of request: PrivacyRequest) async throws {
         try await store.changeIfNeeded { draft in
             guard try draft.privacy.isPast([.ordering], request) else { return }
             for old in try draft.privacy.places(of: request, in: cluster.name, .waiting, atMost: Self.choiceCount) {
@@ -129,6 +129,9 @@ private struct PrivacyDesk: SubjectService {
             return try PrivacyReport(request, places: rows.all(PrivacyPlace.self, where: "request", is: id))
         }
         guard let report = found else { return }
+        guard !report.needsFurtherAttempt else {
+            return try await store.change { try $0.privacy.restart(report.request) }
+        }
         let (request, parts) = (report.request, report.parts)
         for (number, text) in parts.enumerated() {
             try await store.change { try $0.privacy.add(PrivacyReportPart(text, number, of: request), to: request) }

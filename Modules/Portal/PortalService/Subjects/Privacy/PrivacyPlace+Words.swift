@@ -69,7 +69,7 @@ extension PrivacyPlace {
         if isRunning(for: request) {
             let doing =
                 phase == .waiting
-                ? "waits for the erasure of its origin" : phase == .scanning ? "being read" : "being erased"
+                ? "waits for the erasures to end" : phase == .scanning ? "being read" : "being erased"
             parts.append(trouble ?? doing)
         } else if let gap {
             parts.append("not looked at: \(gap.problem)")

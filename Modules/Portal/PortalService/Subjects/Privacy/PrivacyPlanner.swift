@@ -23,7 +23,7 @@ struct PrivacyPlanner: SubjectService {
     func plan(_ request: PrivacyRequest) async throws {
         let status = try await linkStatus()
         let inventory = try await inventory(for: request, status)
-        let (own, skippedCount) = inventory.places(of: request, in: cluster.name)
+        let own = inventory.places(of: request, in: cluster.name)
         let (heads, tables) = try await store.read { [name = cluster.name] rows in
             let heads = try request.environments.flatMap { try rows.lake.heads(in: $0) }.filter { $0.state != .dropped }
             let byTopic = Dictionary(heads.filter { $0.environment == name }.map { ($0.topic, $0) }) { $1 }
@@ -43,7 +43,7 @@ struct PrivacyPlanner: SubjectService {
                 try $0.privacy.add(places.dropFirst(start).prefix(PortalWorker.batchCount))
             }
         }
-        try await store.change { try $0.privacy.endPlanning(of: request, in: cluster.name, skippedCount: skippedCount) }
+        try await store.change { try $0.privacy.endPlanning(of: request, in: cluster.name) }
     }
 
     /// Asks the cluster itself, because the catalogue may lag, and lacks the topics that operators have made.
@@ -73,7 +73,7 @@ struct PrivacyPlanner: SubjectService {
         var inventory = try await store.read { [topics] in
             try $0.completing(topics, deleted: deleted, in: cluster.name)
         }
-        if !request.isEverywhere { inventory.derived = try await derived(from: inventory.marked) }
+        inventory.derived = try await derived(from: inventory.marked)
         return inventory
     }
 
@@ -102,7 +102,8 @@ struct PrivacyPlanner: SubjectService {
         let (protection, origins) = (Protection(settings: settings), CopyOrigin.list(settings[CopyOrigin.settingName]))
         topic.field = protection.subject == .unnamed ? nil : protection.subject.description
         topic.isPersonal = protection.classification == .personal
-        topic.origins = origins.filter { $0 != .anyDeadLetters }.map(\.topic)
+        // A scan tells single dead letters by their headers, in any topic.
+        topic.origins = origins.filter { $0 != .anyDeadLetters && $0.kind != .headers }.map(\.topic)
         topic.isDerived = origins.contains { $0.kind == .derived }
         topic.takesAnyLetters =
             origins.contains(.anyDeadLetters) || settings[queueLettersSetting]?.lowercased() == "true"

@@ -28,10 +28,11 @@ package struct PrivacyReport: Sendable {
         verdict.checks = [environmentCheck, topicCheck, recordCheck, possibleCheck, sourceCheck]
         if request.action == .erase { verdict.checks += [remainsCheck, try orderCheck()] }
         verdict.checks.append(subjectCheck)
-        if skippedCount > 0 {
-            let problem = "topics that were not looked at, since nothing marks them as personal: \(skippedCount)"
-            verdict.leftOut = [Admin.Flaw("other-topics", problem, remedy: "make a request for everywhere")]
-        }
+    }
+
+    /// Whether the request has declared copies, whose dead letters the orders of a further attempt erase.
+    var needsFurtherAttempt: Bool {
+        request.closedBy == nil && places.contains { $0.attempt == request.attempt && $0.hasNewOrigin == true }
     }
 
     var finishedAt: Timestamp { (places.compactMap(\.doneAt) + [request.changedAt]).max() ?? request.changedAt }
@@ -59,10 +60,10 @@ package struct PrivacyReport: Sendable {
     }
 
     private var topicCheck: Admin.Check {
-        guard !places.isEmpty || skippedCount == 0 else {
+        guard skippedCount == 0 else {
             return Admin.Check(
-                "topics", unknownBecause: "no topic is marked as personal, so none was looked at",
-                remedy: "set myelin.erasure.subject on topics and repeat the request, or make one for everywhere")
+                "topics", unknownBecause: "topics that an earlier release has left out: \(skippedCount)",
+                remedy: "repeat the request")
         }
         let doubts = places.compactMap { place in
             place.gap.map { place.flaw("was not looked at in full: \($0.problem)", remedy: $0.remedy) }
@@ -90,9 +91,10 @@ package struct PrivacyReport: Sendable {
 
     private var possibleCheck: Admin.Check {
         let remedy =
-            "say in myelin.erasure.subject where the records of each topic name a person, and repeat the request"
+            "say in myelin.erasure.subject where the records of each topic name a person, and repeat the request; for "
+            + "other letter case, make a request with each spelling"
         return check(
-            "possible", passed: "no subject stands in a record that does not say whom it is about",
+            "possible", passed: "no other record has a subject, in any letter case",
             unknown: "topics with possible hits, which are neither exported nor erased", remedy: remedy,
             places.filter { !$0.possible.isEmpty }.map {
                 $0.flaw(
@@ -190,8 +192,9 @@ package struct PrivacyReport: Sendable {
                 lines.append("    order \(order), SHA-256 \(hash)")
             }
         }
-        lines += ["", "Not looked at"] + verdict.leftOut.map { "  \($0.problem.asSentence)" }
+        lines += ["", "Not looked at"]
         lines += places.filter { $0.isOutside && $0.gap != nil }.map { "  The copy \($0.name)." }
+        lines.append("  The sinks, outside mirrors and outside sources of topics that nothing marks as personal.")
         lines.append("  Records that were written after a topic was looked at.")
         lines.append("  What applications have stored outside these clusters, backups, and the portal's own accounts.")
         if request.action == .erase { lines.append("  What the certificates of the orders name as their limits.") }

@@ -50,7 +50,7 @@ package struct PrivacyService: SubjectService {
         var request = PrivacyRequest(
             id, wish.kind, subjectCount: wish.subjects.count, in: environments.map(\.name), by: account.email,
             at: clock.now, dueAt: wish.due?.timestamp)
-        (request.reference, request.isEverywhere) = (wish.reference ?? "", wish.isEverywhere == true)
+        request.reference = wish.reference ?? ""
         return request
     }
 

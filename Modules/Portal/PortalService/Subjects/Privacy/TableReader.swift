@@ -29,7 +29,7 @@ struct TableFindings: Sendable {
 struct TableReader {
     private let place: PrivacyPlace
     private let access: LakeAccess
-    private let people: RowSieve.People
+    private let people: SubjectIndex
     private let sieve: RowSieve
     /// Nil if the table has no commit yet.
     let table: IcebergTable?
@@ -50,7 +50,6 @@ struct TableReader {
         guard !head.custody[owes: .fork], !head.custody[owes: .history], !head.custody[owes: .replay] else {
             throw TenancyRefusal.conflict(.busy, "a lake worker has yet to move the table to its new folder")
         }
-        let (key, hashes) = try subjects.decoded()
         let sources: [SubjectReader.Source] =
             switch ErasureSubject.read(place.field) ?? .unnamed {
             case .unnamed: []
@@ -62,12 +61,15 @@ struct TableReader {
         try await masking.refresh()
         self.place = place
         self.access = access
-        people = RowSieve.People(key: key, hashes: hashes, digestHashes: subjects.digestHashes)
-        let secret = try await context.store.read { try $0.lake.secret(of: entry.table) }
+        people = try subjects.index()
+        let (secret, stampSecret) = try await context.store.read {
+            (try $0.lake.secret(of: entry.table), try $0.derivedLineage.stampSecret())
+        }
         sieve = RowSieve(
             sources, of: topic, masking.registry ?? RegistryImage(),
             masked: MaskedRows(wasMasked: head.custody.wasMasked, areMarked: head.custody.marksMaskedRows == true),
-            secret: people.hasDigests ? secret : nil)
+            secret: people.hasDigests ? secret : nil,
+            stamps: SubjectStamps(secret: people.hasDigests ? stampSecret : nil))
         let partitions = try await cluster.admin.describeTopic(topic).partitions
         starts = head.custody.wasCompacted ? [] : partitions.map { $0.error == nil ? $0.logStartOffset : Offset(.max) }
         table =
@@ -89,10 +91,7 @@ struct TableReader {
             timeoutMilliseconds: 600_000)
         let layout = RowLayout(schema)
         let findings = Mutex(TableFindings())
-        try await parquet.scan(
-            [copy], schema: schema, columns: showsHits ? layout.allIDs : sieve.columns(in: layout)
-        ) {
-            line in
+        try await parquet.scan([copy], schema: schema, columns: layout.allIDs) { line in
             findings.withLock { add(StoredRow(line, in: layout), showsHits: showsHits, to: &$0) }
         }
         return findings.withLock { $0 }
@@ -117,7 +116,9 @@ struct TableReader {
         }
         let isLost = lost.range(ofGeneration: row.generation, partition: row.partition, offset: row.offset) != nil
         guard isLost || !starts.indices.contains(row.partition) || row.offset < starts[row.partition] else { return }
-        if case let possible = SubjectSet(people.named(by: reading.words)), !possible.isEmpty {
+        let mentioned = reading.words.isEmpty ? people.mentioned(in: sieve.words(in: row)) : []
+        let possible = SubjectSet(people.named(ignoringCaseBy: reading.subjects + reading.words) + mentioned)
+        if !possible.isEmpty {
             findings.possible.formUnion(possible)
             findings.possibleCount += 1
             findings.firstPossible = findings.firstPossible ?? "partition \(row.partition), offset \(row.offset)"

@@ -53,7 +53,23 @@ package struct DerivedProtectionService: SubjectService {
 
     /// Throws if the cluster refuses, for example because the output cannot obey a source's residency.
     func protect(_ derived: DerivedTopic, in environment: ClusterEnvironment) async throws {
+        try await shareStampSecret(with: environment)
         try await protect(derived.topic, in: environment)
+    }
+
+    /// Gives the brokers the secret with which their erasures find people in derived topics.
+    func shareStampSecret(with environment: ClusterEnvironment) async throws {
+        guard try await environment.admin.clusterInfo().supports(.subjectStamps) else { return }
+        let drawn = UInt128.random(in: 0...UInt128.max)
+        try await store.changeIfNeeded { try $0.derivedLineage.offer(stampSecret: drawn) }
+        guard let secret = try await store.read({ try $0.derivedLineage.stampSecret() }) else { return }
+        let setting = Admin.ConfigAlteration.with {
+            ($0.name, $0.operation, $0.value) = (BrokerSetting.stampSecret.name, .set, String(secret, radix: 16))
+        }
+        let outcomes = try await environment.admin.alterConfigs([
+            .with { ($0.resource, $0.alterations) = (.broker(nil), [setting]) }
+        ])
+        if let error = outcomes.first?.error { throw error }
     }
 
     func protect(_ topic: String, in environment: ClusterEnvironment) async throws {

@@ -23,6 +23,7 @@ package struct DerivedWatch {
         let rowsPosition: Int64
         let registryPosition: Offset
         let life: String
+        let supportsStamps: Bool
     }
 
     /// The rows on which one output depends.
@@ -34,6 +35,8 @@ package struct DerivedWatch {
     private let service: DerivedProtectionService
     private let environment: ClusterEnvironment
     private var settled: Version?
+    /// The life of the cluster that has got the secret of the stamps.
+    private var lifeWithSecret: String?
     private var protected: [String: Output] = [:]
 
     init(service: DerivedProtectionService, environment: ClusterEnvironment) {
@@ -48,12 +51,18 @@ package struct DerivedWatch {
                 try $0.rows.position(of: [DerivedLineage.kind, OwnedTopic.kind])
             },
             registryPosition: try await environment.registryCopy.latest().position,
-            life: environment.health.info.lifeName)
+            life: environment.health.info.lifeName, supportsStamps: environment.health.info.supports(.subjectStamps))
         guard version != settled else { return .zero }
         let known = version.registryPosition == settled?.registryPosition ? protected : [:]
         let outputs = try await outputs()
         protected = [:]
         var failure: (any Error)?
+        if !outputs.isEmpty, version.supportsStamps, lifeWithSecret != version.life {
+            do {
+                try await service.shareStampSecret(with: environment)
+                lifeWithSecret = version.life
+            } catch { failure = error }
+        }
         for output in outputs {
             try Task.checkCancellation()
             let lineage = output.lineage

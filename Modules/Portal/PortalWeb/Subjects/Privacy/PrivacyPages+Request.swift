@@ -49,7 +49,7 @@ extension PrivacyPages {
             "\($0.finishedPlaceCount) of \(Words.count(Int64($0.placeCount), "topic")) done"
         }
         var facts: [(String, TableView.Cell)] = [
-            ("Kind", .init(item.kind.words, note: item.isEverywhere ? "in all topics" : nil)),
+            ("Kind", .init(item.kind.words)),
             ("State", .init("", note: item.state == .running ? progress : nil, tags: [item.stateTag])),
             (
                 "People",

@@ -60,15 +60,12 @@ struct PrivacyPages: SubjectPages {
             FormField(
                 name: "due", label: "Due", value: values["due"], help: "In one month, unless you choose a day.",
                 input: "date", isOptional: true),
-            .checkbox(
-                "isEverywhere", "Search all topics", isOn: false,
-                help: "Otherwise only those that are marked as personal, their copies and what is derived from them."),
             .name("confirm", "To erase, type erase", values, help: "An erasure is permanent.", isOptional: true),
         ]
         return FormView(
             heading: "Create privacy request",
             intro:
-                "It covers the personal data of all teams and environments. The portal keeps only keyed hashes of the people.",
+                "It covers every topic of all teams and environments. The portal keeps only keyed hashes of the people.",
             action: PrivacyPath.new, csrf: visit.session.csrfToken,
             groups: [.init(fields: [kind] + SubjectFields.fields(values, as: "the topics name them") + terms)],
             submit: "Create request", cancelHref: PrivacyPath.list)
@@ -82,7 +79,7 @@ struct PrivacyPages: SubjectPages {
             }
             let wish = PrivacyWish(
                 kind: kind, subjects: try SubjectFields.read(values), reference: values.filled("reference"),
-                due: try values.endOfDay("due").map { Moment($0) }, isEverywhere: values.filled("isEverywhere") != nil)
+                due: try values.endOfDay("due").map { Moment($0) })
             if kind == .erase { try visit.requireConfirmation(of: "erase") }
             guard !visit.isPreview else {
                 _ = try await service.privacy.check(wish, by: visit.account)

@@ -34,7 +34,7 @@ struct PrivacyJobTests {
     func export() async throws {
         try await TestPortal.with { portal, root in
             try await fill(portal)
-            let wish = PrivacyWish(kind: .export, subjects: ["nobody", "ann"], isEverywhere: true)
+            let wish = PrivacyWish(kind: .export, subjects: ["nobody", "ann"])
             let id = try await portal.service.privacy.open(wish, key: "once", by: root).id
             #expect(try await portal.service.privacy.open(wish, key: "once", by: root).id == id)
             await #expect(throws: RetryRefusal.reusedKey) {

@@ -9,7 +9,7 @@ import Testing
 extension ErasureRule {
     static func of(_ subjects: String..., header: String? = nil, lettersOf origins: [String] = []) -> ErasureRule {
         let hashes = subjects.map { SubjectHash.hash(of: SharedBytes($0), under: 7) }.sorted()
-        return ErasureRule(header: header, key: 7, hashes: hashes, lettersOf: origins)
+        return ErasureRule(header: header, subjects: SubjectIndex(key: 7, hashes: hashes), lettersOf: origins)
     }
 }
 
@@ -19,6 +19,7 @@ struct ErasureFixture {
 
     var inner: CompactionFixture
     var rule = ErasureRule.of(canary)
+    private(set) var collectedKeys: [UInt128: Offset] = [:]
 
     init(seed: UInt64 = 1, batchCount: Int = 30) throws {
         inner = try CompactionFixture(segmentByteCountMax: 700, on: SimulatedDisk(seed: seed))
@@ -58,6 +59,7 @@ struct ErasureFixture {
                 rewrittenCount += 1
             }
             erasedCount += pass.counts.removedRecordCount
+            collectedKeys.merge(pass.counts.erasedKeys) { $1 }
             erasure.next = pass.offsets.upperBound
         }
         var ticket: UInt64 = 1_000

@@ -83,7 +83,7 @@ struct ErasureTests {
         }
         func erase(_ values: String..., lettersOf origins: [String] = []) throws -> CompactionCounts {
             let hashes = ["cy", "bob", "ann", "cy"].map { SubjectHash.hash(of: SharedBytes($0), under: 7) }
-            var rule = ErasureRule(header: nil, key: 7, hashes: hashes, lettersOf: origins)
+            var rule = ErasureRule(header: nil, subjects: SubjectIndex(key: 7, hashes: hashes), lettersOf: origins)
             var (builder, counts) = (BatchBuilder(), CompactionCounts())
             rule.decoder = ByValue()
             for value in values { builder.append(timestamp: Timestamp(1), key: nil, value: SharedBytes(value)) }
@@ -94,6 +94,8 @@ struct ErasureTests {
         #expect(counts.found.positionsText() == "1, 3-4" && counts.hasDecodedMatch)
         #expect(counts.removedRecordCount == 2 && counts.unreadRecordCount == 1)
         #expect(throws: CompactionFault.schemasUnavailable) { try erase("ann", "late") }
+        let capitals = try erase("Ann", "ANNE")
+        #expect(capitals.removedRecordCount == 0 && capitals.unreadRecordCount == 1)
         let unlabeled = try erase("ann", "eve", lettersOf: ["orders"])
         #expect(unlabeled.removedRecordCount == 0 && unlabeled.unreadRecordCount == 1)
     }
