@@ -9,6 +9,7 @@ package import Settings
 /// - SeeAlso: docs/guides/configuration.md
 package struct Configuration {
     private var draft: SettingsDraft
+    private let role: SettingsInput.Role
     private let own: OwnVariables
     private let kafka: KafkaVariables
     /// Whose conventions the settings follow; nil if none came in one of Kafka's forms.
@@ -39,6 +40,7 @@ package struct Configuration {
         draft.remarkOnApplied()
 
         self.draft = draft
+        role = input.role
         self.own = own
         self.kafka = kafka
         self.dialect = dialect
@@ -103,7 +105,8 @@ package struct Configuration {
         }
         var settings = try BrokerSettings(layers, table: .node)
         settings.startNotes = draft.notes
-        return settings
+        // A standalone node has no other node to talk to, and decides on its protection with its portal.
+        return role == .standalone ? settings : settings.withSecureDefaults
     }
 }
 

@@ -43,7 +43,7 @@ public struct ForeignCertificate: Error, CustomStringConvertible {
 
     public var description: String {
         "myelin.rpc.tls needs a certificate in ssl.keystore.location with the URI myelin://CLUSTER/\(role): "
-            + "'myelin certs issue' makes one"
+            + "'myelin certs issue' makes one. Set myelin.rpc.tls=off only if the network protects the RPC port"
     }
 }
 

@@ -59,12 +59,13 @@ extension BrokerSetting {
         "myelin.rpc.tls", .string, default: "off", RPCEncryption.allowedValues,
         meaning: "TLS for RPC between nodes and from the myelin tool. accepted: served alongside plaintext; preferred: "
             + "also used for connections to other nodes; required: plaintext is refused, and other nodes must "
-            + "present a certificate of this cluster.")
+            + "present a certificate of this cluster. A cluster's node with ssl.keystore.location defaults to required."
+    )
     public static let adminEncrypted = BrokerKey<Bool>(
         "myelin.admin.tls", .boolean, default: "false",
         meaning: "Serve metrics, health and readiness with TLS. If the cluster has an authorizer, a node then serves "
             + "metrics only to clients that may describe the cluster, authenticated by a certificate or a "
-            + "password; brokers also take tokens.")
+            + "password; brokers also take tokens. A cluster's node that requires TLS for RPC defaults to true.")
 }
 
 private let loginSettings: [BrokerSetting] = [
@@ -115,7 +116,8 @@ extension BrokerSetting {
         "authorizer.class.name", .string, default: "", .oneOf(authorizerNames),
         meaning: "StandardAuthorizer: clients may do only what ACLs allow. TeamAuthorizer: ACLs protect what "
             + "teams own, and other clients need none for the rest. Empty: all clients may do everything, but a "
-            + "standalone node chooses an authorizer itself. Must be the same on all nodes.")
+            + "standalone node chooses an authorizer itself. A cluster's node that has logins, or requires TLS for "
+            + "RPC, defaults to StandardAuthorizer. Must be the same on all nodes.")
     public static let superUsers = BrokerKey<SuperUsers>(
         "super.users", .string, default: "", .principals,
         meaning: "Principals that may do everything regardless of the rules: User:name, Role:name or Group:name, "

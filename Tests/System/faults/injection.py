@@ -115,7 +115,8 @@ def encrypt(run):
         # The cluster requires TLS as soon as its last node has it.
         login = ["--certificate", str(run.cluster.directory / "certs" / "admin.pem")]
         run.cluster.myelin("cluster", "security", "lower", "rpc-tls", "--yes", *login)
-    run.cluster.set(certificates | {"myelin.rpc.tls": step})
+    # The clients have no login, and the cluster's script asks the admin ports without TLS.
+    run.cluster.set(certificates | {"myelin.rpc.tls": step, "myelin.admin.tls": "false", "authorizer.class.name": ""})
     return f"TLS between nodes: {step}, {restart_in_order(run)}"
 
 

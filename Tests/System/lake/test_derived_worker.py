@@ -189,7 +189,7 @@ def test_a_worker_with_a_certificate_runs_the_query_as_its_application(tmp_path:
         return {"ssl.keystore.location": tmp_path / f"{role}.pem", "ssl.truststore.location": tmp_path / "ca.pem", "myelin.rpc.tls": mode}
     rules = {"authorizer.class.name": "StandardAuthorizer", "super.users": "User:ANONYMOUS"}
     with (closing(Portal(**WITHOUT_WORKER, **rules, **tls("broker", "accepted"))) as portal,
-          closing(Worker(portal.node, PORTAL_SETTINGS | tls("portal", "required"))) as worker):
+          closing(Worker(portal.node, PORTAL_SETTINGS | tls("portal", "required") | {"myelin.admin.tls": "false"})) as worker):
         worker.start()
         orders, copy = copy_of_one_record(Team(portal, "shop"))
         denial = AclBinding(

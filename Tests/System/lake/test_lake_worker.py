@@ -231,7 +231,7 @@ def test_a_worker_names_what_its_settings_lack(portal):
     with closing(Worker(portal.node, arguments=["--check"])) as worker:
         def check():
             return subprocess.run(worker.command(), env=worker.environment, capture_output=True, text=True, timeout=PATIENCE)
-        assert check().stdout == "the settings are valid\n"
+        assert check().stdout.endswith("the settings are valid\n")
         for name in ("myelin.lake.url", "myelin.portal.cluster"):
             del worker.settings[name]
             assert (result := check()).returncode == 2 and f"{name} must be set" in result.stderr

@@ -276,5 +276,6 @@ def test_a_running_cluster_becomes_secure_without_an_error_for_clients(own_clust
     # Nothing else is served any more.
     restart_in_turn(cluster, {
         "listeners": f"SASL_SSL://127.0.0.1:{tens}{{id}}", "myelin.rpc.tls": "required",
-        "myelin.authorizer.rehearsal": "false"})
+        # The cluster's script keeps asking the admin ports without TLS.
+        "myelin.admin.tls": "false", "myelin.authorizer.rehearsal": "false"})
     new_way.finish()
