@@ -127,8 +127,8 @@ extension BrokerShard {
         guard acks == .all, let leadership = partition.leadership, leadership.inspect({ $0.isUnderMinInSync }) else {
             return nil
         }
-        return .notEnoughReplicas(
-            inSync: leadership.replica.assignment.inSync.count, min: partition.settings.inSyncReplicasMin)
+        let assignment = leadership.replica.assignment
+        return .notEnoughReplicas(inSync: assignment.inSync.count, min: assignment.inSyncCountMin)
     }
 
     func stage(

@@ -25,8 +25,8 @@ package struct PartitionSettings: Sendable {
     /// The replicas whose replication is limited by the brokers' throttle rates (KIP-73).
     var leaderThrottled: ThrottledReplicas
     var followerThrottled: ThrottledReplicas
-    /// The fewest in-sync replicas with which `acks=all` writes are accepted.
-    var inSyncReplicasMin: Int
+    /// The fewest in-sync replicas with which `acks=all` writes are accepted; nil if it follows the replicas.
+    var inSyncReplicasMin: Int?
     package var compacts: Bool
     package var deletes: Bool
     /// Whether this is an internal topic, which clients may not write to.
@@ -45,7 +45,7 @@ package struct PartitionSettings: Sendable {
         writeCaching = configs[.writeCaching, of: topic]
         leaderThrottled = configs[.leaderThrottledReplicas, of: topic]
         followerThrottled = configs[.followerThrottledReplicas, of: topic]
-        inSyncReplicasMin = configs[.inSyncReplicasMin, of: topic]
+        inSyncReplicasMin = configs.inSyncReplicasMin(of: topic)
         let policy = configs[.cleanupPolicy, of: topic]
         compacts = policy.compacts
         deletes = policy.deletes

@@ -467,9 +467,7 @@ extension ControllerState {
     private func inheritedText(of definition: SettingDefinition, on resource: ConfigResource) -> String? {
         switch resource {
         case .topic(let name):
-            let own = image.configEntries(of: .topic(name))
-            return EffectiveConfigs(settings: settings).topicEntries(overrides: own)
-                .first { $0.name == definition.name }?.value
+            return EffectiveConfigs(settings: settings, of: image).topicEntry(definition.name, of: name)?.value
         case .broker, .brokerDefaults:
             return image.configValue(definition.name, of: resource)
                 ?? settings.allSources(of: definition.name).first?.value

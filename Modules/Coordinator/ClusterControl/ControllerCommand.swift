@@ -44,6 +44,8 @@ public struct ControllerState: Sendable {
         self.quorum = quorum
     }
 
+    var defaultReplicationFactor: Int { image.defaultReplicationFactor(settings) }
+
     /// This state with a newer image. Dynamic settings are not read again.
     func on(_ image: MetadataImage) -> ControllerState {
         var state = self

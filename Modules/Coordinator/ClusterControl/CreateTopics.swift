@@ -164,8 +164,8 @@ struct TopicPlan {
     private var candidates: [PlacementCandidate]
     private let configs: EffectiveConfigs
     private let check: TopicCheck?
-    /// The settings of a topic without overrides, computed once for the whole request.
-    private lazy var inheritedConfigs = configs.topicEntries(overrides: [])
+    /// The settings of a topic without overrides, by its number of replicas, computed once for the whole request.
+    private var inheritedConfigs: [Int: [ConfigEntry]] = [:]
     private var partitionCount: Int
     private var quotas: PartitionQuotaCheck
     private var budget = PlacementBudget()
@@ -226,7 +226,14 @@ struct TopicPlan {
         return CreatedTopic(
             name: topic.name, id: id, partitionCount: Int32(replicas.count),
             replicationFactor: Int16(replicas[0].count),
-            configs: overrides.isEmpty ? inheritedConfigs : configs.topicEntries(overrides: overrides))
+            configs: entries(overrides, replicaCount: replicas[0].count))
+    }
+
+    private mutating func entries(_ overrides: [(name: String, value: String)], replicaCount: Int) -> [ConfigEntry] {
+        if overrides.isEmpty, let known = inheritedConfigs[replicaCount] { return known }
+        let entries = configs.topicEntries(overrides: overrides, replicaCount: replicaCount)
+        if overrides.isEmpty { inheritedConfigs[replicaCount] = entries }
+        return entries
     }
 
     private func checkName(_ name: String) throws(CreateTopicRefusal) {
@@ -249,18 +256,24 @@ struct TopicPlan {
     ) throws(CreateTopicRefusal) -> [[NodeID]] {
         guard topic.assignment.isEmpty else { return try assignedReplicas(of: topic) }
         let count = topic.partitionCount == -1 ? state.settings[.numPartitions] : Int(topic.partitionCount)
-        let factor =
-            topic.replicationFactor == -1
-            ? state.settings[.defaultReplicationFactor] : Int(topic.replicationFactor)
+        let isDefault = topic.replicationFactor == -1
+        let factor = isDefault ? state.defaultReplicationFactor : Int(topic.replicationFactor)
         guard count > 0 else { throw .invalidPartitionCount(topic.partitionCount) }
         guard factor > 0 else { throw .invalidReplicationFactor(topic.replicationFactor) }
         try checkRoom(for: count)
-        guard factor <= candidates.count else {
+        // A broker's restart must neither fail the request nor leave the topic with fewer replicas. As in Kafka, a
+        // stopped broker then gets a replica, which it copies when it returns.
+        let liveCount = min(factor, candidates.count)
+        let stopped = isDefault && liveCount < factor ? state.image.stoppedCandidates() : []
+        guard liveCount > 0, factor <= liveCount + stopped.count else {
             throw .tooFewBrokers(replicationFactor: factor, brokerCount: candidates.count)
         }
         guard budget.spend(count) else { throw .requestTooLarge }
         var placement = Placement(over: state.image.healthy(candidates, ifAtLeast: factor), using: &entropy)
-        return (0..<count).map { _ in placement.next(replicationFactor: factor) }
+        let live = (0..<count).map { _ in placement.next(replicationFactor: liveCount) }
+        guard liveCount < factor else { return live }
+        var others = Placement(over: stopped, using: &entropy)
+        return live.map { $0 + others.next(replicationFactor: factor - liveCount) }
     }
 
     private func assignedReplicas(of topic: NewTopic) throws(CreateTopicRefusal) -> [[NodeID]] {

@@ -14,7 +14,7 @@ public struct DescribeSettings: ControllerCommand {
     public typealias Outcome = [String: [ConfigSynonym]]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        let entries = EffectiveConfigs(settings: state.settings).brokerEntries()
+        let entries = EffectiveConfigs(settings: state.settings, of: state.image).brokerEntries()
             .filter { $0.definition.effect == .onControllers }
         return Decision(Dictionary(uniqueKeysWithValues: entries.map { ($0.name, $0.synonyms) }))
     }

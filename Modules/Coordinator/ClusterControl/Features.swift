@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 public import Consensus
 public import Metadata
+internal import PartitionControl
 internal import PersistentCollections
 public import Primitives
 internal import Settings
@@ -141,10 +142,14 @@ public struct UpdateFeatures: ControllerCommand {
             decision.records.append(.featureLevelSet(name: update.name, level: update.level))
             if isMetadata, !state.image.supports(.severalBrokers), update.level >= MetadataFeature.severalBrokers.level
             {
-                decision.records += state.agreedInSyncMin()
+                decision.records += state.agreedInSyncMin(at: update.level)
             }
         }
-        return decision
+        // A lower level can have a lower `min.insync.replicas`.
+        var draft = Draft(state)
+        for record in decision.records { draft.add(record) }
+        draft.reviewEligibleLeaders()
+        return Decision(decision.outcome, records: draft.records)
     }
 
     private func refusal(of update: FeatureUpdate, on state: ControllerState) -> UpdateFeatureRefusal? {
@@ -187,13 +192,13 @@ extension ControllerState {
     /// Sets `min.insync.replicas` cluster-wide and removes the values of individual brokers.
     ///
     /// Leader eligibility depends on it, so the controller and the leaders must use the same number (KIP-966).
-    fileprivate func agreedInSyncMin() -> [MetadataRecord] {
+    fileprivate func agreedInSyncMin(at level: Int16) -> [MetadataRecord] {
         let name = BrokerSetting.inSyncReplicasMinDefault.name
         var records = image.brokers().map(\.id.rawValue).filter { image.configValue(name, of: .broker($0)) != nil }
             .map { MetadataRecord.configRemoved(.broker($0), name: name) }
-        if image.configValue(name, of: .brokerDefaults) == nil {
-            let value = String(settings[.inSyncReplicasMinDefault])
-            records.append(.configSet(.brokerDefaults, name: name, value: value))
+        let value = settings[.inSyncReplicasMinDefault] ?? (level < MetadataFeature.replicaDefaults.level ? 1 : nil)
+        if let value, image.configValue(name, of: .brokerDefaults) == nil {
+            records.append(.configSet(.brokerDefaults, name: name, value: "\(value)"))
         }
         return records
     }

@@ -81,6 +81,7 @@ extension MetadataImage {
         if loses(.groupPrincipals) {
             records += security.groupProviders.keys.sorted().map { .security(.groupProviderSet(nil, prefix: $0)) }
         }
+        if loses(.replicaDefaults), supports(.replicaDefaults) { records += AgreedSettings.fixedInSyncMin(in: self) }
         if loses(.agreedSettings) { records += AgreedSettings.removal(from: self) }
         if loses(.clusterLife), life != ClusterLife() { records.append(.lifeSet(ClusterLife())) }
         if loses(.lakeErasure), !LakeSetting.clusterIDs(in: self).isEmpty {

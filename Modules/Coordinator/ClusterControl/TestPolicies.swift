@@ -44,8 +44,7 @@ extension TopicCheck {
     /// The violations of a planned topic, with the cluster's defaults for the values that it omits.
     fileprivate func violations(_ topic: NewTopic, on state: ControllerState) -> [PolicyViolation] {
         let partitionCount = topic.partitionCount == -1 ? state.settings[.numPartitions] : Int(topic.partitionCount)
-        let factor =
-            topic.replicationFactor == -1 ? state.settings[.defaultReplicationFactor] : Int(topic.replicationFactor)
+        let factor = topic.replicationFactor == -1 ? state.defaultReplicationFactor : Int(topic.replicationFactor)
         return violations(
             topic.name, partitionCount: partitionCount, replicationFactor: factor,
             topic.configs.compactMap { config in

@@ -3,12 +3,15 @@
 internal import Governance
 public import Metadata
 internal import Primitives
+internal import Settings
 
 /// Checks the topics of one command against the policies.
 struct TopicCheck {
     private let policies: [TopicPolicy]
     /// The default values of the settings that the rules refer to.
     private let inherited: [String: String]
+    /// Whether the default of `min.insync.replicas` depends on each topic's replicas.
+    private let inSyncMinFollowsReplicas: Bool
 
     init(_ state: ControllerState, _ policies: [TopicPolicy]) {
         self.policies = policies
@@ -18,6 +21,7 @@ struct TopicCheck {
             inherited[name] = configs.topicEntry(name, of: "")?.value
         }
         self.inherited = inherited
+        inSyncMinFollowsReplicas = state.settings[.inSyncReplicasMinDefault] == nil
     }
 
     /// The violations of a new topic. Internal topics are exempt.
@@ -26,6 +30,11 @@ struct TopicCheck {
         changing changed: Set<PolicySubject>? = nil
     ) -> [PolicyViolation] {
         guard !InternalTopic.isInternal(name) else { return [] }
+        var inherited = inherited
+        if inSyncMinFollowsReplicas {
+            inherited[TopicSetting.inSyncReplicasMin.name] =
+                "\(ReplicaDefaults.inSyncMin(replicaCount: replicationFactor))"
+        }
         let topic = PlannedTopic(
             name: name, partitionCount: partitionCount, replicationFactor: replicationFactor,
             settings: Dictionary(configs.map { ($0.name, $0.value) }) { $1 }, inherited: inherited)

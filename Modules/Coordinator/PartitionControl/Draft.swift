@@ -18,14 +18,12 @@ package enum Departure {
 package struct Draft {
     package private(set) var image: MetadataImage
     package private(set) var records: [MetadataRecord] = []
-    private let inSyncReplicasMin: Int
     private let cachesWrites: Bool
     /// Caches `min.insync.replicas` of the last topic, because decisions proceed topic by topic.
-    private var lastInSyncMin: (topic: TopicID, value: Int)?
+    private var lastInSyncMin: (topic: TopicID, value: Int?)?
 
     package init(on image: MetadataImage, settings: BrokerSettings) {
         self.image = image
-        inSyncReplicasMin = settings[.inSyncReplicasMinDefault]
         cachesWrites = settings[.writeCachingDefault]
     }
 
@@ -91,7 +89,7 @@ package struct Draft {
         guard let partition = image.partition(id), partition.inSyncReplicas.contains(where: image.isFaulty) else {
             return
         }
-        let inSyncMin = inSyncMin(of: id.topic)
+        let inSyncMin = partition.inSyncMin(configured: inSyncMin(of: id.topic))
         var inSync = partition.inSyncReplicas.filter {
             !image.excludes($0, from: partition.inSyncReplicas, inSyncMin: inSyncMin)
         }
@@ -136,10 +134,10 @@ package struct Draft {
         for id in image.partitions(where: { !$0.eligibleLeaderReplicas.isEmpty }) { change(id) }
     }
 
-    /// `min.insync.replicas` of a topic.
-    private mutating func inSyncMin(of topic: TopicID) -> Int {
+    /// `min.insync.replicas` of a topic; nil if it is not set.
+    private mutating func inSyncMin(of topic: TopicID) -> Int? {
         if let lastInSyncMin, lastInSyncMin.topic == topic { return lastInSyncMin.value }
-        let value = image.topic(topic).flatMap { image.inSyncReplicasMin(of: $0.name) } ?? inSyncReplicasMin
+        let value = image.topic(topic).flatMap { image.inSyncReplicasMin(of: $0.name) }
         lastInSyncMin = (topic, value)
         return value
     }
@@ -161,11 +159,5 @@ extension MetadataImage {
     fileprivate func mayCacheWrites(byDefault isStatic: Bool) -> Bool {
         func value(_ resource: ConfigResource) -> Bool? { Bool.read(configValue("write.caching", of: resource)) }
         return value(.brokerDefaults) ?? isStatic || brokers().contains { value(.broker($0.id.rawValue)) == true }
-    }
-
-    /// `min.insync.replicas` as set on the topic or cluster-wide; nil if it is set on neither.
-    package func inSyncReplicasMin(of topic: String) -> Int? {
-        let name = "min.insync.replicas"
-        return (configValue(name, of: .topic(topic)) ?? configValue(name, of: .brokerDefaults)).flatMap { Int($0) }
     }
 }

@@ -13,8 +13,8 @@ extension Draft {
         guard let topic = image.topic(id.topic).flatMap({ InternalTopic(rawValue: $0.name) }), image.isGrowing(topic),
             let after = image.partition(id)
         else { return }
-        let old = InternalTopic.serviceInSyncMin(replicaCount: before.settledReplicas.count)
-        let new = InternalTopic.serviceInSyncMin(replicaCount: after.settledReplicas.count)
+        let old = ReplicaDefaults.inSyncMin(replicaCount: before.settledReplicas.count)
+        let new = ReplicaDefaults.inSyncMin(replicaCount: after.settledReplicas.count)
         guard new > old, after.inSyncReplicas.count >= new else { return }
         add(.configSet(.topic(topic.name), name: "min.insync.replicas", value: "\(new)"))
     }

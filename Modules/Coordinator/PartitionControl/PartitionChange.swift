@@ -2,6 +2,7 @@
 
 public import Metadata
 public import Primitives
+internal import Settings
 
 /// How the leader of a partition is chosen.
 package enum Election: Equatable {
@@ -60,10 +61,10 @@ package struct PartitionChange {
     }
 
     /// - Parameters:
-    ///   - inSyncMin: `min.insync.replicas`, which is capped at the number of replicas.
+    ///   - inSyncMin: `min.insync.replicas`, which is capped at the number of replicas; nil if it is not set.
     ///   - image: Says which brokers may lead.
     /// - Returns: nil when nothing changes.
-    func record(inSyncMin: Int, on image: MetadataImage) -> PartitionChangeRecord? {
+    func record(inSyncMin: Int?, on image: MetadataImage) -> PartitionChangeRecord? {
         var after = before
         after.replicas = replicas
         after.inSyncReplicas = replicas.filter(inSync.contains)
@@ -88,11 +89,12 @@ package struct PartitionChange {
     }
 
     /// Drops the departing replicas once all new ones are in sync and enough stay in sync for producers to continue.
-    private func completeReassignment(of partition: inout PartitionImage, inSyncMin: Int) {
+    private func completeReassignment(of partition: inout PartitionImage, inSyncMin: Int?) {
         guard partition.isReassigning else { return }
         let staying = partition.replicas.filter { !removing.contains($0) }
         let inSync = partition.inSyncReplicas.filter { !removing.contains($0) }
-        let needed = min(inSyncMin, staying.count, partition.inSyncReplicas.count)
+        let wanted = inSyncMin ?? ReplicaDefaults.inSyncMin(replicaCount: staying.count)
+        let needed = min(wanted, staying.count, partition.inSyncReplicas.count)
         guard !inSync.isEmpty, inSync.count >= needed, adding.allSatisfy(inSync.contains) else { return }
         partition.replicas = staying
         partition.inSyncReplicas = inSync
@@ -100,7 +102,7 @@ package struct PartitionChange {
         partition.removingReplicas = []
     }
 
-    private func eligible(_ partition: PartitionImage, inSyncMin: Int) -> [NodeID] {
+    private func eligible(_ partition: PartitionImage, inSyncMin: Int?) -> [NodeID] {
         guard partition.inSyncReplicas.count < partition.inSyncMin(configured: inSyncMin) else { return [] }
         return partition.replicas.filter { replica in
             let hadAll =

@@ -119,8 +119,13 @@ extension MetadataImage {
     }
 
     /// Brokers that may be given replicas, sorted by id.
-    package func placementCandidates() -> [PlacementCandidate] {
-        brokers().filter { $0.isActive && !$0.isDraining }.map {
+    package func placementCandidates() -> [PlacementCandidate] { candidates(among: brokers().filter(\.isActive)) }
+
+    /// Brokers that could be given replicas if they were running, sorted by id.
+    package func stoppedCandidates() -> [PlacementCandidate] { candidates(among: brokers().filter { !$0.isActive }) }
+
+    private func candidates(among brokers: [BrokerRecord]) -> [PlacementCandidate] {
+        brokers.filter { !$0.isDraining }.map {
             PlacementCandidate(
                 id: $0.id, rack: $0.rack, replicaCount: replicaCount(on: $0.id), leaderCount: leaderCount(on: $0.id))
         }

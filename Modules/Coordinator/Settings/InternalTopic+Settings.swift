@@ -9,9 +9,6 @@ extension InternalTopic {
     /// The replicas of a service's topic. A service does not know the controllers' settings, so this is fixed.
     public static let serviceReplicaCount = 3
 
-    /// The `min.insync.replicas` of a service's topic: 2 as soon as that leaves room for one broker to fail.
-    public static func serviceInSyncMin(replicaCount: Int) -> Int { replicaCount >= serviceReplicaCount ? 2 : 1 }
-
     /// All but the coordinators' topics have one partition, which gives every reader the same order.
     public func partitionCount(_ settings: BrokerSettings) -> Int {
         switch self {
@@ -35,7 +32,7 @@ extension InternalTopic {
     /// The topic's own settings when it is created with `replicaCount` replicas.
     public func configs(_ settings: BrokerSettings, replicaCount: Int) -> [(name: String, value: String)] {
         let compacted = [("cleanup.policy", "compact")]
-        let inSyncMin = ("min.insync.replicas", "\(Self.serviceInSyncMin(replicaCount: replicaCount))")
+        let inSyncMin = ("min.insync.replicas", "\(ReplicaDefaults.inSyncMin(replicaCount: replicaCount))")
         func retained(days: Int) -> [(String, String)] {
             [("cleanup.policy", "delete"), ("retention.bytes", "-1"), ("retention.ms", "\(days * 86_400_000)")]
         }
@@ -51,7 +48,7 @@ extension InternalTopic {
         case .transactionState:
             // Kafka's sample files have 1, which must not weaken the topic in a cluster that asks for more.
             let count = settings[.transactionTopicInSyncMin] ?? 0
-            let given = count > settings[.inSyncReplicasMinDefault] ? [("min.insync.replicas", "\(count)")] : []
+            let given = count > settings[.inSyncReplicasMinDefault] ?? 1 ? [("min.insync.replicas", "\(count)")] : []
             return compacted + segments(of: .transactionTopicSegmentBytes) + given
         // An index that was offline for less than a day finds every tombstone that it has missed.
         case .portal: return compacted + [("delete.retention.ms", "86400000"), inSyncMin]

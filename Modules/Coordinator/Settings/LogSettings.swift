@@ -15,10 +15,11 @@ extension BrokerSetting {
     public static let numPartitions = BrokerKey<Int>(
         "num.partitions", .int, default: "1", .atLeast(1), .count, scope: .clusterWide, agreement: .brokersFirst,
         meaning: "Number of partitions of a topic that is created without one.")
-    public static let defaultReplicationFactor = BrokerKey<Int>(
-        "default.replication.factor", .int, default: "1", .between(1, 32767), .count, scope: .clusterWide,
+    public static let defaultReplicationFactor = BrokerKey<Int?>(
+        "default.replication.factor", .int, default: nil, .between(1, 32767), .count, scope: .clusterWide,
         agreement: .strictest,
-        meaning: "Replication factor of a topic that is created without one.")
+        meaning: "Replication factor of a topic that is created without one. Not set: 3, or the number of brokers if "
+            + "the cluster has fewer.")
     public static let autoCreateTopics = BrokerKey<Bool>(
         "auto.create.topics.enable", .boolean, default: "true",
         meaning: "Whether a topic is created when a client asks for the metadata of one that does not exist.")
@@ -144,9 +145,10 @@ extension BrokerSetting {
         "compression.type", .string, default: "producer", CompressionChoice.allowedValues, scope: .clusterWide,
         meaning: "Codec that batches are stored with. producer keeps what the producer chose.")
     /// The default for topics that do not set their own value.
-    public static let inSyncReplicasMinDefault = BrokerKey<Int>(
-        "min.insync.replicas", .int, default: "1", .atLeast(1), .count, scope: .clusterWide, agreement: .strictest,
-        meaning: "Minimum number of in-sync replicas for a produce with acks=all, capped at the number of replicas.")
+    public static let inSyncReplicasMinDefault = BrokerKey<Int?>(
+        "min.insync.replicas", .int, default: nil, .atLeast(1), .count, scope: .clusterWide, agreement: .strictest,
+        meaning: "Minimum number of in-sync replicas for a produce with acks=all, capped at the number of replicas. "
+            + "Not set: 2 for partitions with three or more replicas, and 1 for others.")
     /// The default for topics that do not set their own value.
     public static let writeCachingDefault = BrokerKey<Bool>(
         "write.caching", .boolean, default: "false", scope: .clusterWide,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Settings
 
 /// A topic and all its partitions.
 public struct TopicImage: Hashable, Sendable {
@@ -32,7 +33,12 @@ public struct PartitionImage: Hashable, Sendable {
 
     /// The in-sync replicas that acks=all requires: `min.insync.replicas`, capped at the number of replicas. Replicas
     /// that a reassignment is adding do not count, or starting one could block producers.
-    public func inSyncMin(configured: Int) -> Int { min(configured, max(1, replicas.count - addingReplicas.count)) }
+    ///
+    /// - Parameter configured: Nil if neither the topic nor the cluster sets it.
+    public func inSyncMin(configured: Int?) -> Int {
+        let replicaCount = max(1, replicas.count - addingReplicas.count)
+        return min(configured ?? ReplicaDefaults.inSyncMin(replicaCount: replicaCount), replicaCount)
+    }
 }
 
 extension PartitionImage {

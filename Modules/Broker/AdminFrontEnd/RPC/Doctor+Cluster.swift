@@ -146,7 +146,7 @@ extension Doctor {
     private func harm(by broker: NodeID) -> (text: String, severity: Admin.Severity) {
         var (offline, refusing, single) = (0, 0, 0)
         for topic in facts.view.image.topicsByName() {
-            let inSyncMin = facts.view.configs[.inSyncReplicasMin, of: topic.name]
+            let inSyncMin = facts.view.image.inSyncReplicasMin(of: topic.name)
             for partition in topic.partitions where partition.replicas.contains(broker) {
                 if partition.isOffline {
                     offline += 1
@@ -244,12 +244,13 @@ extension Doctor {
 
     func underMinInSync() -> [Admin.Finding] {
         facts.census.impaired.compactMap { topic in
-            let inSyncMin = facts.view.configs[.inSyncReplicasMin, of: topic.name]
+            let inSyncMin = facts.view.image.inSyncReplicasMin(of: topic.name)
             let short = partitions(of: topic) { !$0.isOffline && $0.isUnderMinInSync(inSyncMin) }
-            guard !short.isEmpty else { return nil }
+            guard let first = short.first else { return nil }
+            let needed = topic.partitions[first].inSyncMin(configured: inSyncMin)
             return finding(
                 .underMinInSync, .error, "topic \(topic.name)",
-                "The in-sync replicas of \(list(short, of: topic)) are fewer than min.insync.replicas, \(inSyncMin):"
+                "The in-sync replicas of \(list(short, of: topic)) are fewer than min.insync.replicas, \(needed):"
                     + " producers with acks=all are refused.",
                 brokersToStart(of: topic, short), command: "myelin partition list --under-min-in-sync"
             ).caused(byReplicasOf: topic, short)
@@ -302,7 +303,7 @@ extension Doctor {
                     : "Name \(wanted) brokers with 'myelin partition move'.",
                 command: "myelin partition list \(topic.name)")
         }
-        let inSyncMin = InternalTopic.serviceInSyncMin(replicaCount: topic.partitions[0].settledReplicas.count)
+        let inSyncMin = ReplicaDefaults.inSyncMin(replicaCount: topic.partitions[0].settledReplicas.count)
         guard image.isGrowing(kind), inSyncMin > 1 else { return nil }
         return finding(
             .unevenReplication, .warning, "topic \(topic.name)",

@@ -153,7 +153,7 @@ struct TopicService: RPCSubject {
                 guard next.includesInternal || !named.isEmpty || !topic.isInternal,
                     access.mayDescribe(topic: topic.name)
                 else { return [] }
-                let inSyncMin = next.filter == .underMinInSync ? own.configs[.inSyncReplicasMin, of: topic.name] : 0
+                let inSyncMin = next.filter == .underMinInSync ? own.image.inSyncReplicasMin(of: topic.name) : nil
                 return topic.partitions.indices.filter {
                     topic.partitions[$0].matches(next.filter, inSyncReplicasMin: inSyncMin)
                 }
@@ -239,7 +239,7 @@ struct TopicService: RPCSubject {
 }
 
 extension PartitionImage {
-    fileprivate func matches(_ filter: Admin.PartitionFilter, inSyncReplicasMin: Int) -> Bool {
+    fileprivate func matches(_ filter: Admin.PartitionFilter, inSyncReplicasMin: Int?) -> Bool {
         switch filter {
         case .unspecified: true
         case .underReplicated: isUnderReplicated

@@ -12,14 +12,15 @@ package struct ZoneLoss {
     package init(of brokers: Set<NodeID>) { self.brokers = brokers }
 
     /// A partition with one replica in the zone does not count, because no other placement would help it.
-    package func stops(replicas: [NodeID], inSyncMin: Int) -> Bool {
+    package func stops(replicas: [NodeID], inSyncMin: Int?) -> Bool {
         let lostCount = replicas.count(where: brokers.contains)
-        return lostCount > 1 && replicas.count - lostCount < inSyncMin
+        let needed = inSyncMin ?? ReplicaDefaults.inSyncMin(replicaCount: replicas.count)
+        return lostCount > 1 && replicas.count - lostCount < needed
     }
 
     func stoppedPartitionCount(in view: NodeView) -> Int {
         view.image.topicsByName().reduce(0) { count, topic in
-            let inSyncMin = view.configs[.inSyncReplicasMin, of: topic.name]
+            let inSyncMin = view.image.inSyncReplicasMin(of: topic.name)
             return count + topic.partitions.count { stops(replicas: $0.targetReplicas, inSyncMin: inSyncMin) }
         }
     }

@@ -56,7 +56,7 @@ struct RecordsCheck: Sendable {
         let metadata = await host.cluster.metadata()
         let progress = await host.mirrors.progress(of: topics.map(\.mirror.name))
         round.image = metadata.image
-        RecordsVerdict.checkReplicas(in: metadata.image, metadata.configs, &round)
+        RecordsVerdict.checkReplicas(in: metadata.image, &round)
         RecordsVerdict.check(progress, in: &round)
         try await checkGroups(in: &round)
         try await checkStarts(of: pairs, metadata.configs, in: &round)

@@ -14,7 +14,7 @@ extension PartitionImage {
 
     /// Whether `acks=all` is refused. As in `LeaderReplica.isUnderMinInSync`, `min.insync.replicas` is capped at the
     /// number of replicas.
-    package func isUnderMinInSync(_ inSyncReplicasMin: Int) -> Bool {
+    package func isUnderMinInSync(_ inSyncReplicasMin: Int?) -> Bool {
         inSyncReplicas.count < inSyncMin(configured: inSyncReplicasMin)
     }
 }

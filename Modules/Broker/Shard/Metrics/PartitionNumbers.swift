@@ -79,7 +79,7 @@ extension PartitionStatus {
         guard let image = shard.image.partition(partition.id) else { return }
         isOffline = image.isOffline
         guard let leadership = partition.leadership else { return }
-        let inSyncMin = partition.settings.inSyncReplicasMin
+        let inSyncMin = image.inSyncMin(configured: partition.settings.inSyncReplicasMin)
         isLed = true
         isUnderReplicated = image.isUnderReplicated
         isUnderMinInSync = image.isUnderMinInSync(inSyncMin)

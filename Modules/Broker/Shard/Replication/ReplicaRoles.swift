@@ -116,9 +116,8 @@ struct ReplicaRoles {
     private func dispensable(for partition: Partition, _ image: PartitionImage) -> [NodeID] {
         let members = image.inSyncReplicas
         let healthyCount = members.count { !shard.image.isFaulty($0) }
-        guard healthyCount < members.count, healthyCount >= max(2, partition.settings.inSyncReplicasMin) else {
-            return []
-        }
+        let inSyncMin = image.inSyncMin(configured: partition.settings.inSyncReplicasMin)
+        guard healthyCount < members.count, healthyCount >= max(2, inSyncMin) else { return [] }
         return members.filter { id in
             shard.image.fault(of: id).map { $0.delaysReplication && $0 != .diskSlow } ?? false
         }
@@ -126,7 +125,7 @@ struct ReplicaRoles {
 
     /// Replicas that the controller would not take into an in-sync set (KIP-841).
     private func ineligible(for partition: Partition, _ image: PartitionImage) -> [NodeID] {
-        let inSyncMin = partition.settings.inSyncReplicasMin
+        let inSyncMin = image.inSyncMin(configured: partition.settings.inSyncReplicasMin)
         return image.replicas.filter { id in
             !shard.image.isActive(id) || shard.image.excludes(id, from: image.inSyncReplicas, inSyncMin: inSyncMin)
         }

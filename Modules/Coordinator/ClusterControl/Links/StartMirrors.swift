@@ -51,7 +51,7 @@ public struct StartMirrors: ControllerCommand {
                 do throws(CreateTopicRefusal) {
                     // A source with few replicas must not make its mirror less safe than other topics here.
                     var topic = new.topic
-                    let isBelowUsual = Int(topic.replicationFactor) < state.settings[.defaultReplicationFactor]
+                    let isBelowUsual = Int(topic.replicationFactor) < state.defaultReplicationFactor
                     if isBelowUsual { topic.replicationFactor = -1 }
                     let id = try plan.add(topic, using: &entropy).id
                     started[new.topic.name] = Mirror(

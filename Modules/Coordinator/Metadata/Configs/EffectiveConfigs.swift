@@ -22,6 +22,14 @@ public struct ConfigEntry: Hashable, Sendable {
     public var name: String { definition.name }
     /// Whether the value is set neither on the resource nor on the broker.
     public var isDefault: Bool { origin == .builtIn }
+
+    /// Gives an unset setting of `ReplicaDefaults` its value, because Kafka's clients expect a number there.
+    fileprivate func withDefault(forReplicaCount count: @autoclosure () -> Int) -> ConfigEntry {
+        guard value == nil, let value = ReplicaDefaults.value(of: name, replicaCount: count()) else { return self }
+        return ConfigEntry(
+            definition: definition, value: value, origin: .builtIn,
+            synonyms: [ConfigSynonym(name: name, value: value, origin: .builtIn)])
+    }
 }
 
 /// What topics, groups and brokers inherit and override, as one broker sees it.
@@ -42,19 +50,31 @@ public struct EffectiveConfigs: Sendable {
     }
 
     /// - Parameter settings: The settings with the dynamic overrides already applied.
-    package init(settings: BrokerSettings) {
+    package init(settings: BrokerSettings, of image: MetadataImage = MetadataImage()) {
         self.settings = settings
-        image = MetadataImage()
+        self.image = image
     }
 
     /// All topic settings of a topic, which need not exist, sorted by name.
     public func topicEntries(of topic: String) -> [ConfigEntry] {
-        topicEntries(overrides: image.configEntries(of: .topic(topic)))
+        topicEntries(overrides: image.configEntries(of: .topic(topic)), replicaCount: replicaCount(of: topic))
     }
 
     /// One setting of a topic; nil when the table does not have the name.
     public func topicEntry(_ name: String, of topic: String) -> ConfigEntry? {
-        SettingsTable.topic[name].map { entry($0, override: image.configValue(name, of: .topic(topic))) }
+        SettingsTable.topic[name].map {
+            entry($0, override: image.configValue(name, of: .topic(topic)))
+                .withDefault(forReplicaCount: replicaCount(of: topic))
+        }
+    }
+
+    /// See `MetadataImage.inSyncReplicasMin`.
+    package func inSyncReplicasMin(of topic: String) -> Int? { image.inSyncReplicasMin(of: topic) }
+
+    /// The replicas of a topic's first partition, or those that a new topic would get.
+    private func replicaCount(of topic: String) -> Int {
+        image.topic(named: topic)?.partitions.first.map { $0.replicas.count - $0.addingReplicas.count }
+            ?? image.defaultReplicationFactor(settings)
     }
 
     /// Reads a setting of a topic.
@@ -83,7 +103,11 @@ public struct EffectiveConfigs: Sendable {
     }
 
     /// All broker settings, sorted by name.
-    public func brokerEntries() -> [ConfigEntry] { settings.definitions.map(brokerEntry) }
+    public func brokerEntries() -> [ConfigEntry] {
+        settings.definitions.map {
+            brokerEntry($0).withDefault(forReplicaCount: image.defaultReplicationFactor(settings))
+        }
+    }
 
     /// What is set for all brokers that have no value of their own, sorted by name.
     public func brokerDefaultEntries() -> [ConfigEntry] {
@@ -117,9 +141,10 @@ public struct EffectiveConfigs: Sendable {
         }
     }
 
-    package func topicEntries(overrides: [(name: String, value: String)]) -> [ConfigEntry] {
+    package func topicEntries(overrides: [(name: String, value: String)], replicaCount: Int) -> [ConfigEntry] {
         SettingsTable.topic.definitions.map { definition in
             entry(definition, override: overrides.first { $0.name == definition.name }?.value)
+                .withDefault(forReplicaCount: replicaCount)
         }
     }
 

@@ -11,17 +11,9 @@ private let factor = "default.replication.factor"
 
 @Suite("settings that have one value in a cluster")
 struct AgreedSettingsTests {
-    private func newCluster(controllers: [String: String] = [:]) throws -> Deciding {
-        var deciding = try Deciding(brokers: [], settings: BrokerSettings(SettingLayers(file: controllers)))
-        deciding.image = MetadataImage()
-        try deciding.run(BeginCluster(on: IncarnationID(high: 1, low: 1)))
-        for id: Int32 in 1...3 { try deciding.join(id) }
-        return deciding
-    }
-
     @Test("the highest value of the brokers is in force until its broker drops it or is unregistered")
     func disagreement() throws {
-        var deciding = try newCluster(controllers: ["num.partitions": "9"])
+        var deciding = try Deciding.newCluster(controllers: ["num.partitions": "9"])
         try deciding.start(1, with: ["num.partitions": "4"])
         try deciding.start(2, with: ["num.partitions": "6"])
         #expect(deciding.state.settings[.numPartitions] == 6)
@@ -36,7 +28,7 @@ struct AgreedSettingsTests {
 
     @Test("a broker cannot weaken what protects data, and sees the value in force")
     func safeguards() throws {
-        var deciding = try newCluster(controllers: [factor: "3"])
+        var deciding = try Deciding.newCluster(controllers: [factor: "3"])
         let own = [factor: "1", "offsets.topic.replication.factor": "1", "myelin.delete.service.topics.enable": "true"]
         try deciding.start(1, with: own)
         let overruled = try deciding.overruled(own)
@@ -46,7 +38,7 @@ struct AgreedSettingsTests {
 
     @Test("a broker's switch or limit counts only where the controllers have none")
     func switches() throws {
-        var deciding = try newCluster(controllers: ["myelin.balance.enable": "false"])
+        var deciding = try Deciding.newCluster(controllers: ["myelin.balance.enable": "false"])
         try deciding.start(1, with: ["myelin.balance.enable": "true", "myelin.balance.moves.max": "3"])
         #expect(!deciding.state.settings[.balanceEnabled])
         #expect(deciding.state.settings[.balanceMovesMax] == 3)
@@ -54,7 +46,7 @@ struct AgreedSettingsTests {
 
     @Test("min.insync.replicas follows the brokers, and a lower one clears the eligible leaders")
     func eligibleLeaders() throws {
-        var deciding = try newCluster(controllers: [inSyncMin: "2"])
+        var deciding = try Deciding.newCluster(controllers: [inSyncMin: "2"])
         try deciding.start(1, with: [inSyncMin: "3"])
         let partition = try deciding.partition([1, 2, 3])
         try deciding.fence(3)
@@ -66,7 +58,7 @@ struct AgreedSettingsTests {
 
     @Test("a min.insync.replicas that a client has set stays, even if it was in force before")
     func setByClient() throws {
-        var deciding = try newCluster()
+        var deciding = try Deciding.newCluster()
         try deciding.start(1, with: [inSyncMin: "2"])
         try deciding.run(AlterConfigs([(ConfigTarget(.broker, name: ""), [.init(.set, name: inSyncMin, value: "2")])]))
         try deciding.start(1, with: [:])
@@ -93,7 +85,17 @@ struct AgreedSettingsTests {
 }
 
 extension Deciding {
-    fileprivate mutating func start(_ id: Int32, with proposals: [String: String]) throws {
+    /// A cluster that has begun as its first controller begins it.
+    static func newCluster(brokerCount: Int32 = 3, controllers: [String: String] = [:]) throws -> Deciding {
+        var deciding = try Deciding(brokers: [], settings: BrokerSettings(SettingLayers(file: controllers)))
+        deciding.image = MetadataImage()
+        try deciding.run(BeginCluster(on: IncarnationID(high: 1, low: 1)))
+        for id in 1...brokerCount { try deciding.join(id) }
+        return deciding
+    }
+
+    /// Sends the heartbeat of a broker that was started with these settings.
+    mutating func start(_ id: Int32, with proposals: [String: String]) throws {
         var heartbeat = BrokerHeartbeat(broker: NodeID(id), epoch: epoch(of: id), metadataOffset: nextOffset)
         heartbeat.proposals = proposals
         _ = try run(heartbeat).get()

@@ -176,7 +176,8 @@ private struct Model {
         rule(partition.inSyncReplicas.allSatisfy(isActive), name)
         let own = deciding.image.configValue("min.insync.replicas", of: .topic(topic.name))
         let all = deciding.image.configValue("min.insync.replicas", of: .brokerDefaults)
-        let min = min((own ?? all).flatMap { Int($0) } ?? 1, partition.replicas.count)
+        let min = min(
+            (own ?? all).flatMap { Int($0) } ?? (partition.replicas.count < 3 ? 1 : 2), partition.replicas.count)
         rule(partition.inSyncReplicas.count < min || eligible.isEmpty, name)
     }
 

@@ -65,9 +65,9 @@ package struct RecordsVerdict {
         }
     }
 
-    static func checkReplicas(in image: MetadataImage, _ configs: EffectiveConfigs, _ round: inout LinkRound) {
+    static func checkReplicas(in image: MetadataImage, _ round: inout LinkRound) {
         for topic in round.mirrors.compactMap({ image.topic($0.topic.id) }) {
-            let configured = configs[.inSyncReplicasMin, of: topic.name]
+            let configured = image.inSyncReplicasMin(of: topic.name)
             let weak = topic.partitions.enumerated().filter {
                 $1.leader == .none || $1.inSyncReplicas.count < $1.inSyncMin(configured: configured)
             }
