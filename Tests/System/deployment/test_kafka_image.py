@@ -131,6 +131,16 @@ def test_the_user_can_write_a_start_script_and_a_jaas_file(image: Start) -> None
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("start", ["/opt/kafka/bin/kafka-server-start.sh $file", "/etc/kafka/docker/run"])
+def test_a_set_up_can_append_to_server_properties(image: Start, start: str) -> None:
+    lines = "listeners=PLAINTEXT://:9000,CONTROLLER://:9093 advertised.listeners=PLAINTEXT://kafka:9000"
+    script = f"file=/opt/kafka/config/server.properties; for line in {lines}; do echo $line >>$file; done; exec {start}"
+    with image({}, command=["sh", "-ec", script]) as kafka:
+        assert kafka.starts(), kafka.log()
+        assert served_addresses(kafka) == ["kafka:9000"]
+
+
+@pytest.mark.long
 def test_listeners_may_have_the_ports_of_other_services(image: Start) -> None:
     ports = [8080, 8081, 9190, 9191, 9644]
     with image(ZOOKEEPER | {
