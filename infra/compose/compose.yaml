@@ -20,6 +20,8 @@ services:
       MYELIN_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,CONTAINERS:PLAINTEXT
       # The schema registry takes the keys of applications in other containers, although it has no TLS.
       MYELIN_SASL_PLAINTEXT_SECRETS: "true"
+      # SQL also runs on a kernel without Landlock. Remove this line if you publish the portal's port to other machines.
+      MYELIN_SQL_SANDBOX: best-effort
     ports:
       - 127.0.0.1:8080:8080 # the portal
       - 127.0.0.1:8081:8081 # the schema registry, and HTTP produce

@@ -239,9 +239,9 @@ class Cluster:
                 "authorizer.class.name": "StandardAuthorizer",
                 "super.users": SUPER_USERS,
             }
-        elif self.has_logins_beside:
-            settings |= {
-                "authorizer.class.name": "StandardAuthorizer", "super.users": "User:ANONYMOUS", "myelin.audit.enable": "false"}
+        elif self.of("portal"):
+            # A portal needs ACLs. Clients without a login are on this machine, and may do everything.
+            settings |= {"authorizer.class.name": "StandardAuthorizer", "super.users": "User:ANONYMOUS"}
         if node.role == "broker":
             settings["listeners"] = f"{'SASL_SSL' if self.is_secure else 'PLAINTEXT'}://{node.kafka}"
             if self.has_logins_beside:
@@ -250,7 +250,7 @@ class Cluster:
             if node.rack:
                 settings["broker.rack"] = node.rack
             return settings | self.chosen_settings(node)
-        # Controllers decide what a topic gets whose creator does not say.
+        # A local cluster also runs the release before this one, whose built-in values are 1.
         replicas = min(3, len(self.of("broker")))
         settings |= {"default.replication.factor": replicas, "min.insync.replicas": max(1, replicas - 1)}
         if not node.is_added:
@@ -274,6 +274,9 @@ class Cluster:
         }
         if node.portal_port:
             settings |= {"myelin.portal.port": node.portal_port, "myelin.portal.address": self.portal_of(node)}
+        if node.host == "127.0.0.1":
+            # Only this machine reaches the portal, so SQL may run on a kernel without Landlock.
+            settings["myelin.sql.sandbox"] = "best-effort"
         if self.of("lake"):
             settings["myelin.lake.url"] = (self.directory / "lake").as_uri()
         if self.is_secure:
