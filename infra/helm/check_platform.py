@@ -34,16 +34,6 @@ def keys() -> None:
     assert "portal.example.org" in issue and "--uri" not in issue, issue
 
 
-def new_clusters() -> None:
-    script = container("myelin-prepare")["command"][-1]
-    for name, value in {"MYELIN_PORTAL_REGISTRATION": "false", "MYELIN_SQL_SANDBOX": "required"}.items():
-        [source] = [one["valueFrom"]["secretKeyRef"] for one in container("myelin-portal")["env"] if one["name"] == name]
-        assert source["optional"] and f"--literal {source['key']}={value}" in script, name
-    assert "--literal reserve-application-names=true" in script
-    assert "MYELIN_RESERVE_APPLICATION_NAMES" in [one["name"] for one in container("myelin-broker")["env"]]
-    assert "MYELIN_SQL_SANDBOX" in [one["name"] for one in container("myelin-lake")["env"]], "workers run tenants' SQL too"
-
-
 def metadata() -> None:
     for name, pod in PODS.items():
         assert pod["metadata"]["labels"].get("team") == "streams", name
@@ -72,5 +62,5 @@ def node_ports() -> None:
     assert said.endswith(",EXTERNAL://myelin-broker-2.kafka.example.org:30103\n"), said
 
 
-for check in (keys, new_clusters, metadata, affinity, node_ports):
+for check in (keys, metadata, affinity, node_ports):
     check()

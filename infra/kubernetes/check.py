@@ -4,6 +4,7 @@
 import re
 import sys
 from pathlib import Path
+from typing import Any
 
 import kubernetes_validate
 import yaml
@@ -51,7 +52,7 @@ class Check:
         return {one["metadata"]["name"]: one for one in self.documents
                 if one["kind"] == kind and not one["metadata"]["name"].startswith("myelin-admin")}
 
-    def all(self):
+    def all(self, is_for_production: bool) -> list[str]:
         for document in self.documents:
             if document["apiVersion"] not in OPERATOR_VERSIONS:
                 self.schemas(document)
@@ -67,7 +68,7 @@ class Check:
         if "myelin-lake" in self.named("Deployment"):
             self.lake()
             self.lake_racks()
-        if self.named("Job"):
+        if is_for_production:
             self.security()
         return self.problems
 
@@ -112,7 +113,7 @@ class Check:
         self.expect("memory" in container["resources"]["requests"], f"{where} asks for no memory")
         mounts = {mount["name"] for mount in container["volumeMounts"]}
         self.expect(mounts <= volumes, f"{where} mounts what is not there")
-        maps = {name: one["data"] for name, one in self.named("ConfigMap").items()}
+        maps = {name: one.get("data", {}) for name, one in self.named("ConfigMap").items()}
         given = {variable["name"] for variable in container.get("env", [])}
         for source in container.get("envFrom", []):
             name = source["configMapRef"]["name"]
@@ -150,7 +151,7 @@ class Check:
 
     def quorum(self):
         spec = self.named("StatefulSet")["myelin-controller"]["spec"]
-        data = {name: value for one in self.named("ConfigMap").values() for name, value in one["data"].items()}
+        data = {name: value for one in self.named("ConfigMap").values() for name, value in one.get("data", {}).items()}
         given = flags(spec["template"]["spec"]["containers"][0])
         # The chart's names have the namespace, and those of the overlays do not.
         host = given.get("myelin.rpc.advertised.host", "$(POD_NAME).myelin-controller")
@@ -162,24 +163,31 @@ class Check:
         self.expect(data.get("MYELIN_CONTROLLER_QUORUM_VOTERS", voters) == voters, "the voters are not the controllers")
 
     def security(self) -> None:
-        """No value takes TLS or the ACLs from a node of the chart."""
-        wanted = {"myelin.rpc.tls": "required", "myelin.admin.tls": "true", "authorizer.class.name": "StandardAuthorizer"}
+        """Every node has a certificate, and nothing takes away the TLS and the ACLs that come with it."""
+        switches = {"MYELIN_RPC_TLS", "MYELIN_ADMIN_TLS", "MYELIN_AUTHORIZER_CLASS_NAME"}
         for name, one in (self.named("StatefulSet") | self.named("Deployment")).items():
-            given = flags(one["spec"]["template"]["spec"]["containers"][0])
-            self.expect(selects(wanted, given) and "PLAINTEXT" not in str(given), f"{name} is not secure")
+            container = one["spec"]["template"]["spec"]["containers"][0]
+            given = self.given(container)
+            is_secure = "MYELIN_SSL_KEYSTORE_LOCATION" in given and not switches & given.keys() and "PLAINTEXT" not in str(given)
+            self.expect(is_secure, f"{name} is not secure")
+            schemes = {value["httpGet"].get("scheme") for field, value in container.items() if field.endswith("Probe")}
+            self.expect(schemes == {"HTTPS"}, f"{name} is probed without TLS")
+
+    def given(self, container: dict[str, Any]) -> dict[str, object]:
+        """A container's variables, and its flags under the names of variables."""
+        given: dict[str, object] = {}
+        for source in container.get("envFrom", []):
+            given |= self.named("ConfigMap").get(source["configMapRef"]["name"], {}).get("data", {})
+        given |= {variable["name"]: variable.get("value") for variable in container["env"]}
+        return given | {variable_of(name): value for name, value in flags(container).items()}
 
     def lake(self) -> None:
         """Portals read the tables that the workers write, of the same clusters and with the same login."""
         def shared(name: str) -> dict[str, object]:
             pod = self.named("Deployment")[name]["spec"]["template"]["spec"]
             container = pod["containers"][0]
-            given: dict[str, object] = {}
-            for source in container.get("envFrom", []):
-                given |= self.named("ConfigMap").get(source["configMapRef"]["name"], {}).get("data", {})
-            given |= {variable["name"]: variable.get("value") for variable in container["env"]}
-            given |= {variable_of(name): value for name, value in flags(container).items()}
             prefixes = ("MYELIN_LAKE_URL", "MYELIN_STORE_", "MYELIN_PORTAL_CLUSTER", "MYELIN_PORTAL_ENVIRONMENT", "AWS_")
-            return {name: value for name, value in given.items() if name.startswith(prefixes)} | {
+            return {name: value for name, value in self.given(container).items() if name.startswith(prefixes)} | {
                 "account": pod.get("serviceAccountName"),
                 "mounts": [mount["mountPath"] for mount in container["volumeMounts"] if mount["name"] != "rack"]}
 
@@ -205,13 +213,14 @@ class Check:
         scraped = [
             service for monitor in self.named("ServiceMonitor").values() for service, one in self.named("Service").items()
             if selects(monitor["spec"]["selector"]["matchLabels"], one["metadata"]["labels"])
-            for port in one["spec"]["ports"] for endpoint in monitor["spec"]["endpoints"] if port["name"] == endpoint["port"]]
+            for port in one["spec"]["ports"] for endpoint in monitor["spec"]["endpoints"] if port["name"] == endpoint["port"]
+            if all(re.fullmatch(rule["regex"], service) for rule in endpoint["relabelings"] if rule.get("action") == "keep")]
         self.expect(not self.named("ServiceMonitor") or sorted(scraped) == nodes, f"the services {scraped} are scraped")
 
 
 def main(overlay):
     check = Check([document for document in yaml.safe_load_all(sys.stdin) if document])
-    problems = check.all()
+    problems = check.all(is_for_production=overlay != "trial")
     for problem in problems:
         print(f"{overlay}: {problem}", file=sys.stderr)
     if not problems:

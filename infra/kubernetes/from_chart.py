@@ -58,9 +58,13 @@ def remove_settings(pod: Object) -> None:
         container["volumeMounts"] = named(container["volumeMounts"], "data", "tls", "admin", "tmp")
         container.pop("args", None)
         container.pop("env", None)
-        # The admin port has no TLS here.
-        for probe in container.keys() & {"startupProbe", "livenessProbe", "readinessProbe"}:
-            del container[probe]["httpGet"]["scheme"]
+
+
+def probe_without_tls(nodes: Object) -> None:
+    """Brokers and controllers get their certificates from the component 'secure', which brings HTTPS back."""
+    [node] = nodes["spec"]["template"]["spec"]["containers"]
+    for probe in ("startupProbe", "livenessProbe", "readinessProbe"):
+        del node[probe]["httpGet"]["scheme"]
 
 
 def files(chart: str) -> dict[str, list[Object]]:
@@ -78,6 +82,7 @@ def files(chart: str) -> dict[str, list[Object]]:
             document["kind"] = "Deployment"
             del document["spec"]["serviceName"], document["spec"]["podManagementPolicy"]
         elif kind == "StatefulSet":
+            probe_without_tls(document)
             found.setdefault("racks/rendered-patch.yaml", []).append(racks_patch(document))
         elif (kind, name) == ("Deployment", "myelin-lake"):
             found["lake-racks/rendered-patch.yaml"] = [racks_patch(document)]

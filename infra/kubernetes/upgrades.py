@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Checks that today's chart and overlays can be applied over those of the last releases. Needs the repository's history."""
+"""Checks that today's chart and overlays can be applied over those of the last release. Needs the repository's history."""
 
 import re
 import shutil
@@ -15,8 +15,13 @@ import yaml
 Object = dict[str, Any]
 Facts = dict[str, object]
 
-# Each with whether its brokers had the administrator's certificate, which the release notes say how to keep.
-RELEASES = {"0b8326e5": True, "c476af8c": False}
+RELEASE = "acf3b4a9"
+# The release's installers set these, and today's nodes have them built in.
+BUILT_IN = re.compile(
+    r"(rpc.tls|admin.tls|authorizer.class.name|default.replication.factor|min.insync.replicas|reserve.application.names"
+    r"|portal.registration|portal.first.admin|portal-admin|sql.sandbox)(=.*)?$", re.IGNORECASE)
+# The overlay that takes the place of a released one. The release's 'production' had no security, and has no successor.
+SUCCESSORS = {"production-secure": "production", "production": None}
 ROOT = Path(__file__).resolve().parents[2]
 # The fields of a spec that Kubernetes does not let change, or that clients and running pods rely on.
 FIELDS = ("selector", "podSelector", "serviceName", "podManagementPolicy", "volumeClaimTemplates", "replicas", "clusterIP",
@@ -73,26 +78,25 @@ def facts(*command: str | Path) -> Facts:
 
 
 def changes(subject: str, old: Facts, new: Facts) -> list[str]:
-    return [f"{subject}: {name} was {value}, and is {new.get(name)}" for name, value in old.items() if new.get(name) != value]
+    return [f"{subject}: {name} was {value}, and is {new.get(name)}" for name, value in old.items()
+            if new.get(name) != value and (name in new or not BUILT_IN.search(name.rpartition(", ")[2]))]
 
 
-def overlays(released: Path, work: Path, mounts_admin: bool) -> Iterator[str]:
+def overlays(released: Path, work: Path) -> Iterator[str]:
     """Users edit the overlays, so the released ones must also fit today's base and components."""
     def render(folder: Path) -> Facts:
         return facts(ROOT / ".build/kubernetes-python/bin/kubectl", "kustomize", folder)
 
     today = shutil.copytree(ROOT / "infra/kubernetes", work / "kubernetes")
     shutil.copytree(released / "kubernetes/overlays", today / "released-overlays")
-    if mounts_admin:
-        with (today / "base/kustomization.yaml").open("a") as base:
-            base.write("components: [../mount-admin]\n")
     for overlay in sorted((released / "kubernetes/overlays").iterdir()):
         old = render(overlay)
-        for folder in ("overlays", "released-overlays"):
-            yield from changes(f"{folder}/{overlay.name}", old, render(today / folder / overlay.name))
+        yield from changes(f"the released {overlay.name}", old, render(today / "released-overlays" / overlay.name))
+        if successor := SUCCESSORS.get(overlay.name, overlay.name):
+            yield from changes(successor, old, render(today / "overlays" / successor))
 
 
-def charts(released: Path, work: Path, mounts_admin: bool) -> Iterator[str]:
+def charts(released: Path, work: Path) -> Iterator[str]:
     def render(chart: Path, *values: str | Path) -> Facts:
         return facts(ROOT / ".build/helm/bin/helm", "template", "myelin", chart, "--kube-version=1.28.0", "--is-upgrade",
                      "--no-hooks", "--set=image.repository=myelin,image.tag=any", *values)
@@ -102,22 +106,20 @@ def charts(released: Path, work: Path, mounts_admin: bool) -> Iterator[str]:
     # With --reuse-values, Helm takes the old chart's defaults in place of the new one's.
     reusing = shutil.copytree(today, work / "reuse-values")
     shutil.copy(before / "values.yaml", reusing)
-    steps = ["--set=brokers.mountAdmin=true"] if mounts_admin else []
     for values in ([], [f"--values={released}/helm/all-switches.yaml"]):
         old = render(before, *values)
         for chart in (today, reusing):
-            yield from changes(chart.name, old, render(chart, *values, *steps))
+            yield from changes(chart.name, old, render(chart, *values))
 
 
-def check(release: str, mounts_admin: bool) -> None:
+def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         work = Path(folder)
-        archive = subprocess.check_output(["git", "archive", release, "infra"], cwd=ROOT)
+        archive = subprocess.check_output(["git", "archive", RELEASE, "infra"], cwd=ROOT)
         subprocess.run(["tar", "-x", "-C", work], input=archive, check=True)
-        if problems := [*charts(work / "infra", work, mounts_admin), *overlays(work / "infra", work, mounts_admin)]:
+        if problems := [*charts(work / "infra", work), *overlays(work / "infra", work)]:
             sys.exit("\n".join(problems))
-    print(f"the chart and the overlays keep the names, selectors, volumes and settings of {release}")
+    print(f"the chart and the overlays keep the names, selectors, volumes and settings of {RELEASE}")
 
 
-for release, mounts_admin in RELEASES.items():
-    check(release, mounts_admin)
+main()

@@ -14,8 +14,10 @@ myelin.admin.port: 9645
 controller.quorum.voters: 1@c1.example.org:9191,2@c2.example.org:9191,3@c3.example.org:9191
 controller.quorum.bootstrap.servers: c1.example.org:9191,c2.example.org:9191,c3.example.org:9191
 
-# What a topic gets whose creator does not say; brokers need neither. Three copies, two of them on disk before acks=all is
-# answered: one machine may fail without anybody noticing. min.insync.replicas is read when the cluster is new; later it is
-# changed with 'myelin config alter --broker all --set min.insync.replicas=2'.
-default.replication.factor: 3
-min.insync.replicas: 2
+# With a certificate, the controller requires TLS on its RPC and admin ports, and enforces ACLs:
+# 'myelin certs issue controller-1 --node controller --cluster production --host c1.example.org'.
+ssl.keystore.location: /etc/myelin/controller-1.pem
+ssl.truststore.location: /etc/myelin/ca.pem
+myelin.ssl.crl.location: /etc/myelin/ca.crl
+# The holder of the certificate from 'myelin certs issue admin' creates the first users and ACLs (docs/guides/security.md).
+super.users: User:CN=admin

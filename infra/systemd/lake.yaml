@@ -14,7 +14,6 @@ myelin.portal.host: "::"
 myelin.admin.port: 9647
 
 # To the cluster it is a portal: 'myelin certs issue lake-1 --node portal --cluster production --host l1.example.org'.
-myelin.rpc.tls: required
 ssl.keystore.location: /etc/myelin/lake.pem
 ssl.truststore.location: /etc/myelin/ca.pem
 myelin.ssl.crl.location: /etc/myelin/ca.crl

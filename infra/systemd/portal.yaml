@@ -7,15 +7,12 @@ myelin.portal.port: 8080
 myelin.portal.address: https://portal.example.org:8080
 # A broker on the same machine has 9644.
 myelin.admin.port: 9646
-# With this, /metrics needs a login, and has the costs of tenants too (docs/guides/security.md).
-# myelin.admin.tls: true
 
 # The Iceberg tables, as in lake.yaml (docs/guides/lake-workers.md).
 # myelin.lake.url: s3://example-lake/production
 # myelin.lake.vending.role.arn: arn:aws:iam::123456789012:role/myelin-lake-readers
 
 # Who it is to the cluster: 'myelin certs issue portal-1 --node portal --cluster production --host portal.example.org'.
-myelin.rpc.tls: required
 ssl.keystore.location: /etc/myelin/portal.pem
 ssl.truststore.location: /etc/myelin/ca.pem
 myelin.ssl.crl.location: /etc/myelin/ca.crl

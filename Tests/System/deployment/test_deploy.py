@@ -29,6 +29,10 @@ def ids(report):
     return {(node["role"], node["host"]): node["nodeId"] for node in report["nodes"]}
 
 
+def changed_defaults(report: str) -> set[str]:
+    return {line.split()[2] for line in report.splitlines() if line.startswith("changed default: ")}
+
+
 # MARK: deploy init
 
 def test_every_node_is_secure_and_passes_its_check(made):
@@ -36,11 +40,18 @@ def test_every_node_is_secure_and_passes_its_check(made):
     assert len(files) == 8
     for file in files:
         settings = yaml.safe_load(file.read_text())
-        assert settings["myelin.rpc.tls"] == "required" and settings["myelin.ssl.crl.location"] == "/etc/myelin/ca.crl"
+        assert settings["myelin.ssl.crl.location"] == "/etc/myelin/ca.crl"
         assert "controller.quorum.voters" not in settings
-        assert file.stem in ("portal", "lake") or settings["authorizer.class.name"] == "StandardAuthorizer"
         done = made.check(file.stem, host=file.parent.name)
         assert done.returncode == 0 and "valid until" in done.stdout, done.stderr
+        built_in = ["myelin.rpc.tls", "myelin.admin.tls"] + ([] if file.stem in ("portal", "lake") else ["authorizer.class.name"])
+        assert set(built_in) <= changed_defaults(done.stdout)
+
+
+def test_check_names_only_the_changed_defaults_that_a_node_takes(made: Folder) -> None:
+    assert "min.insync.replicas" in changed_defaults(made.check("controller").stdout)
+    given = ["myelin.rpc.tls=required", "myelin.admin.tls=true", "min.insync.replicas=2"]
+    assert changed_defaults(made.check("controller", *given).stdout) == {"authorizer.class.name", "default.replication.factor"}
 
 
 def test_a_lake_worker_gets_only_what_it_shares_with_the_portals(made):
@@ -115,7 +126,7 @@ def test_a_list_from_windows_gives_the_same_settings(folder, made):
     ("administrator: ann@example.org", "", "a portal needs 'administrator'"),
     ("rack: a}\n  - {", "id: 7}\n  - {id: 7, ", "would both be broker 7"),
     ("rack: a", "settings: {log.retention.msec: 1}", "log.retention.ms"),
-    ("rack: a", "settings: {myelin.rpc.tls: off}", "myelin.rpc.tls is set by deploy init"),
+    ("rack: a", "settings: {myelin.rpc.tls: off}", "myelin.rpc.tls cannot be changed"),
     ("lakes:", "initial: {topic: [a]}\nlakes:", "did you mean 'topics'"),
     ("portals: [m1.example.org]", "", "a lake worker needs a portal"),
     ("portals: {", "lakes: {", "need the same myelin.lake.url"),
@@ -138,7 +149,7 @@ def test_the_controllers_get_the_brokers_defaults_for_topics(folder: Folder) -> 
     done = folder.attempt(HOSTS + "  brokers: {default.replication.factor: 2, num.partitions: 12, num.io.threads: 8}\n")
     assert "from 3 to 2" in done.stderr and "num.io.threads has no effect" in done.stderr, done.stderr
     given = yaml.safe_load((folder.out / "hosts/m1.example.org/controller.yaml").read_text())
-    assert [str(given[name]) for name in ("default.replication.factor", "min.insync.replicas", "num.partitions")] == ["2", "1", "12"]
+    assert [str(given[name]) for name in ("default.replication.factor", "num.partitions")] == ["2", "12"]
 
 
 def test_another_clusters_folder_or_profile_is_left_alone(folder):
@@ -187,7 +198,7 @@ def test_check_of_a_standalone_node(made):
     def check(*settings):
         return made.run("myelin-standalone", "--data", "data", "--check", *(f"--set={one}" for one in settings))
 
-    assert check().stdout == "the settings are valid\n"
+    assert check().stdout.endswith("the settings are valid\n")
     assert "ssl.keystore.location" in check("listeners=SSL://127.0.0.1:0").stderr
     tls = ["listeners=SSL://m1.example.org:0", "ssl.keystore.location=out/certs/broker-1.pem"]
     assert "not checked" in check(*tls).stdout and not (made.path / "data").exists()

@@ -47,7 +47,7 @@ def test_a_standby_shares_trust_name_and_login_with_its_primary(primary: Folder,
     assert variables["myelin_primary"]["brokers"] == "m1.example.org:9093,m2.example.org:9093,[2001:db8::3]:9093"
     portal = yaml.safe_load(ours[f"hosts/{S1}/portal.yaml"])
     assert (portal["myelin.portal.environment"], portal["myelin.bootstrap.name"]) == ("live", "events.example.org")
-    assert "myelin.portal.first.admin" not in portal and not variables["myelin_administrator"]
+    assert not variables["myelin_administrator"]
     assert standby.check("broker-1", "advertised.listeners=SASL_SSL://events.example.org:9093", host=S1).returncode == 0
     standby.init(STANDBY)
     primary.init(PRIMARY)
@@ -88,15 +88,14 @@ def test_dropping_a_ca_says_so_if_none_is_being_replaced(primary: Folder) -> Non
     assert "no CA was dropped" in primary.attempt(PRIMARY, "--replace-ca", "drop").stderr
 
 
-def test_only_a_new_folder_gets_the_strict_defaults(primary: Folder) -> None:
-    strict = {"myelin.sql.sandbox", "myelin.portal.registration", "myelin.portal.first.admin"}
-    assert strict <= yaml.safe_load(primary.settings("portal").read_text()).keys()
+def test_a_folder_of_the_first_release_gets_the_settings_of_a_new_one(primary: Folder) -> None:
+    settings = primary.settings("portal").read_text()
     identity = primary.out / "identity.yaml"
     first_release = ("name", "clusterId", "members", "lastIds")
     identity.write_text(yaml.safe_dump({key: yaml.safe_load(identity.read_text())[key] for key in first_release}))
     Folder(primary.path, "standby").init(STANDBY, "--standby-of", "out")
     primary.init(PRIMARY)
-    assert not strict & yaml.safe_load(primary.settings("portal").read_text()).keys()
+    assert primary.settings("portal").read_text() == settings
 
 
 def test_a_ca_is_replaced_in_order_and_its_revocations_hold_to_the_end(primary: Folder, standby: Folder) -> None:

@@ -21,9 +21,6 @@ spec:
             # The pod's name may not resolve yet when it starts.
             - {name: MYELIN_RPC_HOST, value: "::"}
             - {name: MYELIN_LOG_DIRS, value: /var/lib/myelin/data}
-            # The identity.env of an older cluster lacks this key, so that cluster keeps its behaviour.
-            - name: MYELIN_RESERVE_APPLICATION_NAMES
-              valueFrom: {configMapKeyRef: {name: myelin-identity, key: reserve-application-names, optional: true}}
           envFrom:
             - configMapRef: {name: myelin-kept-security, optional: true}
             - configMapRef: {name: myelin-settings}
@@ -47,9 +44,6 @@ spec:
             - {name: MYELIN_ADVERTISED_LISTENERS, value: "$(PROTOCOL)://$(POD_NAME).myelin-broker.$(POD_NAMESPACE).svc:9092"}
             - {name: MYELIN_RPC_ADVERTISED_HOST, value: $(POD_NAME).myelin-broker}
             - {name: MYELIN_LOG_DIRS, value: /var/lib/myelin/data}
-            # The identity.env of an older cluster lacks this key, so that cluster keeps its behaviour.
-            - name: MYELIN_RESERVE_APPLICATION_NAMES
-              valueFrom: {configMapKeyRef: {name: myelin-identity, key: reserve-application-names, optional: true}}
             # For the tool, by kubectl exec.
             - {name: MYELIN_CLUSTER, value: "$(POD_NAME).myelin-broker:9190"}
           envFrom:

@@ -26,8 +26,5 @@ configMapGenerator:
     literals:
       - MYELIN_LOG_FORMAT=json
       - MYELIN_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=myelin-controller-0.myelin-controller:9191,myelin-controller-1.myelin-controller:9191,myelin-controller-2.myelin-controller:9191
-  # Of the controllers only: they decide what a new topic gets. An overlay names the first voters here.
+  # Of the controllers only. An overlay names the first voters here.
   - name: myelin-controller-settings
-    literals:
-      - MYELIN_DEFAULT_REPLICATION_FACTOR=3
-      - MYELIN_MIN_INSYNC_REPLICAS=2

@@ -11,8 +11,6 @@ spec:
           env:
             - {name: MYELIN_LOG_DIRS, value: /var/lib/myelin/data}
             - {name: MYELIN_PORTAL_HOST, value: "::"}
-            - name: MYELIN_SQL_SANDBOX
-              valueFrom: {configMapKeyRef: {name: myelin-identity, key: sql-sandbox, optional: true}}
           envFrom:
             - configMapRef: {name: myelin-settings}
             - configMapRef: {name: myelin-portal-settings}

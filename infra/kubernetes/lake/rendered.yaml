@@ -100,6 +100,7 @@ spec:
           httpGet:
             path: /healthz
             port: metrics
+            scheme: HTTPS
           periodSeconds: 2
           timeoutSeconds: 5
           failureThreshold: 450
@@ -107,6 +108,7 @@ spec:
           httpGet:
             path: /healthz
             port: metrics
+            scheme: HTTPS
           periodSeconds: 10
           timeoutSeconds: 5
           failureThreshold: 6
@@ -114,6 +116,7 @@ spec:
           httpGet:
             path: /readyz
             port: metrics
+            scheme: HTTPS
           periodSeconds: 5
           timeoutSeconds: 5
         resources:

@@ -11,13 +11,6 @@ spec:
           env:
             - {name: MYELIN_LOG_DIRS, value: /var/lib/myelin/data}
             - {name: MYELIN_PORTAL_HOST, value: "::"}
-            # The identity.env of an older cluster lacks these keys, so that cluster keeps its behaviour.
-            - name: MYELIN_PORTAL_FIRST_ADMIN
-              valueFrom: {configMapKeyRef: {name: myelin-identity, key: portal-admin, optional: true}}
-            - name: MYELIN_PORTAL_REGISTRATION
-              valueFrom: {configMapKeyRef: {name: myelin-identity, key: portal-registration, optional: true}}
-            - name: MYELIN_SQL_SANDBOX
-              valueFrom: {configMapKeyRef: {name: myelin-identity, key: sql-sandbox, optional: true}}
           envFrom:
             - configMapRef: {name: myelin-kept-lake, optional: true}
             - configMapRef: {name: myelin-settings}

@@ -110,6 +110,7 @@ spec:
           httpGet:
             path: /healthz
             port: metrics
+            scheme: HTTPS
           periodSeconds: 2
           timeoutSeconds: 5
           failureThreshold: 450
@@ -117,6 +118,7 @@ spec:
           httpGet:
             path: /healthz
             port: metrics
+            scheme: HTTPS
           periodSeconds: 10
           timeoutSeconds: 5
           failureThreshold: 6
@@ -124,6 +126,7 @@ spec:
           httpGet:
             path: /readyz
             port: metrics
+            scheme: HTTPS
           periodSeconds: 5
           timeoutSeconds: 5
         resources:

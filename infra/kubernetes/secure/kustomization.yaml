@@ -20,3 +20,8 @@ patches:
       kind: StatefulSet
       metadata: {name: any}
       spec: {template: {spec: {volumes: [{name: tls, secret: {optional: false}}]}}}
+  - target: {kind: StatefulSet}
+    patch: |
+      - {op: add, path: /spec/template/spec/containers/0/startupProbe/httpGet/scheme, value: HTTPS}
+      - {op: add, path: /spec/template/spec/containers/0/livenessProbe/httpGet/scheme, value: HTTPS}
+      - {op: add, path: /spec/template/spec/containers/0/readinessProbe/httpGet/scheme, value: HTTPS}

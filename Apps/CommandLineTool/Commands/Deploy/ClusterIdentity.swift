@@ -25,7 +25,7 @@ struct ClusterIdentity: Codable {
     private(set) var members: [Member] = []
     /// The highest id that each role has had. A new node gets a higher one, because the cluster may still know the old.
     private var lastIds: [String: Int] = [:]
-    /// Nil in a folder of the first release.
+    /// Nil in a folder of the first release. After a rollback, the tool of 0.6.0 needs it to write secure settings.
     private var version: Int?
     /// The name by which clients reach this cluster, its primary and its standbys.
     var bootstrap: String?
@@ -34,11 +34,6 @@ struct ClusterIdentity: Codable {
     var standbys: [String]?
     /// The cluster id of the primary, which tells a moved folder from another cluster's.
     var primaryId: String?
-
-    /// Whether portals close registration and require the SQL sandbox. An older folder keeps its behaviour.
-    var hasStrictPortals: Bool { version ?? 1 >= 2 }
-    /// Whether an unbound identity is refused if it has the name of an application.
-    var reservesApplicationNames: Bool { version ?? 1 >= 3 }
 
     /// A new cluster.
     init(name: String) {

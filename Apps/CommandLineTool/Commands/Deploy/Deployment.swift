@@ -76,13 +76,12 @@ struct Deployment {
             node: NodeName(cluster: identity.name, role: node.entry.role.certified))
     }
 
-    /// The text of a node's settings file.
+    /// The text of a node's settings file. It has no safety switch, because the certificate turns them all on.
     func settings(of node: Node) throws -> String {
         let certificate = "\(Self.installed)/\(node.member.name).pem"
         var settings = [
             "ssl.keystore.location": certificate, "ssl.truststore.location": "\(Self.installed)/ca.pem",
-            "myelin.ssl.crl.location": "\(Self.installed)/ca.crl", "myelin.rpc.tls": "required",
-            "myelin.admin.tls": "true", "myelin.admin.port": "\(node.adminAddress.port)",
+            "myelin.ssl.crl.location": "\(Self.installed)/ca.crl", "myelin.admin.port": "\(node.adminAddress.port)",
             "myelin.rpc.advertised.host": node.member.host,
         ]
         if node.entry.role.certified == .portal {
@@ -92,11 +91,6 @@ struct Deployment {
         } else {
             settings["node.id"] = "\(node.member.id)"
             settings["controller.quorum.bootstrap.servers"] = addresses(.controller)
-            settings["authorizer.class.name"] = "StandardAuthorizer"
-            // A standby must let in the clients that its primary does.
-            if (primary?.identity ?? identity).reservesApplicationNames {
-                settings["myelin.reserve.application.names"] = "true"
-            }
         }
         switch node.entry.role {
         case .broker:
@@ -109,16 +103,11 @@ struct Deployment {
             settings["myelin.rpc.host"] = "::"
             settings.merge(list.controllerDefaults) { $1 }
         case .lake:
-            if identity.hasStrictPortals { settings["myelin.sql.sandbox"] = "required" }
+            break
         case .portal:
             settings["myelin.portal.address"] = "https://\(node.portalAddress)"
             settings["myelin.portal.ssl.keystore.location"] = certificate
             settings["myelin.bootstrap.name"] = identity.bootstrap
-            if identity.hasStrictPortals {
-                settings["myelin.sql.sandbox"] = "required"
-                settings["myelin.portal.registration"] = "false"
-                settings["myelin.portal.first.admin"] = list.administrator
-            }
         }
         settings.merge(node.entry.settings) { $1 }
         if node.entry.role.certified != .portal {

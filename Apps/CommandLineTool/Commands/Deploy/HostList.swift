@@ -3,6 +3,7 @@
 import ClusterSecurity
 import Foundation
 import Primitives
+import Settings
 import Transport
 
 /// The file of `deploy init`: which machines have which roles. docs/guides/deploy.md describes it.
@@ -36,7 +37,7 @@ struct HostList {
         let source: FileValue
     }
 
-    /// The controllers get the brokers' values of these, in place of the defaults of `deploy init` and of Myelin.
+    /// The controllers get the brokers' values of these, because a broker alone cannot lower them all.
     private static let topicDefaults = [
         "num.partitions", "default.replication.factor", "min.insync.replicas", "offsets.topic.replication.factor",
         "transaction.state.log.replication.factor",
@@ -107,14 +108,11 @@ struct HostList {
 
     /// What the controllers give new topics, unless they have values of their own.
     var controllerDefaults: [String: String] {
-        let factor = min(asked("default.replication.factor", of: .broker).max() ?? .max, usualReplicaCount)
-        var values = ["default.replication.factor": factor, "min.insync.replicas": max(factor - 1, 1)]
-        for name in Self.topicDefaults { values[name] = asked(name, of: .broker).max() ?? values[name] }
-        return values.mapValues { "\($0)" }
+        Self.topicDefaults.reduce(into: [:]) { $0[$1] = asked($1, of: .broker).max().map { "\($0)" } }
     }
 
     private var brokerCount: Int { entries.count { $0.role == .broker } }
-    private var usualReplicaCount: Int { min(brokerCount, 3) }
+    private var usualReplicaCount: Int { ReplicaDefaults.replicationFactor(brokerCount: brokerCount) }
 
     private func asked(_ name: String, of role: Role) -> [Int] {
         entries.filter { $0.role == role }.compactMap { $0.settings[name].flatMap { Int($0) } }

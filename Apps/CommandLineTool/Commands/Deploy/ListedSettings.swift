@@ -5,7 +5,7 @@ import Settings
 
 /// Reads the settings in a list of hosts, and collects all their faults.
 struct ListedSettings {
-    /// Settings without which the nodes would not find each other, or the cluster would not be secure.
+    /// With other values of these settings, the nodes would not find each other, or the cluster would not be secure.
     private static let fixed: Set = [
         "node.id", "broker.id", "log.dir", "log.dirs", "controller.quorum.voters",
         "controller.quorum.bootstrap.servers", "myelin.rpc.advertised.host", "myelin.rpc.tls", "myelin.admin.tls",
@@ -41,7 +41,7 @@ struct ListedSettings {
     /// The value for the nodes' files; nil if the setting is wrong or has no effect.
     private mutating func accepted(_ given: String, of name: String, at place: String) -> String? {
         guard !Self.fixed.contains(name) else {
-            faults.append("\(place): \(name) is set by deploy init")
+            faults.append("\(place): \(name) cannot be changed in a cluster of deploy init")
             return nil
         }
         let (text, warning) = KafkaSettings.fitted(name: name, value: given)

@@ -30,11 +30,12 @@ def from_the_release(operator: Operator, tenant: Tenant) -> None:
         assert operator.run("myelin --version") != released
         for command in manual.commands("upgrade.md", "Finalize"):
             operator.type(command.replace("--finalize", "--finalize --yes"))
-        # The new tool must also accept the release's folder.
+        # The new tool must also accept the release's folder. Its settings lack what is now built in, so all nodes restart.
         operator.follow("deploy.md", "Changing the cluster")
         operator.follow("upgrade.md", "May a node stop?")
-    # A step of the release notes: these brokers restart so quickly that they can pass for clones.
-    operator.run("myelin tier claim --only lake --yes")
+    operator.run("myelin topic create unowned")
+    described = operator.ask("topic describe unowned")["topics"][0]
+    assert described["replicationFactor"] == 3, described
     operator.run("myelin tier flush shop.orders")
     tenant.check_all()
 

@@ -14,7 +14,7 @@ from deployment.k8s.steps import SHARE
 from harness import manual
 
 ROOT = Path(__file__).resolve().parents[4]
-RELEASE = "c476af8c"
+RELEASE = "acf3b4a9"
 OVERLAYS = "infra/kubernetes/overlays"
 KUBECTL = "kubectl -n myelin"
 
@@ -74,13 +74,14 @@ def add_lake_workers(reader: Reader) -> None:
 
 
 def change_with_a_broker_down(reader: Reader) -> None:
-    """No other node stops until the broker is back. The change is a smaller overlay, which must not take TLS away."""
+    """No other node stops until the broker is back. The change comes with a smaller overlay, which must not take the lake away."""
     # Only the other brokers' nodes are left, and two brokers never share one.
     taken = reader.run(f"{KUBECTL} get pods myelin-broker-{{1,2}} -o 'jsonpath={{.items[*].spec.nodeName}}'").split()
     free = " ".join(set(reader.run("kubectl get nodes -o 'jsonpath={.items[*].metadata.name}'").split()) - set(taken))
     before = pod_ids(reader)
     reader.run(f"kubectl cordon {free}")
     reader.run(f"{KUBECTL} delete pod myelin-broker-0")
+    reader.run("echo MYELIN_LOG_RETENTION_HOURS=100 >>infra/kubernetes/secure/security.env")
     reader.run(f"kubectl apply -k {OVERLAYS}/production")
     reader.run(f"{KUBECTL} rollout status deploy/myelin-admin")
     until("the restart to wait", lambda: "myelin-broker-0 does not run" in reader.run(f"{KUBECTL} logs deploy/myelin-admin"))

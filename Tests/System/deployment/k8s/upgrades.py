@@ -11,7 +11,7 @@ from deployment.k8s import steps
 from deployment.k8s.container import Image
 from deployment.k8s.control_plane import until
 from deployment.k8s.pod import Pod
-from deployment.k8s.reader import NAMESPACE, PAGE, Reader, Traffic, values
+from deployment.k8s.reader import NAMESPACE, PAGE, Reader, Traffic
 from harness import manual
 
 RELEASED = steps.ROOT / ".build/released"
@@ -34,7 +34,7 @@ def check_one_at_a_time(reader: Reader, old: list[Pod]) -> None:
 
 def install_the_release(reader: Reader) -> Traffic:
     """By its own manual."""
-    page = str(RELEASED / "docs/operations" / PAGE)
+    page = str(RELEASED / "docs/guides" / PAGE)
     reader.kubelet.images["released"] = Image((RELEASED / ".build/release").resolve(), reader.kubelet.network.files, RELEASED)
     reader.run(f"helm package {RELEASED}/infra/helm/myelin --app-version released")
     reader.write_values(yaml.safe_load(manual.blocks(page, "Install", "yaml")[0]), steps.ANY_USER, steps.STORE)
@@ -46,7 +46,6 @@ def install_the_release(reader: Reader) -> Traffic:
 def upgrade_the_release(reader: Reader) -> None:
     old = pods(reader)
     reader.run(f"helm package {steps.ROOT}/infra/helm/myelin")
-    reader.write_values({"admins": values("Install")["admins"]})
     reader.follow("Upgrading")
     check_one_at_a_time(reader, old)
     assert {pod.image for pod in reader.nodes()} == {reader.kubelet.image}

@@ -89,8 +89,7 @@ def write_a_record(guest: Machine) -> None:
 
 
 def ask_in_sql(guest: Machine) -> None:
-    # With this setting, a portal answers only if both Landlock and seccomp confine DuckDB.
-    guest.run("grep '^myelin.sql.sandbox: .*required' /etc/myelin/portal.yaml")
+    # The portal answers only if both Landlock and seccomp confine DuckDB.
     guest.wait_for(f"myelin sql '{QUERY}' | grep first")
 
 

@@ -32,9 +32,14 @@ The report is cut off here."
     myelin kubernetes remember "$RELEASE-identity" "restore-report=$report"
 }
 
-# If the portal's accounts did not come back, the first person to register would become its administrator.
+register() {
+    myelin portal register --setup-code "$(myelin portal setup-code)" \
+        --email "$PORTAL_ADMIN" --password-file /etc/myelin/portal/password
+}
+
+# If the portal's accounts did not come back, it needs its administrator again.
 claim_portal() {
-    said=$(myelin portal register --email "$PORTAL_ADMIN" --password-file /etc/myelin/portal/password 2>&1) ||
+    said=$(register 2>&1) ||
         case $said in
             *"registration is closed"* | *"there is account"* | *"is a standby"*) said="the portal has its accounts" ;;
             *) fail "$said" ;;
@@ -65,10 +70,9 @@ if [ -n "$BOOTSTRAP_NAME" ]; then
     fi
 fi
 
-# The first account of a portal is its administrator, so nobody else may come first. A standby gets its primary's.
+# The first account of a portal is its administrator. A standby gets its primary's.
 sign_in() {
-    set -- --email "$PORTAL_ADMIN" --password-file /etc/myelin/portal/password
-    myelin portal register "$@" || myelin portal login "$@"
+    register || myelin portal login --email "$PORTAL_ADMIN" --password-file /etc/myelin/portal/password
 }
 if [ -n "${PORTAL_IS_NEW:-}" ] && [ -n "${MYELIN_PORTAL:-}" ]; then
     if [ -n "$PORTAL_ADMIN" ] && [ -z "$PRIMARY" ]; then

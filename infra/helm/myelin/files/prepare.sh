@@ -68,8 +68,7 @@ fi
 
 # finish.sh removes the keys voters, restoring and portal-is-new.
 id=$(myelin-controller new-id)
-secret "$RELEASE-identity" --literal "cluster-id=$id" --literal "voters=$VOTERS" --literal portal-is-new=true \
-    --literal portal-registration=false --literal sql-sandbox=required --literal reserve-application-names=true
+secret "$RELEASE-identity" --literal "cluster-id=$id" --literal "voters=$VOTERS" --literal portal-is-new=true
 secret "$RELEASE-portal-admin" --random password
 secret "$RELEASE-snapshot-key" --random key
 

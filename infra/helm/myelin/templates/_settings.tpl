@@ -1,17 +1,15 @@
 {{/* SPDX-License-Identifier: Apache-2.0 */}}
 {{/* The settings of each role. Kubernetes replaces $(POD_NAME) and $(POD_INDEX). */}}
 
+{{/* The certificate makes a node require TLS and enforce ACLs. */}}
 {{- define "myelin.settings.all" -}}
 log.dirs: /var/lib/myelin/data
-myelin.rpc.tls: required
-myelin.admin.tls: true
 myelin.admin.port: 9644
 ssl.keystore.location: /etc/myelin/tls/tls-combined.pem
 ssl.truststore.location: /etc/myelin/tls/ca.crt
 {{- if not .Values.tls.certManager.enabled }}
 myelin.ssl.crl.location: /etc/myelin/tls/ca.crl
 {{- end }}
-authorizer.class.name: StandardAuthorizer
 {{- $users := prepend .Values.superUsers "User:CN=admin" }}
 {{- range .Values.admins }}{{ $users = append $users (print "User:CN=admin-" .) }}{{ end }}
 super.users: {{ join ";" $users | quote }}
@@ -116,34 +114,7 @@ myelin.portal.oidc.issuer: {{ quote .issuer }}
 myelin.portal.oidc.client.id: {{ quote .clientId }}
 myelin.portal.oidc.admin.groups: {{ join "," .adminGroups | quote }}
 myelin.portal.admins: {{ quote $.Values.portal.admin }}
-myelin.portal.registration: false
-{{- else if not ($.Values.standby).of }}
-myelin.portal.first.admin: {{ quote $.Values.portal.admin }}
 {{- end }}
-{{- end }}
-{{- end }}
-
-{{/*
-The defaults that files/prepare.sh has recorded at the first install. An older cluster has none, and so keeps its
-behaviour. Takes the root and the variables of the values, which outrank these, as settings do.
-*/}}
-{{- define "myelin.installedDefaults" -}}
-{{- $keys := dict "MYELIN_PORTAL_REGISTRATION" "portal-registration" "MYELIN_SQL_SANDBOX" "sql-sandbox" }}
-{{- include "myelin.installedKeys" (append . $keys) }}
-{{- end }}
-
-{{/* The same for brokers and controllers. */}}
-{{- define "myelin.installedNodeDefaults" -}}
-{{- $keys := dict "MYELIN_RESERVE_APPLICATION_NAMES" "reserve-application-names" }}
-{{- include "myelin.installedKeys" (append . $keys) }}
-{{- end }}
-
-{{- define "myelin.installedKeys" -}}
-{{- $keys := last . }}
-{{- range index . 1 }}{{ $_ := unset $keys .name }}{{ end }}
-{{- range $name, $key := $keys }}
-- name: {{ $name }}
-  valueFrom: {secretKeyRef: {name: {{ (first $).Release.Name }}-identity, key: {{ $key }}, optional: true}}
 {{- end }}
 {{- end }}
 
@@ -158,11 +129,8 @@ and a node refuses a flag that names no setting.
 {{- $settings := dict "log.format" "json" }}
 {{- $inherited := dict }}
 {{- if eq $role "controller" }}
-  {{- /* The brokers' defaults for topics replace those of the chart and of Myelin, even if they are lower. */}}
+  {{- /* The brokers' defaults for topics replace those of Myelin, even if they are lower. */}}
   {{- $inherited = pick ($root.Values.brokers.settings | default dict) "num.partitions" "default.replication.factor" "min.insync.replicas" "offsets.topic.replication.factor" "transaction.state.log.replication.factor" }}
-  {{- $factor := min 3 $root.Values.brokers.replicas (get $inherited "default.replication.factor" | default 3) }}
-  {{- $_ := set $settings "default.replication.factor" $factor }}
-  {{- $_ := set $settings "min.insync.replicas" (max 1 (sub $factor 1)) }}
 {{- end }}
 {{- range $given := list $root.Values.settings $inherited (index . 2).settings }}
   {{- range $name, $value := $given }}
@@ -171,6 +139,8 @@ and a node refuses a flag that names no setting.
       {{- $_ := set $fixed $name (print (get $fixed $name) "," (toString $value | replace "$" "$$")) }}
     {{- else if hasKey $fixed $name }}
       {{- fail (printf "%s is set by the chart, and cannot be in settings" $name) }}
+    {{- else if has $name (list "myelin.rpc.tls" "myelin.admin.tls" "authorizer.class.name") }}
+      {{- fail (printf "%s cannot be in settings, because the chart's Jobs and probes rely on its default" $name) }}
     {{- end }}
     {{- /* Helm reads numbers as doubles, which rounds the largest 64-bit number, Kafka's "no limit", to 2^63. */}}
     {{- if kindIs "float64" $value }}

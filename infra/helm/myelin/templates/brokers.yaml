@@ -62,7 +62,6 @@ spec:
             {{- else }}
             - {name: MYELIN_CA, value: /etc/myelin/tls/ca.crt}
             {{- end }}
-            {{- include "myelin.installedNodeDefaults" (list . $own.env) | indent 12 }}
             {{- include "myelin.storeEnv" $store | indent 12 }}
             {{- include "myelin.more" $own.env | nindent 12 }}
           ports:

@@ -52,7 +52,6 @@ spec:
             # The key exists only until the quorum has formed.
             - name: MYELIN_CONTROLLER_QUORUM_VOTERS
               valueFrom: {secretKeyRef: {name: {{ .Release.Name }}-identity, key: voters, optional: true}}
-            {{- include "myelin.installedNodeDefaults" (list . $own.env) | indent 12 }}
             {{- include "myelin.more" $own.env | nindent 12 }}
           ports:
             - {name: rpc, containerPort: 9191}

@@ -35,7 +35,6 @@ spec:
           args: {{- include "myelin.arguments" (append $role (dict "settings" $settings)) | indent 12 }}
           env:
             - {name: MYELIN_CA, value: /etc/myelin/tls/ca.crt}
-            {{- include "myelin.installedDefaults" (list . (concat (.Values.portal.env | default list) ($own.env | default list))) | indent 12 }}
             {{- include "myelin.storeEnv" $own | indent 12 }}
             {{- range $both }}{{ include "myelin.more" .env | nindent 12 }}{{ end }}
           ports:

@@ -34,7 +34,6 @@ spec:
             - name: MYELIN_PORTAL_OIDC_CLIENT_SECRET
               valueFrom: {secretKeyRef: {name: {{ quote .Values.oidc.clientSecretName }}, key: client-secret}}
             {{- end }}
-            {{- include "myelin.installedDefaults" (list . $own.env) | indent 12 }}
             {{- include "myelin.storeEnv" $lake | indent 12 }}
             {{- include "myelin.more" $own.env | nindent 12 }}
           ports:

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# Secure production with Iceberg tables and SQL: kubectl apply -k infra/kubernetes/overlays/production-lake
+# Production with Iceberg tables and SQL: kubectl apply -k infra/kubernetes/overlays/production-lake
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: myelin
 resources:
   # With tiered topics too: ../production-tiered
-  - ../production-secure
+  - ../production
 components:
   - ../../lake
   - ../../lake-racks

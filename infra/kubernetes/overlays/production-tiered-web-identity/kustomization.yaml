@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-# Secure production with an object store: kubectl apply -k infra/kubernetes/overlays/production-tiered-web-identity
+# Production with an object store: kubectl apply -k infra/kubernetes/overlays/production-tiered-web-identity
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: myelin
 resources:
-  - ../production-secure
+  - ../production
 components:
   - ../../store
   - ../../store-web-identity

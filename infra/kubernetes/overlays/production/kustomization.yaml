@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# Three zones, one controller and one broker in each, on fast disks. Before the first apply: put the id that
-# 'myelin-controller new-id' prints into identity.env, and your registry, storage class and sizes below.
+# Three zones, one controller and one broker in each, on fast disks, with TLS, logins, ACLs and two portals. Before the first
+# apply: create the secrets with the certificates (docs/guides/kubernetes.md), put the id that 'myelin-controller new-id' prints
+# into identity.env, and your registry, storage class and sizes below.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: myelin
@@ -9,6 +10,8 @@ resources:
   - ../../base
 components:
   - ../../racks
+  - ../../secure
+  - ../../portal
 images:
   - name: myelin
     newName: registry.example.org/myelin

@@ -19,7 +19,6 @@ configMapGenerator:
   - name: myelin-identity
     literals:
       - cluster-id=trial
-      - reserve-application-names=true
   - name: myelin-settings
     behavior: merge
     literals:
@@ -28,8 +27,6 @@ configMapGenerator:
     behavior: merge
     literals:
       - MYELIN_CONTROLLER_QUORUM_VOTERS=0@myelin-controller-0.myelin-controller:9191
-      - MYELIN_DEFAULT_REPLICATION_FACTOR=1
-      - MYELIN_MIN_INSYNC_REPLICAS=1
 patches:
   - target:
       kind: StatefulSet

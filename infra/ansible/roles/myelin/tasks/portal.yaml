@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The first account that registers administers the portal, so it is registered as soon as the portal is ready.
+# The first account that registers administers the portal. It needs a setup code, which the cluster gives to a super user.
 - name: Claim the portal
   delegate_to: localhost
   become: false
@@ -8,10 +8,11 @@
   vars: &account
     tool: "{{ myelin_tool | quote }} --profile {{ myelin_name | quote }}"
     account: --email {{ myelin_administrator | quote }} --password-file {{ (myelin_folder ~ '/admin/portal-password') | quote }}
+    claim: '{{ tool }} portal register --setup-code "$({{ tool }} portal setup-code)" {{ account }}'
   block:
     # An interrupted run may have registered already.
     - name: Register the administrator
-      ansible.builtin.shell: "{{ tool }} portal register {{ account }} || {{ tool }} portal login {{ account }}"
+      ansible.builtin.shell: "{{ claim }} || {{ tool }} portal login {{ account }}"
 
     # Only an administrator may list the accounts.
     - name: Make sure that nobody registered earlier
@@ -35,7 +36,7 @@
   run_once: true
   when: myelin_restore | bool
   vars: *account
-  ansible.builtin.command: "{{ tool }} portal register {{ account }}"
+  ansible.builtin.shell: "{{ claim }}"
   register: myelin_claim
   changed_when: myelin_claim.rc == 0
   failed_when: myelin_claim.rc != 0 and myelin_claim.stderr is not search('registration is closed|there is account .* already|is a standby')
