@@ -10,6 +10,8 @@ package import Settings
 package struct Configuration {
     private var draft: SettingsDraft
     private let role: SettingsInput.Role
+    /// The settings that the operator has given, without those that the program adds afterwards.
+    private let givenNames: Set<String>
     private let own: OwnVariables
     private let kafka: KafkaVariables
     /// Whose conventions the settings follow; nil if none came in one of Kafka's forms.
@@ -41,6 +43,7 @@ package struct Configuration {
 
         self.draft = draft
         role = input.role
+        givenNames = Set(draft.settings.map(\.name))
         self.own = own
         self.kafka = kafka
         self.dialect = dialect
@@ -106,7 +109,9 @@ package struct Configuration {
         var settings = try BrokerSettings(layers, table: .node)
         settings.startNotes = draft.notes
         // A standalone node has no other node to talk to, and decides on its protection with its portal.
-        return role == .standalone ? settings : settings.withSecureDefaults
+        if role != .standalone { settings = settings.withSecureDefaults }
+        settings.startNotes.changedDefaults = ChangedDefault.taken(by: settings, of: role, given: givenNames)
+        return settings
     }
 }
 

@@ -11,14 +11,13 @@ package import Transport
 /// settings name.
 package struct Preflight {
     private let settings: BrokerSettings
-    private let role: ClientIdentity.NodeRole
     private var faults: [String] = []
     /// The certificates that were read, by path.
     private var certificates: [String: PeerCertificate] = [:]
 
     /// Checks what all roles have: RPC and the admin port.
     package init(_ settings: BrokerSettings, role: ClientIdentity.NodeRole) {
-        (self.settings, self.role) = (settings, role)
+        self.settings = settings
         if settings[.rpcEncryption].isServed, attempt({ try NodeSecurity(settings, role: role, log: .silent) }) != nil,
             let tls = attempt({ try TLSContext(TLSSettings(settings.asSeen(by: .rpc))) })
         {
@@ -83,7 +82,7 @@ package struct Preflight {
     package func report() throws {
         for variable in settings.unknownVariables { print("the environment variable \(variable) names no setting") }
         for remark in settings.startNotes.remarks { print((remark.isWarning ? "warning: " : "") + remark.text) }
-        for change in ChangedDefault.taken(by: settings, of: role) { print(change) }
+        for change in settings.startNotes.changedDefaults { print(change) }
         guard faults.isEmpty else { throw UsageError(faults.joined(separator: "\n")) }
         for (path, certificate) in certificates.sorted(by: { $0.key < $1.key }) {
             let end = Date(timeIntervalSince1970: Double(certificate.endsAt.rawValue) / 1_000)

@@ -13,6 +13,8 @@ package struct StartNotes: Sendable, Equatable {
     package var passwords: [String: String] = [:]
     /// The address that the RPC and admin ports listen on, if it is not that of the first Kafka listener.
     package var rpcHost: String?
+    /// Lines for `--check` about the defaults in which this node differs from one of the release before.
+    package var changedDefaults: [String] = []
 
     package init() {}
 
