@@ -12,7 +12,6 @@ from typing import Any
 import pytest
 import requests
 from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
-from confluent_kafka import Producer as Librdkafka
 from confluent_kafka.admin import (
     AclBinding,
     AdminClient,
@@ -177,7 +176,7 @@ def try_kafka(shop: Shop, settings: Settings) -> None:
     ):
         assert code(futures) == "CLUSTER_AUTHORIZATION_FAILED"
     with pytest.raises(KafkaException, match="TRANSACTIONAL_ID_AUTHORIZATION_FAILED"):
-        Librdkafka(settings | {"transactional.id": f"{shop.team}.till"}).init_transactions(PATIENCE)
+        Producer(settings | {"transactional.id": f"{shop.team}.till"}).init_transactions(PATIENCE)
 
 
 def try_records(shop: Shop, port: int) -> None:
@@ -277,7 +276,7 @@ def test_a_client_without_a_login_uses_what_no_team_owns(shop: Shop) -> None:
         assert code(admin.describe_configs([ConfigResource("broker", "1")])) == "done"
         assert code(admin.create_topics([NewTopic("app.orders", 1)])) == "done"
         assert code(admin.incremental_alter_configs(change("topic", "app.orders", "delete.retention.ms"))) == "done"
-        writer = Librdkafka(settings | {"transactional.id": "app"})
+        writer = Producer(settings | {"transactional.id": "app"})
         writer.init_transactions(PATIENCE)
         writer.begin_transaction()
         writer.produce("app.orders", "first")
