@@ -495,7 +495,7 @@ let connect: [Target] = [
         [
             "AdminClient", "AdminProtocol", "ConnectModel", "HTTPCalls", "MyelinClient", "OrderedCollections",
             "PortalAPI", "PortalService", "PortalWeb", "Primitives", "RegistryClient", "RowStore", "SchemaRegistry",
-            "Settings", "Tenancy", "Text", "Transport", "WireProtocol",
+            "ServiceSettings", "Settings", "Tenancy", "Text", "Transport", "WireProtocol",
         ]),
     module(
         "ConnectCommands", .off,

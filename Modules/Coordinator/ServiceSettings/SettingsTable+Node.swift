@@ -7,5 +7,5 @@ extension SettingsTable {
     public static let node = SettingsTable(broker.definitions + serviceSettings)
 
     private static let serviceSettings: [SettingDefinition] =
-        portalSettings + portalSignInSettings + portalMailSettings + lakeSettings
+        portalSettings + portalSignInSettings + portalMailSettings + connectorSettings + lakeSettings
 }

@@ -118,3 +118,12 @@ def test_no_secret_is_in_a_page_answer_export_log_audit_record_or_support_bundle
     portal.node.myelin("support-bundle", "--out", str(tmp_path / "bundle.tar.gz"), *PATIENT)
     texts |= unpack(tmp_path / "bundle.tar.gz")[1] | {"log": "".join(portal.node.errors)}
     assert [place for place, text in texts.items() if any(secret in text for secret in secrets)] == []
+
+
+def test_a_host_that_the_platform_has_not_named_never_reaches_the_worker(team: Team) -> None:
+    form = {"host": "db.invalid", "database": "shop", "user": "capture", "password": "pg-s3cret-4711", "tables": ["customers"]}
+    for path, body, field in (
+            ("crm", {"config": SOURCE | {"database.hostname": "db.invalid"}}, "database.hostname"), ("crm/postgresql", form, "host")):
+        refusal = problem(team.call("PUT", path, body), 422)
+        assert refusal["field"] == field and "myelin.portal.connector.hosts" in refusal["detail"]
+    assert not team.worker.connectors

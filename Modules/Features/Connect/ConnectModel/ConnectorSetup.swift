@@ -7,8 +7,8 @@ public struct ConnectorSetup: Sendable {
     private static let jaasSetting = "sasl.jaas.config"
     /// The trust store is the worker's own, so that a new CA needs no change of each connector.
     private static let loginSettings = ["bootstrap.servers", "security.protocol", "sasl.mechanism", jaasSetting]
-    /// A team's own value of these runs with the database's password, but the portal's value is harmless.
-    static let statementSettings = [SourceHeartbeat.querySetting, initialStatements]
+    /// A team's own value of these could misuse the database's password, but the portal's value is harmless.
+    static let harmlessDefaults = [SourceHeartbeat.querySetting, initialStatements] + DatabaseProduct.tlsSettings
     private static let initialStatements = "database.initial.statements"
 
     private let clientConfig: [String: String]
@@ -65,6 +65,7 @@ public struct ConnectorSetup: Sendable {
         if source.product == .postgresql { defaults["plugin.name"] = "pgoutput" }
         if source.keepsHistory { defaults[Connector.historySetting] = source.defaultHistoryTopic }
         if let product = source.product { defaults.add(SourceHeartbeat.defaults(for: product, beside: settings)) }
+        defaults.add(source.product?.tlsDefaults(beside: settings) ?? [:])
         var configured = source
         configured.config = settings
         if source.product == .postgresql, settings["publication.autocreate.mode"] == "filtered" {

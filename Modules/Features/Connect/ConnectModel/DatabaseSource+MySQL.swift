@@ -25,9 +25,10 @@ extension DatabaseSource {
                 "may not read changes: run \(replicationGrant)"
             ),
             (["is not allowed to connect"], "host", "does not admit the worker: create the user for the worker's host"),
+            (["SSL Connection required"], "host", Self.lacksTLS),
             (
                 ["Communications link failure", "timed out"], "host",
-                "cannot be reached from the worker on port \(port): check the name, bind_address and the firewall"
+                "cannot be reached from the worker on port \(port): check the name, bind_address and the firewall, and that the worker trusts its certificate"
             ),
         ]
     }

@@ -37,6 +37,11 @@ extension DatabaseSource {
     func postgresLoginRules(quoting message: String) -> [LoginRule] {
         let role = Self.quoted(user)
         return [
+            (
+                ["PKIX path", "could not be verified by hostnameverifier"], "host",
+                "has a certificate that the worker cannot verify: give its CA, and the name that is in the certificate"
+            ),
+            (["does not support SSL"], "host", Self.lacksTLS),
             (["authentication failed", "no password"], "password", "is wrong, or the server has no user \(role)"),
             (
                 ["walsender", "start WAL sender"], "user",

@@ -29,6 +29,8 @@ extension DatabaseSource {
     /// For what Debezium finds out only when its task starts.
     typealias RemedyRule = (signs: [String], advice: String, statements: [String])
 
+    static let lacksTLS = "offers no TLS: switch it on there, or choose to connect unverified"
+
     /// Names the field at fault in a failed login, because Debezium blames the host for all of them.
     public func refusal(ofLogin message: String) -> TenancyRefusal? {
         let rules = product == .postgresql ? postgresLoginRules(quoting: message) : mysqlLoginRules

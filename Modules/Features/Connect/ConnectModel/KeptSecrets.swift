@@ -34,7 +34,7 @@ public struct KeptSecrets: Sendable {
         for name in kept { settings[name] = copy[name] }
         // The comparison is with the worker's copy, because the row may be older.
         let next = complete(settings)
-        let ofPortal = ConnectorSetup.statementSettings.filter { [settings] in settings[$0] == nil }
+        let ofPortal = ConnectorSetup.harmlessDefaults.filter { [settings] in settings[$0] == nil }
         let changed = Set(next.keys).union(copy.keys).subtracting(ofPortal).filter { next[$0] != copy[$0] }.sorted()
         for name in kept {
             if copy[name] == nil {

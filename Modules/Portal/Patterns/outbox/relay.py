@@ -81,16 +81,27 @@ class Relay(BasePythonChangeHandler):
             self.producer.produce(EVENTS, key=row["key"], value=value, headers=headers)
 
 
+def tls(host: str) -> dict[str, str]:
+    """Verifies a server on another machine by PGSSLROOTCERT, or else by Java's trust store. PGSSLMODE overrides that."""
+    mode = os.environ.get("PGSSLMODE", "prefer" if host in ("127.0.0.1", "::1", "localhost") else "verify-full")
+    if "PGSSLROOTCERT" in os.environ:
+        return {"database.sslmode": mode, "database.sslrootcert": os.environ["PGSSLROOTCERT"]}
+    if mode.startswith("verify") and not os.path.exists(os.path.expanduser("~/.postgresql/root.crt")):
+        return {"database.sslmode": mode, "database.sslfactory": "org.postgresql.ssl.DefaultJavaSSLFactory"}
+    return {"database.sslmode": mode}
+
+
 def database() -> dict[str, str]:
     user = os.environ.get("PGUSER") or getpass.getuser()
+    host = os.environ.get("PGHOST", "127.0.0.1")
     return {
         "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
-        "database.hostname": os.environ.get("PGHOST", "127.0.0.1"),
+        "database.hostname": host,
         "database.port": os.environ.get("PGPORT", "5432"),
         "database.user": user,
         "database.password": os.environ.get("PGPASSWORD", ""),
         "database.dbname": os.environ.get("PGDATABASE", user),
-        "database.sslmode": os.environ.get("PGSSLMODE", "prefer"),
+        **tls(host),
         "plugin.name": "pgoutput",
         "slot.name": SLOT,
         "publication.name": "outbox",

@@ -41,6 +41,28 @@ struct DatabaseSourceTests {
         ConnectorSetup(clientConfig: [:], registryURL: nil).config(of: connector, with: connector.config)
     }
 
+    @Test("a capture verifies a server on another machine, unless the team chooses otherwise")
+    func certificates() throws {
+        func tls(_ product: DatabaseProduct, _ more: [String: String] = [:]) throws -> Set<String> {
+            Set(copy(of: try connector(product, adding: more)).filter { $0.key.hasPrefix("database.ssl") }.values)
+        }
+        #expect(try tls(.postgresql) == ["verify-full", "org.postgresql.ssl.DefaultJavaSSLFactory"])
+        #expect(try tls(.postgresql, ["database.sslrootcert": "/ca.pem"]) == ["verify-full", "/ca.pem"])
+        #expect(try tls(.mysql) == ["verify_identity"])
+        #expect(try tls(.postgresql, ["database.hostname": "127.0.0.1"]).isEmpty)
+
+        var request = CaptureRequest(host: "db", database: "shop", user: "u", password: nil, tables: ["a"])
+        var settings: [String: String] = [:]
+        request.ca = "-----BEGIN CERTIFICATE-----\r\nAAAA\r\n-----END CERTIFICATE-----\r\n"
+        try request.applyTLS(of: .postgresql, to: &settings)
+        #expect(try tls(.postgresql, settings) == ["verify-full", "org.postgresql.ssl.SingleCertValidatingFactory"])
+        request.ca = "-----BEGIN PRIVATE KEY-----"
+        #expect(throws: TenancyRefusal.self) { try request.applyTLS(of: .postgresql, to: &settings) }
+        (request.ca, request.unverified) = ("", true)
+        try request.applyTLS(of: .postgresql, to: &settings)
+        #expect(try tls(.postgresql, settings) == ["prefer"])
+    }
+
     @Test("the tables of MySQL are in one database")
     func mysql() throws {
         let source = try #require(DatabaseSource(try connector(.mysql)))

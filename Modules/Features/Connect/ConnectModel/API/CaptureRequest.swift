@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
+package import Tenancy
 
 /// The tables of a database that a connector is to capture.
 package struct CaptureRequest: APIBody {
@@ -16,6 +17,10 @@ package struct CaptureRequest: APIBody {
     package var wholeRows: Bool?
     /// Whether each topic gets a table with its current state. Absent: true if the platform has tables.
     package var current: Bool?
+    /// For PostgreSQL, the one CA certificate to trust, in PEM. Empty: those of the worker. Absent: as before.
+    package var ca: String?
+    /// Whether the worker accepts any certificate, and a server without TLS. Absent: as before, or else false.
+    package var unverified: Bool?
 
     package init(host: String, database: String, user: String, password: String?, tables: [String]) {
         self.host = host
@@ -31,6 +36,27 @@ package struct CaptureRequest: APIBody {
             tables: ["customers"])
         request.wholeRows = true
         request.current = true
+        request.ca = ""
+        request.unverified = false
         return request
+    }
+}
+
+extension CaptureRequest {
+    /// Writes `ca` and `unverified` into a connector's settings.
+    package func applyTLS(of product: DatabaseProduct, to config: inout [String: String]) throws(TenancyRefusal) {
+        if let unverified, unverified != product.skipsVerification(in: config) {
+            config[product.tlsModeSetting] = unverified ? product.unverifiedMode : nil
+        }
+        guard let lines = ca?.split(whereSeparator: \.isNewline) else { return }
+        let marks = lines.filter { $0.contains("-----BEGIN") }
+        guard lines.isEmpty || product == .postgresql else {
+            throw .invalid(
+                field: "ca", "is only for PostgreSQL: add MySQL's CA to the worker's trust store", validValue: "")
+        }
+        guard lines.isEmpty || marks.count == 1 && lines[0] == "-----BEGIN CERTIFICATE-----" else {
+            throw .invalid(field: "ca", "has to be one certificate in PEM", validValue: "")
+        }
+        config[DatabaseProduct.caSetting] = lines.isEmpty ? nil : lines.joined(separator: "\n")
     }
 }

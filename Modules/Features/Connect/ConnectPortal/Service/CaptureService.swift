@@ -54,6 +54,7 @@ struct CaptureService: SubjectService {
         var config = source.config(
             ofConnector: Connector.id(environment, "\(tenant).\(name)"), after: earlier?.connector?.config)
         config["database.password"] = asked.password
+        try asked.applyTLS(of: product, to: &config)
         let entry: ConnectorEntry
         do {
             // The worker's copy of a password serves no other login than the connector's own.

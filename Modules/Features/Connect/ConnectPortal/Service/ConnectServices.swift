@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import ServiceSettings
+internal import Settings
 internal import Tenancy
 
 struct ConnectServices: FeatureServices {
@@ -16,7 +18,8 @@ struct ConnectServices: FeatureServices {
     init(core: SelfService) {
         connectors = ConnectorService(
             context: core.context, applicationService: core.applications, grantService: core.grants,
-            requestService: core.requests, sinkService: core.sinks, tenantService: core.tenants)
+            requestService: core.requests, sinkService: core.sinks, tenantService: core.tenants,
+            namedHosts: core.settings[.portalConnectorHosts])
         captures = CaptureService(context: core.context, connectorService: connectors, lakeService: core.lake)
     }
 }

@@ -55,6 +55,8 @@ extension ConnectorService {
         var connector = Connector(
             name, of: tenant, in: environment.name, className: plugin.className, direction: plugin.type)
         var problems = ConnectorPolicy.problems(in: asked.filter { !$0.value.isEmpty }, of: connector)
+        let hosts = ConnectorHosts(named: namedHosts, on: worker, after: earlier)
+        problems.merge(hosts.problems(in: asked)) { first, _ in first }
         // A validation runs the plug-in's code, so a refused setting must not reach the worker.
         let allowed = asked.filter { problems[$0.key] == nil }
         connector.config["topics"] = allowed["topics"]

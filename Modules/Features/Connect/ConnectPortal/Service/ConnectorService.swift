@@ -15,6 +15,8 @@ struct ConnectorService: SubjectService {
     @Given var requestService: RequestService
     @Given var sinkService: SinkService
     @Given var tenantService: TenantService
+    /// Those that the platform lets connectors reach.
+    let namedHosts: [String]
 
     // MARK: Workers
 

@@ -73,6 +73,8 @@ extension ConnectorPages {
                 password: values.filled("password"), tables: DatabaseSource.tables(in: values["tables"]))
             request.wholeRows = values.filled("wholeRows") != nil
             request.current = values.filled("current") != nil
+            request.ca = values["ca"]
+            request.unverified = values.filled("unverified") != nil
             let entry = try await service.captures.put(
                 request, from: product, as: earlier?.name ?? values["name"], of: team.tenant, in: team.environment,
                 by: visit.account)
@@ -91,6 +93,7 @@ extension ConnectorPages {
             values["database"] = source.database
             values["user"] = source.user
             values["tables"] = source.tables.joined(separator: ", ")
+            values["ca"] = product.ca(in: earlier.config) ?? ""
             keepsState = try await !service.captures.tables(of: earlier).contains { $0.stage == .topicOnly }
         }
         // People paste a whole connection string here.
@@ -118,7 +121,17 @@ extension ConnectorPages {
             let help =
                 "Sets REPLICA IDENTITY FULL, which locks each table briefly and makes the log larger. A table without a primary key always gets it, because PostgreSQL would refuse its updates and deletes."
             fields.append(.checkbox("wholeRows", "Log whole rows", isOn: source?.logsWholeRows ?? true, help: help))
+            var ca = FormField.long(
+                "ca", "CA certificate", values, help: "In PEM, if the server has a private CA.", isOptional: true)
+            (ca.isCode, ca.rowCount) = (true, 2)
+            fields.append(ca)
         }
+        fields.append(
+            .checkbox(
+                "unverified", "Connect unverified", isOn: product.skipsVerification(in: earlier?.config ?? [:]),
+                help:
+                    "Accepts any certificate, and a server without TLS. Others on the network could then read the rows."
+            ))
         let needs =
             isPostgres
             ? "The server needs wal_level=logical."
