@@ -568,18 +568,21 @@ let reviews: [Target] = [
 ]
 
 let encryption: [Target] = [
-    module("EncryptionModel", .off, ["Text", "SchemaRegistry", "Tenancy", "DataContracts", "PortalAPI"]),
+    module("EncryptionModel", .off, ["Primitives", "Text", "SchemaRegistry", "Tenancy", "DataContracts", "PortalAPI"]),
     module(
         "EncryptionPortal", .off,
         [
-            "Primitives", "Text", "Settings", "SchemaRegistry", "Tenancy", "RegistryClient", "PortalAPI",
-            "PortalService", "PortalWeb", "EncryptionModel",
+            "Primitives", "Text", "SchemaRegistry", "Tenancy", "RegistryClient", "PortalAPI", "PortalService",
+            "PortalWeb", "EncryptionModel",
         ]),
     module("EncryptionCommands", .off, ["ArgumentParser", "Text", "PortalAPI", "CommandLineTool", "EncryptionModel"]),
 
     tests(
         "EncryptionModel",
-        ["Primitives", "Text", "Settings", "SchemaRegistry", "Tenancy", "DataContracts", "EncryptionModel"]),
+        [
+            "Primitives", "Text", "Settings", "SchemaRegistry", "Tenancy", "DataContracts", "PortalAPI",
+            "EncryptionModel",
+        ]),
 ]
 
 /// The portal's features. Each has a folder with its modules, as in `Modules/Features/Connect/ConnectModel`.

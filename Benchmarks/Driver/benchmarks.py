@@ -220,7 +220,9 @@ def scale_cases():
 def validation(level, schema_format):
     """Records of about 100 bytes in batches of 64 KiB. The registry of a new node gives its first schema the id 1."""
     registration, value = orders.FORMATS[schema_format]
-    setting = "myelin.schema.rules.enable=true" if level == "rules" else f"myelin.schema.validation={level}"
+    setting = f"myelin.schema.validation={'payload' if level == 'rules' else level}"
+    if level == "rules":
+        registration = registration | {"ruleSet": {"domainRules": [orders.RULE]}}
     total = 256 * MIB if level in ("none", "id") else 32 * MIB
 
     def measure(make_server):

@@ -34,7 +34,7 @@ def protobuf_value():
 
 
 FORMATS = {
-    "avro": ({"schema": json.dumps(AVRO), "ruleSet": {"domainRules": [RULE]}}, avro_value()),
+    "avro": ({"schema": json.dumps(AVRO)}, avro_value()),
     "protobuf": ({"schemaType": "PROTOBUF", "schema": PROTOBUF}, protobuf_value()),
     "json": ({"schemaType": "JSON", "schema": json.dumps(JSON)}, json.dumps(TEXTS | NUMBERS).encode()),
 }

@@ -27,6 +27,7 @@ struct TopicCodec: Sendable {
     /// The registry's, read before its image.
     let generation: Int
     private let image: RegistryImage
+    private let mayRefuse: Bool
     private var encoder: EventEncoder
     private var schemas = SchemaCache()
 
@@ -34,6 +35,7 @@ struct TopicCodec: Sendable {
         self.subjects = subjects
         self.generation = generation
         self.image = image
+        mayRefuse = subjects.mayRefuse(by: image)
         encoder = EventEncoder(subjects, image: image)
     }
 
@@ -44,9 +46,8 @@ struct TopicCodec: Sendable {
     ) throws(EventRefusal) -> EncodedRequest {
         let terms = admission.terms
         var records = try encoder.records(of: request, at: admission.time, rights: admission.rights, budget: budget)
-        var validator = terms.settings.requirements.map {
-            RecordValidator($0, image: image, at: admission.time, for: admission.rights)
-        }
+        var validator =
+            mayRefuse ? RecordValidator(subjects, image: image, at: admission.time, for: admission.rights) : nil
         var packer = EventPacker(
             terms.settings.batchRules(at: admission.time), partitionCount: terms.topic.partitions.count,
             keylessPartition: admission.keylessPartition)

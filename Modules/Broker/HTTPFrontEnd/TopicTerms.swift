@@ -21,7 +21,7 @@ final class TopicTerms: Sendable {
     fileprivate init(_ topic: TopicImage, _ configs: EffectiveConfigs, in image: MetadataImage) {
         self.topic = topic
         settings = PartitionSettings(configs, topic: topic.name)
-        subjects = RecordRequirements(subjectsOf: topic.name, configs)
+        subjects = RecordRequirements(of: topic.name, configs)
         origins = configs[.httpOrigins, of: topic.name]
         hasSignedSender = SignedSender.exists(for: topic.name, in: image)
         let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }

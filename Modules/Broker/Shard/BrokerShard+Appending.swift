@@ -92,10 +92,7 @@ extension BrokerShard {
                 acks: acks, deadline: now.advanced(byMilliseconds: timeout),
                 expectedEnd: records.expectedEnd, principal: records.terms.principal,
                 isUrgent: partition.settings.replicatesThroughStore && records.isUrgent)
-            // Batches may still be waiting after validation was turned off, and later ones must not overtake them.
-            if partition.settings.schemas != nil || partition.schemaChecks != nil || valid.mayHaveDeadLetters,
-                let schemaAdmission
-            {
+            if let schemaAdmission, valid.mayHaveDeadLetters || !schemaAdmission.isUnchecked(partition) {
                 return schemaAdmission.admit(valid, records, in: partition, terms, reply: reply)
             }
             appendValid(valid, records, in: partition, terms, at: wall, reply: reply)

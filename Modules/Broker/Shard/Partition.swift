@@ -20,7 +20,11 @@ package final class Partition {
     private var role: ReplicaRole
     /// The latest leader epoch seen in the metadata or in a leader's frame. Never goes back.
     package private(set) var leaderEpoch = LeaderEpoch.none { didSet { if leaderEpoch != oldValue { wakeWatchers() } } }
-    package var settings: PartitionSettings { didSet { log.configuration = settings.log } }
+    package var settings: PartitionSettings {
+        didSet { (log.configuration, uncheckedGeneration) = (settings.log, nil) }
+    }
+    /// The generation of the schema registry at which nothing was found to check in this partition's records.
+    var uncheckedGeneration: Int?
     /// First offset that consumers may not read yet. Goes back only when a follower discards records below it.
     package private(set) var highWatermark: Offset
     /// End of the log when this broker began to lead, or opened it. Clients may have been told any offset up to here.

@@ -3,7 +3,6 @@
 package import Metadata
 package import Primitives
 package import RecordBatch
-package import SchemaRegistry
 internal import Settings
 package import StorageEngine
 internal import Tiering
@@ -31,7 +30,7 @@ package struct PartitionSettings: Sendable {
     package var deletes: Bool
     /// Whether this is an internal topic, which clients may not write to.
     package var isInternal: Bool
-    /// nil: records are not checked against schemas.
+    /// nil: only the rules of the topic's subjects bind its records.
     var schemas: SchemaSettings?
     /// nil: the topic is not tiered. Otherwise the limits in `log` only free the disk, and these delete records.
     var tier: TierPolicy?
@@ -91,9 +90,6 @@ package struct PartitionSettings: Sendable {
         }
         log.keepLocally(milliseconds: Int64(milliseconds), byteCount: Int64(byteCount))
     }
-
-    /// Nil for a topic that validates nothing.
-    package var requirements: RecordRequirements? { schemas?.requirements }
 
     /// The rules for a batch that arrives at `wall`.
     package func batchRules(at wall: Timestamp) -> BatchRules {

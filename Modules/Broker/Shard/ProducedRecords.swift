@@ -12,6 +12,8 @@ package final class ProduceTerms: Sendable {
     let timeoutMilliseconds: Int64
     /// Whether the client may give up and retry during a wait for the object store.
     let isImpatient: Bool
+    /// Whether a broker writes these records as dead letters. They never become dead letters again, which could loop.
+    let isDeadLetter: Bool
     let transactionalID: String?
     /// The version of the Produce request.
     let version: Int16
@@ -28,7 +30,7 @@ package final class ProduceTerms: Sendable {
     package init(
         acks: RequiredAcks?, timeoutMilliseconds: Int64, isImpatient: Bool = false, transactionalID: String? = nil,
         version: Int16 = 0, client: ClientIdentity?, principal: String, requestRate: SharedRate? = nil,
-        crossing: RackCrossing = .within
+        crossing: RackCrossing = .within, isDeadLetter: Bool = false
     ) {
         self.acks = acks
         self.timeoutMilliseconds = timeoutMilliseconds
@@ -39,6 +41,7 @@ package final class ProduceTerms: Sendable {
         self.principal = principal
         self.requestRate = requestRate
         self.crossing = crossing
+        self.isDeadLetter = isDeadLetter
     }
 
     /// The time that schema validation has taken. The quota of a forwarded batch is on another broker, which is told.

@@ -31,6 +31,7 @@ final class ReplicaUpdates {
     func follow(_ delta: MetadataDelta, from before: TopicCatalog, wasRegistered: Bool) {
         lastSettings = nil
         if work.isDone || !wasRegistered { settledTopics = wasRegistered ? before : nil }
+        if before.topic(named: InternalTopic.schemas.name) == nil { shard.schemaAdmission?.noticeSchemasTopic() }
         let isReconfiguring = !delta.configs.isEmpty
         if isReconfiguring {
             reconfigurationCount += 1

@@ -131,6 +131,13 @@ public struct AlterConfigs: ControllerCommand {
                 if let record = try state.record(of: change, on: resource) { edit.records.append(record) }
                 if held != nil, change.operation != .delete { edit.declared.append(change.name) }
             }
+            if names.contains(TopicSetting.schemaValidation.name) {
+                // These would outweigh the new value.
+                for (name, _) in FormerValidationSettings.implications
+                where !names.contains(name) && state.image.configValue(name, of: resource) != nil {
+                    edit.records.append(.configRemoved(resource, name: name))
+                }
+            }
             guard isByLink != true else { return edit }
             edit.records = try state.image.checked(edit.records, of: resource, mayWeaken: mayWeaken, held)
             return edit

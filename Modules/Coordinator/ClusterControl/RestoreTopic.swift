@@ -52,7 +52,7 @@ public struct RestoreTopic: ControllerCommand {
         pointers: [TierPointer?], lastEpoch: LeaderEpoch
     ) {
         (self.folder, self.isDeleted, self.pointers, self.lastEpoch) = (folder, isDeleted, pointers, lastEpoch)
-        var configs = configs
+        var configs = FormerValidationSettings.replaced(in: configs)
         configs[TopicSetting.isTiered.name] = "true"
         // These name brokers of moves that are over.
         configs[TopicSetting.leaderThrottledReplicas.name] = nil

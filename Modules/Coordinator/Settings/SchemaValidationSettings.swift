@@ -3,7 +3,7 @@
 /// Settings of topics that make brokers check records against the schema registry (docs/guides/schemas.md).
 let schemaValidationSettings: [TopicSetting] = [
     .keySchemaValidation, .valueSchemaValidation, .keySubjectStrategy, .valueSubjectStrategy, .schemaContext,
-    .schemaValidation, .schemaRules, .requiresEncryption, .deadLetterTopic,
+    .schemaValidation, .deadLetterTopic,
 ]
 
 extension TopicSetting {
@@ -33,16 +33,6 @@ extension TopicSetting {
         meaning:
             "With id, values must name a schema of their subject. With payload, their bytes must also match it, as must "
             + "those of keys that are checked. With none, the confluent settings decide.")
-    public static let schemaRules = TopicKey<Bool>(
-        "myelin.schema.rules.enable", .boolean, default: "false", link: .validation,
-        needs: [SettingGate(.schemaValidation)],
-        meaning: "Whether records must meet the conditions in their schema's rule set. Implies payload validation.")
-    public static let requiresEncryption = TopicKey<Bool>(
-        "myelin.schema.encryption.required", .boolean, default: "false", link: .validation,
-        needs: [SettingGate(.keyRegistry)],
-        meaning:
-            "Whether records are refused that have clear text in a field which their subject encrypts. Implies id "
-            + "validation.")
     public static let deadLetterTopic = TopicKey<String>(
         "myelin.schema.dead.letter.topic", .string, default: "", .applicationTopicName, link: .reference,
         needs: [SettingGate(.schemaValidation)],

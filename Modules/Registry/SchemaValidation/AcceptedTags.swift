@@ -21,10 +21,17 @@ public struct AcceptedTags: Sendable {
     /// The entries are searched one by one. Few topics have more schemas in use at one time.
     static let countMax = 64
 
-    private var entries: [Entry]
+    private var entries: [Entry] = []
+    /// The parts that pass with any content.
+    public private(set) var uncheckedParts: Set<RecordPart> = []
 
-    public init() { entries = [] }
-    init(_ entries: [Entry]) { self.entries = entries }
+    public init() {}
+    init(_ entries: [Entry], uncheckedParts: Set<RecordPart>) {
+        self.entries = entries
+        self.uncheckedParts = uncheckedParts
+    }
+
+    public var isEmpty: Bool { entries.isEmpty }
 
     /// - Parameter tagged: The record's schema header for `part`, or the part itself if there is no such header.
     public func contains(_ part: RecordPart, _ tagged: SharedBytes) -> Bool {
@@ -34,5 +41,6 @@ public struct AcceptedTags: Sendable {
     /// Adds the tags of `other`, and forgets the oldest ones when there are too many.
     public mutating func formUnion(_ other: AcceptedTags) {
         entries = Array((entries.filter { !other.entries.contains($0) } + other.entries).suffix(Self.countMax))
+        uncheckedParts.formUnion(other.uncheckedParts)
     }
 }

@@ -12,15 +12,18 @@ final class RecordSchema: Sendable {
     private static let uncountedByteCountMax = 1 << 20
 
     let schema: ParsedSchema
-    /// A faulty rule matters only to topics that enforce rules.
+    /// A faulty rule makes every record invalid.
     let contract: Result<Contract, ParseError>
     let encrypted: EncryptedFields?
+    /// The paths of the fields that this version has deliberately stopped encrypting.
+    let releasedPaths: Set<[String]>
 
     init(_ definition: SchemaDefinition, _ source: SchemaSource) throws(ParseError) {
         let schema = try ParsedSchema(definition.format, source)
         self.schema = schema
         contract = Result { () throws(ParseError) in try Contract(schema, definition) }
         encrypted = EncryptedFields(of: schema, definition)
+        releasedPaths = EncryptedFields.releasedPaths(in: schema)
     }
 
     func recordName(message: [Int]) throws(ParseError) -> String? { try schema.recordName(message: message) }

@@ -4,7 +4,7 @@ public import Primitives
 public import SchemaRegistry
 internal import Text
 
-/// Checks keys and values against the requirements of a topic, by one image of the registry.
+/// Checks keys and values against the requirements of a topic and the rules of its subjects, by one image of the registry.
 public struct RecordValidator: Sendable {
     /// What a tag that fits the topic stands for.
     private struct Match: Sendable {
@@ -15,6 +15,20 @@ public struct RecordValidator: Sendable {
         /// The indexes of a Protobuf message.
         var message: [Int] = []
         var recordName: String?
+        var checksPayload = false
+        var checksCiphertext = false
+        var contracts: [Result<Contract, ParseError>] = []
+        /// Whether the tag alone makes a record valid, as long as the registry does not change.
+        var isSufficient = false
+    }
+
+    /// Which records of a part are checked.
+    private enum Scope: Sendable {
+        case none
+        /// Those that name a version of a subject with rules. Others pass, as in Kafka.
+        case ruled
+        /// All have to name a version of the topic's subject.
+        case all
     }
 
     /// Enough for a guid and the longest list of message indexes.
@@ -25,9 +39,11 @@ public struct RecordValidator: Sendable {
     private let now: Timestamp
     private let rights: SchemaRights
     private var matches: [Match] = []
+    /// Nil until a record has that part.
+    private var scopes: (key: Scope?, value: Scope?)
 
     /// - Parameters:
-    ///   - now: The time for rules that ask for it.
+    ///   - now: The time for rules that ask for it, and for the end of a rollout.
     ///   - rights: The producer's. A refusal quotes nothing of a schema that the producer may not read.
     public init(
         _ requirements: RecordRequirements, image: RegistryImage, at now: Timestamp = .none,
@@ -39,7 +55,10 @@ public struct RecordValidator: Sendable {
         self.image = image
     }
 
-    public var acceptedTags: AcceptedTags { AcceptedTags(matches.map(\.entry)) }
+    public var acceptedTags: AcceptedTags {
+        let unchecked = RecordPart.allCases.filter { !validates($0) && !requirements.mayHaveRules($0, in: image) }
+        return AcceptedTags(matches.filter(\.isSufficient).map(\.entry), uncheckedParts: Set(unchecked))
+    }
 
     /// Checks one part of a record. A null key and a tombstone always pass.
     ///
@@ -58,14 +77,34 @@ public struct RecordValidator: Sendable {
         }
     }
 
+    /// Whether a part may have clear text in a field that its subject encrypts, whatever else is wrong with it.
+    public mutating func mayExposeClearText(
+        _ part: RecordPart, _ content: SharedBytes?, header: SharedBytes? = nil, schemas: inout SchemaCache
+    ) -> Bool {
+        do {
+            try check(part, content, header: header, schemas: &schemas)
+            return false
+        } catch {
+            // Conditions are checked after the ciphertext.
+            guard error.kind != .clearText, error.kind != .brokenRule else { return error.kind == .clearText }
+            // So is the payload, if the tag was in order.
+            let tagged = header ?? content
+            if matches.contains(where: { match in tagged.map { match.entry.matches(part, $0) } == true }) {
+                return false
+            }
+            return requirements.subjectsWithRules(for: part, in: image).contains {
+                (try? rules(of: $0, &schemas).requiresEncryption) ?? true
+            }
+        }
+    }
+
     private static func start(of tagged: SharedBytes) -> [UInt8] {
         tagged.slice(from: 0, count: min(tagged.count, tagByteCountMax)).array
     }
 
     /// Whether the tag names a schema that the producer may not read, in a context that the topic can lead to.
     private func isHidden(_ tag: SchemaTag, _ part: RecordPart) -> Bool {
-        let associated = image.associations(ofTopic: requirements.topic).filter { $0.part == part }.map(\.subject)
-        let subjects = associated.map(image.resolvingAlias) + [subject(named: "\(requirements.topic)-\(part)")]
+        let subjects = requirements.ownSubjects(of: part, in: image)
         return Set(subjects.map(\.context) + [requirements.context]).contains { context in
             guard let versions = try? versions(tag, of: part, in: context) else { return false }
             return !versions.contains { rights.mayRead($0, in: image) }
@@ -76,107 +115,134 @@ public struct RecordValidator: Sendable {
         _ part: RecordPart, _ content: SharedBytes, header: SharedBytes?, _ strategy: SubjectNameStrategy,
         _ schemas: inout SchemaCache
     ) throws(RecordViolation) {
+        let scope = try scope(of: part, strategy, &schemas)
+        guard scope != .none else { return }
         let tagged = header ?? content
         let match: Match
         if let known = matches.first(where: { $0.entry.matches(part, tagged) }) {
             match = known
         } else {
-            match = try lookUp(part, tagged, isHeader: header != nil, strategy, &schemas)
+            let bytes = Self.start(of: tagged)
+            guard let tag = SchemaTag(leading: bytes) else {
+                guard scope == .all else { return }
+                throw missingTag(of: part, isHeader: header != nil)
+            }
+            let version =
+                scope == .all ? try version(tag, of: part, bytes, strategy, &schemas) : ruledVersion(tag, of: part)
+            match = try self.match(version, part, tag, bytes, &schemas)
             if matches.count < AcceptedTags.countMax { matches.append(match) }
         }
-        guard requirements.readsPayloads else { return }
+        guard let schema = match.schema else { return }
         let start = header == nil ? match.entry.bytes.count : 0
-        try check(payload: content.slice(from: start, count: content.count - start), against: match)
+        try check(payload: content.slice(from: start, count: content.count - start), against: match, schema)
     }
 
-    private func check(payload: SharedBytes, against match: Match) throws(RecordViolation) {
-        guard let schema = match.schema else { preconditionFailure("schema \(match.tag.text) was not parsed") }
+    private func check(payload: SharedBytes, against match: Match, _ schema: RecordSchema) throws(RecordViolation) {
         let part = match.entry.part
-        if requirements.requiresEncryption {
+        if match.checksCiphertext {
             do { try schema.requireCiphertext(in: payload, message: match.message) } catch {
                 throw RecordViolation(.clearText, "the \(part) with schema \(match.tag.text) \(error)")
             }
-            guard requirements.level >= .payload, schema.encrypted?.encryptsPayload != true else { return }
         }
+        guard match.checksPayload else { return }
         do { try schema.validate(payload, message: match.message) } catch {
             // The error can quote a value that should have been encrypted, and the broker logs it.
             let unquoted = ParseError("The reason is left out, because the schema encrypts fields.", at: error.path)
             throw Self.mismatch(part, match.tag, schema.encrypted == nil ? error : unquoted)
         }
-        guard requirements.level == .rules else { return }
-        let broken =
-            switch schema.contract {
+        let broken = match.contracts.flatMap { contract -> [String] in
+            switch contract {
             case .success(let contract):
                 contract.violations(in: payload, message: match.message, at: now).map(\.message)
             case .failure(let error): ["A rule cannot be checked: \(error)"]
             }
+        }
         guard broken.isEmpty else {
             let rules = broken.joined(separator: " ")
             throw RecordViolation(.brokenRule, "the \(part) breaks the rules of schema \(match.tag.text): \(rules)")
         }
     }
 
+    // MARK: What is checked
+
+    private func validates(_ part: RecordPart) -> Bool {
+        requirements.strategy(for: part) != nil && !requirements.unvalidatedParts.contains(part)
+    }
+
+    private mutating func scope(
+        of part: RecordPart, _ strategy: SubjectNameStrategy, _ schemas: inout SchemaCache
+    ) throws(RecordViolation) -> Scope {
+        if let known = part == .key ? scopes.key : scopes.value { return known }
+        var scope: Scope = validates(part) ? .all : requirements.mayHaveRules(part, in: image) ? .ruled : .none
+        // With the other strategies, a topic has several types of records, of which only some may have rules.
+        if scope == .ruled, strategy == .topicName {
+            for subject in requirements.ownSubjects(of: part, in: image) {
+                if try rules(of: subject, &schemas).bindsAllRecords { scope = .all }
+            }
+        }
+        if part == .key { scopes.key = scope } else { scopes.value = scope }
+        return scope
+    }
+
+    private func rules(of subject: SubjectName, _ schemas: inout SchemaCache) throws(RecordViolation) -> SubjectRules {
+        try SubjectRules(of: subject, in: image, at: now, checksEncryption: requirements.checksEncryption, &schemas)
+    }
+
+    /// - Parameter version: Nil for a tag whose records are not checked.
+    private func match(
+        _ version: SchemaVersion?, _ part: RecordPart, _ tag: SchemaTag, _ bytes: [UInt8], _ schemas: inout SchemaCache
+    ) throws(RecordViolation) -> Match {
+        let validatesPayload = validates(part) && requirements.level == .payload
+        let hasRules = version.map { image.hasRules($0.subject) } ?? false
+        // A Protobuf message's name, and so its subject, depends on the indexes after the tag.
+        guard let version, validatesPayload || hasRules || requirements.strategy(for: part) != .topicName else {
+            return Match(
+                entry: .init(part: part, bytes: SharedBytes(tag.bytes)), tag: tag, isSufficient: version != nil)
+        }
+        var match = try parse(version, part, tag, bytes, &schemas)
+        let (own, rules) = (try schema(of: version, part, &schemas), try rules(of: version.subject, &schemas))
+        try rules.requireEncryption(by: version, own)
+        match.contracts = [own.contract]
+        if let latest = rules.conditioned, latest !== version {
+            match.contracts.append(schemas.contract(for: version, addedBy: latest, in: image))
+        }
+        match.contracts.removeAll { (try? $0.get().isEmpty) == true }
+        match.checksCiphertext = rules.requiresEncryption
+        match.checksPayload = (validatesPayload || !match.contracts.isEmpty) && own.encrypted?.encryptsPayload != true
+        match.isSufficient = !validatesPayload && !hasRules
+        return match
+    }
+
     // MARK: Tags and subjects
 
-    private func lookUp(
-        _ part: RecordPart, _ tagged: SharedBytes, isHeader: Bool, _ strategy: SubjectNameStrategy,
+    private func missingTag(of part: RecordPart, isHeader: Bool) -> RecordViolation {
+        let place = isHeader ? "the header __\(part)_schema_id" : "the \(part)"
+        let cause = validates(part) ? "" : ", which the rules of the topic's schema need"
+        return RecordViolation(
+            .missingSchemaID,
+            "\(place) does not begin with a schema id\(cause): use a serializer for the schema registry")
+    }
+
+    /// The version that the tag names under the subject that the strategy gives it.
+    private func version(
+        _ tag: SchemaTag, of part: RecordPart, _ bytes: [UInt8], _ strategy: SubjectNameStrategy,
         _ schemas: inout SchemaCache
-    ) throws(RecordViolation) -> Match {
-        let bytes = Self.start(of: tagged)
-        guard let tag = SchemaTag(leading: bytes) else {
-            let place = isHeader ? "the header __\(part)_schema_id" : "the \(part)"
-            throw RecordViolation(
-                .missingSchemaID, "\(place) does not begin with a schema id: use a serializer for the schema registry")
-        }
-        if strategy == .topicName {
-            let version = try topicVersion(tag, of: part)
-            guard requirements.readsPayloads else {
-                return Match(entry: .init(part: part, bytes: SharedBytes(tag.bytes)), tag: tag)
-            }
-            try requireEncryption(by: version, of: part, &schemas)
-            return try parse(version, part, tag, bytes, &schemas)
-        }
+    ) throws(RecordViolation) -> SchemaVersion {
+        guard strategy != .topicName else { return try topicVersion(tag, of: part) }
         let versions = try versions(tag, of: part, in: requirements.context)
-        let match = try parse(versions[0], part, tag, bytes, &schemas)
-        guard let recordName = match.recordName else {
+        guard let recordName = try parse(versions[0], part, tag, bytes, &schemas).recordName else {
             throw RecordViolation(.wrongSubject, "schema \(tag.text) of the \(part) has no title to name its subject")
         }
         let subject = subject(named: strategy == .recordName ? recordName : "\(requirements.topic)-\(recordName)")
-        let version = try Self.version(among: versions, under: subject, tag, part)
-        try requireEncryption(by: version, of: part, &schemas)
-        return try parse(version, part, tag, bytes, &schemas)
+        return try Self.version(among: versions, under: subject, tag, part)
     }
 
-    /// A serializer that registers its own schema gets a version without the rule or the tags, and writes clear text.
-    /// So a version has to encrypt each of its fields that any living version of its subject encrypts.
-    private func requireEncryption(
-        by version: SchemaVersion, of part: RecordPart, _ schemas: inout SchemaCache
-    ) throws(RecordViolation) {
-        guard requirements.requiresEncryption else { return }
-        let own = try schema(of: version, part, &schemas)
-        if let name = own.encrypted?.ignoredName {
-            throw RecordViolation(
-                .clearText,
-                "serializers do not encrypt '\(name)' of subject '\(version.subject)' despite its tag: put the tag on "
-                    + "fields that have strings or bytes")
-        }
-        var encryptsAny = false
-        for other in image.versions(of: version.subject) where !other.definition.ruleSet.encryptingRules.isEmpty {
-            guard let fields = try schema(of: other, part, &schemas).encrypted, !fields.names.isEmpty else { continue }
-            encryptsAny = true
-            guard other !== version, let name = fields.exposedName(in: own.schema, encrypting: own.encrypted) else {
-                continue
-            }
-            throw RecordViolation(
-                .clearText,
-                "version \(version.number) of subject '\(version.subject)' does not encrypt '\(name)' as version "
-                    + "\(other.number) does: set auto.register.schemas=false, and use a version that encrypts")
-        }
-        // A misspelt tag must not switch the check off. With other strategies, only some types may have secrets.
-        guard !encryptsAny, part == .value, requirements.valueStrategy == .topicName else { return }
-        throw RecordViolation(
-            .clearText, "the topic requires encryption, but no version of subject '\(version.subject)' encrypts a field"
-        )
+    /// The version that the tag names under one of the topic's subjects that have rules. It may be soft-deleted, since
+    /// readers still decode its records.
+    private func ruledVersion(_ tag: SchemaTag, of part: RecordPart) -> SchemaVersion? {
+        let subjects = requirements.subjectsWithRules(for: part, in: image)
+        return Set(subjects.map(\.context)).sorted().flatMap { (try? versions(tag, of: part, in: $0)) ?? [] }
+            .first { subjects.contains($0.subject) }
     }
 
     private func schema(

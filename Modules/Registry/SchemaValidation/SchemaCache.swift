@@ -11,6 +11,8 @@ public struct SchemaCache: Sendable {
         let schema: RecordSchema
         let byteCount: Int
         var lastUse: Int
+        /// The conditions that the subject's latest version adds.
+        var added: (by: SchemaVersion, contract: Result<Contract, ParseError>)?
     }
 
     /// What an entry is counted as beyond its text, so that many tiny schemas are bounded too.
@@ -39,6 +41,21 @@ public struct SchemaCache: Sendable {
         entries[key] = Entry(version: version, schema: schema, byteCount: size, lastUse: useCount)
         byteCount += size
         return schema
+    }
+
+    /// The conditions of `latest` that `version` lacks, for the records of `version`.
+    mutating func contract(for version: SchemaVersion, addedBy latest: SchemaVersion, in image: RegistryImage)
+        -> Result<Contract, ParseError>
+    {
+        let key = ObjectIdentifier(version)
+        if let added = entries[key]?.added, added.by === latest { return added.contract }
+        let contract = Result { () throws(ParseError) in
+            let later = try schema(of: latest, in: image).schema
+            return try Contract(
+                schema(of: version, in: image).schema, version.definition, addedBy: latest.definition, later)
+        }
+        entries[key]?.added = (latest, contract)
+        return contract
     }
 
     private mutating func shrink(toByteCount target: Int) {

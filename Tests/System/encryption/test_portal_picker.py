@@ -3,6 +3,7 @@
 
 import html
 import json
+import time
 import re
 import subprocess
 import sys
@@ -191,18 +192,27 @@ def test_the_commands_start_and_end_the_encryption(portal: Portal, tmp_path: Pat
     assert "email: encrypted" in tool("encryption", "show", team.topic)
 
 
-def test_the_brokers_refuse_clear_text_once_the_team_asks(portal: Portal) -> None:
-    team = Team(portal)
-    team.register(record(ID, EMAIL))
-    add_key(team)
-    assert "would stop all producers" in problem(encrypt(team, "email", refusesClearText=True), 422)["detail"]
-    assert encrypt(team, "email").json()["version"] == 2
-    assert encrypt(team, "email", refusesClearText=True).json()["version"] == 2
-    assert team.account.get(f"topics/{team.topic}/encryption").json()["choice"]["refusesClearText"]
+def test_the_brokers_refuse_clear_text_except_during_a_rollout(portal: Portal, tmp_path: Path) -> None:
+    team = encrypting_team(portal)
+    tool = Tool(portal, team.account, tmp_path)
     first = registry(portal, "GET", f"subjects/{team.topic}-value/versions/1")["id"]
-    with pytest.raises(KafkaException, match="INVALID_RECORD"):
-        team.produce(b"\0" + first.to_bytes(4, "big") + b"\x02\x06bob")
-    assert team.records() == []
+    clear = b"\0" + first.to_bytes(4, "big") + b"\x02\x06bob"
+
+    def assert_refused() -> None:
+        assert "refused" in tool("encryption", "show", team.topic)
+        for value in (clear, b'{"email": "bob"}'):
+            with pytest.raises(KafkaException, match="INVALID_RECORD"):
+                team.produce(value)
+
+    assert_refused()
+    assert "within 90 days" in problem(encrypt(team, "email", rolloutUntil="9999-01-01"), 422)["detail"]
+    end = time.strftime("%F", time.gmtime(time.time() + 7 * 86_400))
+    assert "accept clear text" in tool("encryption", "set", team.topic, "--rollout-until", end, "--yes")
+    assert f"accepted until {end}" in tool("encryption", "show", team.topic)
+    team.produce(clear)
+    tool("encryption", "set", team.topic, "--rollout-until", "2020-01-01", "--yes")
+    assert_refused()
+    assert len(team.records()) == 1
 
 
 def test_the_portal_writes_no_clear_text_and_takes_no_foreign_key(portal: Portal) -> None:
@@ -262,8 +272,6 @@ def test_a_file_cannot_undermine_the_encryption(portal: Portal, tmp_path: Path) 
     assert team.account.get(team.schemas).json()["versionCount"] == 2
     apply(0, schemas=with_rule(onFailure="ERROR,NONE"), settings={"myelin.erasure.subject": "field:id"})
     assert team.account.get(team.schemas).json()["versionCount"] == 3
-    for value in ("true", "false"):
-        assert ("less protection" in apply(0, settings={"myelin.schema.encryption.required": value})) == (value == "false")
 
 
 def test_a_promotion_needs_the_key_of_the_other_environment(portal: Portal, tmp_path: Path) -> None:

@@ -25,8 +25,10 @@ class Payments:
         self.portal, self.team = portal, Team(portal, "shop")
         self.topic, self.till = self.team.topic("payments"), self.team.application("till")
 
-    def register(self, encrypts: bool = True, key: str = "cards") -> None:
+    def register(self, encrypts: bool = True, key: str = "cards", rollout_until: str | None = None) -> None:
         body = contract(f"{self.team.name}.{key}", ROTATING)
+        if rollout_until:
+            body["metadata"] = {"properties": {"myelin.encryption.rollout.until": rollout_until}}
         url = f"{self.portal.node.registry}/subjects/{self.topic}-value/versions"
         answered(requests.post(url, json=body if encrypts else {"schema": body["schema"]}, timeout=PATIENCE))
 
@@ -67,6 +69,7 @@ def test_records_are_labelled_and_a_search_says_that_it_could_not_look(portal: P
 
 def test_clear_text_under_an_encrypting_schema_is_not_called_ciphertext(portal: Portal, payments: Payments) -> None:
     team, topic = payments.team, payments.topic
+    payments.register(rollout_until="9999-01-01T00:00:00Z")
     tag = Codec(payments.till.registry).encode(topic, card())[:5]
     assert not payments.till.write(topic, [{"key": "k", "value": tag + b"\x204111111111111111"}])
     (record,) = team.get(f"topics/{topic}/records")["items"]
@@ -76,7 +79,7 @@ def test_clear_text_under_an_encrypting_schema_is_not_called_ciphertext(portal: 
             pages.text(page), pages.text(f"{page}/{record['partition']}/0"),
             run_tool(portal, team.account, "record", "search", topic).stderr,
             portal.node.myelin("topic", "consume", topic, "--from", "beginning", "--max", "1").stderr):
-        assert "has clear text in Payment.card" in text and "--refuse-clear-text" in text
+        assert "has clear text in Payment.card" in text and "encryption show" in text
         assert "shown as ciphertext" not in text and '<span class="tag">encrypted' not in text
 
 

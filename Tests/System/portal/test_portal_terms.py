@@ -82,8 +82,8 @@ def test_data_rules_are_terms(portal):
     schema = shop.team.get(schemas)["latest"]["schema"]
     for rules in ("named: message.orderId != ''", "renamed: message.orderId != ''\nplaced: message.store != ''"):
         answered(account.post(f"{schemas}/versions", {"schema": schema, "rules": rules}), 201)
-    change(shop.team, schemas, {"checksRules": True})
-    assert "to payload." in answered(account.call("PATCH", schemas, {"checksRules": False}), 409)["detail"]
+    change(shop.team, schemas, {"validation": "payload"})
+    assert "to id." in answered(account.call("PATCH", schemas, {"validation": "id"}), 409)["detail"]
     for rules in ("placed: message.store != ''", ""):
         problem = answered(account.post(f"{schemas}/versions", {"schema": schema, "rules": rules}), 409)
         assert "lacks a data rule of version 3" in problem["detail"]

@@ -74,30 +74,36 @@ def evidence(answer):
 def test_a_trial_fails_the_records_that_the_brokers_then_refuse(portal, strategy):
     team, other = Team(portal, settings={"confluent.value.subject.name.strategy": strategy}), Team(portal, classification="confidential")
     schema, encode = FORMATS["AVRO"]
-    own, foreign = team.register(schema, rules=POSITIVE), other.register(record({"name": "margin", "type": "int"}))
-    version = requests.get(f"{portal.node.registry}/subjects/{team.topic}-value/versions/1", timeout=PATIENCE).json()
-    named = {name: version[name] for name in ("schema", "ruleSet")}
-    assert requests.post(f"{portal.node.registry}/subjects/{team.topic}-Order/versions", json=named, timeout=PATIENCE).ok
-    guid = {"__value_schema_id": b"\1" + bytes.fromhex(version["guid"].replace("-", ""))}
+
+    def register(**more):
+        team.register(schema, **more)
+        version = requests.get(f"{portal.node.registry}/subjects/{team.topic}-value/versions/latest", timeout=PATIENCE).json()
+        named = {name: version[name] for name in ("schema", "ruleSet") if name in version}
+        assert requests.post(f"{portal.node.registry}/subjects/{team.topic}-Order/versions", json=named, timeout=PATIENCE).ok
+        return version
+
+    own, foreign = register(), other.register(record({"name": "margin", "type": "int"}))
+    guid = {"__value_schema_id": b"\1" + bytes.fromhex(own["guid"].replace("-", ""))}
     records = [
         tag(own) + encode(5, "a"), {"value": encode(5, "a"), "headers": guid}, {"key": b"k", "value": None}, b"text",
         tag({"id": 1 << 30}), tag(foreign) + b"\2", tag(own) + b"\2", tag(own) + encode(-5, "a")]
     write(team, records)
     dead = team.create("dead")
 
-    wishes = [{"validation": "id"}, {"validation": "payload"}, {"checksRules": True}]
-    trials = [trial(team, **wish) for wish in wishes]
-    assert [outcome(one) for one in trials] == [("failed", count, 8) for count in (3, 4, 5)]
-    assert trials[0]["empty"] == 1 and "margin" not in json.dumps(trials)
-    expected = []
-    for wish, tried in zip(wishes, trials, strict=True):
-        assert team.set(deadLetterTopic=dead, **wish).status_code == 200
+    trials = [trial(team, validation=depth) for depth in ("id", "payload")]
+    assert [outcome(one) for one in trials] == [("failed", count, 8) for count in (3, 4)]
+    for depth in ("id", "payload"):
+        assert team.set(deadLetterTopic=dead, validation=depth).status_code == 200
         write(team, records)
-        expected += [cause["kind"] for cause in tried["causes"] for _ in range(cause["records"])]
+    register(rules=POSITIVE)
+    # It reads the eight records, and what the brokers have kept of each round: five, then four.
+    ruled = trial(team, validation="payload")
+    assert outcome(ruled) == ("failed", 5 + 2 + 1, 8 + 5 + 4)
+    write(team, records)
+    assert trials[0]["empty"] == 1 and "margin" not in json.dumps([*trials, ruled])
+    expected = [cause["kind"] for tried in (*trials, trials[1]) for cause in tried["causes"] for _ in range(cause["records"])]
     letters = team.account.get(f"topics/{dead}/records").json()["items"]
-    assert sorted(letter["headers"]["myelin.dead.letter.error"] for letter in letters) == sorted(expected)
-    assert team.account.get(team.schemas).json()["checksRules"]
-    assert not team.set(checksRules=False).json()["checksRules"]
+    assert sorted(letter["headers"]["myelin.dead.letter.error"] for letter in letters) == sorted([*expected, "broken_rule"])
 
 
 @pytest.mark.parametrize("masks", [*long([]), ["email"]])
@@ -115,10 +121,13 @@ def test_conditions_are_tried_on_the_data_and_learn_nothing_of_a_masked_field(po
     assert [example["offset"] for example in cause["examples"]] == [1] and "-7" in cause["examples"][0]["value"]
     assert outcome(trial(team, rules="small: message.cents < 10")) == ("passed", 0, 3)
 
-    for rule in ("foo(message.cents)", "foo(message.cents); false", "message.cents > 0 || foo(message.cents)"):
+    assert "cannot decide" in problem(ask(team, rules="odd: foo(message.cents)"), 409)["detail"]
+    # Only a record shows that this index is negative.
+    odd = "[true][message.cents - 99]"
+    for rule in (odd, f"{odd}; false", f"message.cents > 0 || {odd}"):
         undecided = trial(team, rules=f"odd: {rule}")
         assert outcome(undecided)[0] == "unknown" and "the rule 'odd' undecided" in json.dumps(undecided), rule
-    for body, result in (("foo(value)", "unknown"), ("value != ''", "unknown" if masks else "passed")):
+    for body, result in (("[true][size(value) - 99]", "unknown"), ("value != ''", "unknown" if masks else "passed")):
         rule = {"name": "each", "kind": "CONDITION", "type": "CEL_FIELD", "expr": f"name == 'email' ? {body} : true"}
         assert outcome(trial(team, rules=json.dumps({"domainRules": [rule]})))[0] == result
     assert outcome(trial(team, rules="guarded: message.cents > 0; message.cents > 4"))[0] == "passed"
@@ -222,7 +231,7 @@ def test_what_was_not_looked_at_is_unknown(portal):
     for wish, field in [
         ({}, "validation"), ({"validation": "id", "rules": POSITIVE}, "validation"), ({"rules": "message > 0"}, "rules"),
         ({"rules": "a: >"}, "rules"), ({"schema": "{"}, "schema"), ({"validation": "id", "from": "soon"}, "from"),
-        ({"validation": "id", "limit": 0}, "limit"), ({"validation": "id", "checksRules": True}, "checksRules"),
+        ({"validation": "id", "limit": 0}, "limit"),
     ]:
         assert problem(ask(team, **wish), 422)["field"] == field
 
@@ -298,8 +307,8 @@ def test_both_forms_try_before_they_apply(portal, browser):
     assert POSITIVE in browser.text(".schema")
 
     browser.click("=Change the rules")
-    browser.run("document.querySelector('#validation').value = 'rules'")
+    browser.run("document.querySelector('#validation').value = 'payload'")
     browser.click("=Try it on recent records")
-    assert "Failed. 1 of 3 records" in browser.text("#trial") and team.account.get(team.schemas).json()["validation"] == "off"
+    assert "Failed. 2 of 3 records" in browser.text("#trial") and team.account.get(team.schemas).json()["validation"] == "off"
     browser.click("=Save")
     assert "check its conditions too" in browser.text("#rules") and not browser.errors

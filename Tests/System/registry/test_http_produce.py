@@ -69,7 +69,7 @@ def test_keys_choose_javas_partitions_and_keep_their_order_across_batches(node: 
 
 
 def test_a_record_that_breaks_a_rule_keeps_its_request_out_of_all_partitions(node: Node, topic: str) -> None:
-    create(node, topic, {"myelin.schema.rules.enable": "true"}, partitions=3)
+    create(node, topic, partitions=3)
     rule = {"name": "small", "kind": "CONDITION", "type": "CEL", "mode": "WRITE", "expr": "message.count < 9"}
     schema_id = register(node.registry, f"{topic}-value", ruleSet={"domainRules": [rule]})
     refused = post(node.registry, topic, [{"count": count} for count in range(10)], "?key=count")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A topic that requires encryption takes all that Confluent's serializers encrypt, and no clear card number."""
+"""A topic whose schema encrypts fields takes all that Confluent's serializers encrypt, and no clear card number."""
 
 import json
 from collections.abc import Callable
@@ -28,7 +28,6 @@ from harness.waiting import until
 
 pytestmark = pytest.mark.without_portal
 
-REQUIRED = {"myelin.schema.encryption.required": "true"}
 CARD = "4111111111111111"
 TAGGED = {"confluent:tags": ["PCI"]}
 SIV = {"encrypt.dek.algorithm": "AES256_SIV"}
@@ -102,7 +101,7 @@ def assert_refused(node: Node, topic: str, value: bytes) -> None:
 @pytest.mark.parametrize("kind", TEXTS)
 @pytest.mark.parametrize(("rule_type", "parameters"), [("ENCRYPT", {}), ("ENCRYPT", SIV | ROTATING), ("ENCRYPT_PAYLOAD", SIV)])
 def test_ciphertext_passes_and_clear_text_does_not(node: Node, topic: str, kind: str, rule_type: str, parameters: dict[str, str]) -> None:
-    links.create(node, topic, settings=REQUIRED)
+    links.create(node, topic)
     rule = {
         "name": "encrypt", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": rule_type, "tags": ["PCI"],
         "params": {"encrypt.kek.name": f"{topic}.cards", **LOCAL_KMS, **parameters}}
@@ -123,7 +122,7 @@ def test_clear_text_reaches_neither_dead_letters_nor_the_log(own_node: Any) -> N
     node = own_node()
     registry = Registry(node.registry)
     links.create(node, "dead")
-    links.create(node, "cards", settings=REQUIRED | {"myelin.schema.rules.enable": "true", "myelin.schema.dead.letter.topic": "dead"})
+    links.create(node, "cards", settings={"myelin.schema.dead.letter.topic": "dead"})
     body = contract("shop.cards")
     without_rule = registry.call("POST", "/subjects/cards-value/versions", {"schema": body["schema"]})["id"]
     body["ruleSet"]["domainRules"].append({"name": "never", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "false"})

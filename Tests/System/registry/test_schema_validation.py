@@ -111,12 +111,14 @@ def test_kcat_and_the_tool_are_refused_until_validation_is_turned_off(node, topi
 
 
 def test_rules_and_contexts_hold_at_the_broker(node, topic):
-    create(node, topic, {"myelin.schema.rules.enable": "true", "confluent.schema.validation.context.name": ".staging"})
+    create(node, topic, {"confluent.schema.validation.context.name": ".staging"})
+    earlier = register(node.registry, f":.staging:{topic}-value")
     rule = {"name": "positive", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "message.count > 0"}
     known = register(node.registry, f":.staging:{topic}-value", ruleSet={"domainRules": [rule]})
     producer = producer_of(node)
     assert send(producer, topic, [order(known, 1)]) == [0]
-    assert "positive" in reasons(node, topic, [order(known, -1)])[0]
+    own, older, untagged = reasons(node, topic, [order(known, -1), order(earlier, -1), b"text"])
+    assert "positive" in own and "positive" in older and "does not begin with a schema id" in untagged
 
 
 def test_dead_letters_keep_the_record_and_the_others_keep_their_offsets(node, topic):

@@ -97,7 +97,7 @@ def test_erasures_reach_the_archive_before_and_after_a_restore(portal: Portal) -
 
 
 def test_an_archive_keeps_the_key_of_its_encrypted_fields(portal: Portal) -> None:
-    old, number = Retiree(portal, settings={"myelin.schema.encryption.required": "true"}), card()
+    old, number = Retiree(portal), card()
     register(portal.node, old.topic, f"{old.team.name}.cards")
     old.fill([{"value": Codec(portal.node.registry).encode(old.topic, number)}])
     archive = f"_archive.{old.retire(advances=3)['id']}"

@@ -47,11 +47,6 @@ extension Comparison {
         let edit = try Edit(topic, from: found, masksOfNextSchema: masksOfNextSchema(in: topic))
         var change = Change(
             action: .change, subject: "topic \(topic.name)", fields: edit.fields, calls: [], place: topic.place)
-        if edit.fields.contains(where: {
-            $0.name == TopicSetting.requiresEncryption.name && $0.old == "true" && $0.new != "true"
-        }) {
-            change.notes.append("less protection: the brokers no longer refuse clear text in the encrypted fields")
-        }
         if found.tenant != topic.owner { change.calls.append(try adoption(of: topic, &change)) }
         if !edit.fields.isEmpty {
             try check(.developer, in: topic.owner, at: topic.place)

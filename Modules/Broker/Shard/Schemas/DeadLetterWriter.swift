@@ -30,8 +30,7 @@ struct DeadLetterFailure: Error, Sendable {
 extension EffectiveConfigs {
     fileprivate func defect(ofDeadLetterTopic topic: String) -> String? {
         let settings = PartitionSettings(self, topic: topic)
-        // This also rules out loops: a topic that has dead letters cannot receive any.
-        guard settings.schemas == nil else { return "validates schemas itself" }
+        guard settings.schemas?.validates != true else { return "validates schemas itself" }
         return settings.compacts ? "is compacted, which would drop records" : nil
     }
 
@@ -166,20 +165,23 @@ package struct DeadLetterWriter {
         // The batches of all producers of the source partition wait for this write.
         let terms = ProduceTerms(
             acks: .all, timeoutMilliseconds: Self.deadLetterMilliseconds, isImpatient: true, client: nil,
-            principal: principal)
+            principal: principal, isDeadLetter: true)
         let records = ProducedRecords(batch, to: .known(id), terms)
         shard.ask(
             shard.shard(of: id),
             { shard, reply in
                 // Validation was turned on a moment ago. The next attempt is refused with the reason.
-                guard shard.partitions[id]?.settings.schemas == nil else { return reply(.failure(.notLeader)) }
+                guard shard.partitions[id]?.settings.schemas?.validates != true else {
+                    return reply(.failure(.notLeader))
+                }
                 shard.appendProduced(records, reply: .callback(reply))
             }
         ) { (result: Result<ProducedBatch, ProduceFailure>) in
             guard case .failure(let failure) = result else { return done(nil) }
             let reason = "refuses the records: \(failure.message ?? failure.kafkaCode.name)"
             switch failure {
-            case .invalid, .internalTopic, .refused(.batchTooLarge): done(DeadLetterFailure(reason: reason))
+            case .invalid, .invalidRecords, .internalTopic, .refused(.batchTooLarge):
+                done(DeadLetterFailure(reason: reason))
             default: done(DeadLetterFailure(reason: reason, isRetriable: true))
             }
         }

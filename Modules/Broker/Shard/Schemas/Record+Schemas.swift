@@ -28,13 +28,20 @@ extension RecordValidator {
             return error
         }
     }
+
+    /// Whether the key or the value may have clear text in a field that its subject encrypts.
+    mutating func mayExposeClearText(_ record: Record, schemas: inout SchemaCache) -> Bool {
+        mayExposeClearText(.key, record.key, header: record.schemaHeader(for: .key), schemas: &schemas)
+            || mayExposeClearText(.value, record.value, header: record.schemaHeader(for: .value), schemas: &schemas)
+    }
 }
 
 extension AcceptedTags {
-    /// Whether every part of every record that `requirements` are about has one of these tags.
-    func cover(_ batch: Batch, _ requirements: RecordRequirements, using decompressor: Decompressor) -> Bool {
+    /// Whether every checked part of every record has one of these tags.
+    func cover(_ batch: Batch, using decompressor: Decompressor) -> Bool {
+        let (checksKeys, checksValues) = (!uncheckedParts.contains(.key), !uncheckedParts.contains(.value))
         func covers(_ part: RecordPart, _ content: SharedBytes?, of record: Record) -> Bool {
-            guard let content, requirements.strategy(for: part) != nil else { return true }
+            guard let content, part == .key ? checksKeys : checksValues else { return true }
             return contains(part, record.schemaHeader(for: part) ?? content)
         }
         do {

@@ -11,7 +11,8 @@ internal import SchemaValidation
 internal import StorageEngine
 internal import Transport
 
-/// Lets batches into the partitions of one shard that validate records (docs/guides/schemas.md).
+/// Lets batches into the partitions of one shard whose topics validate records, or whose subjects have rules
+/// (docs/guides/schemas.md).
 ///
 /// A small batch whose schema ids are known to fit passes at once. Every other batch waits while the worker checks it
 /// and its dead letters are stored, and the later batches of its producer wait behind it. In any topic, so does a batch
@@ -35,10 +36,27 @@ final class SchemaAdmission {
     private unowned let shard: BrokerShard
     private let shards: ShardSet
     private let worker = ValidationWorker()
+    /// Kept here because the node's slot takes a lock. It is attached before the broker joins its cluster.
+    private var registry: (any SchemaRegistryPort)?
 
     init(shard: BrokerShard, shards: ShardSet) {
         self.shard = shard
         self.shards = shards
+    }
+
+    /// Whether the partition is known to take any batch. Other batches have to go through `admit`.
+    func isUnchecked(_ partition: Partition) -> Bool {
+        guard let generation = partition.uncheckedGeneration else { return false }
+        return generation == registry?.generation
+    }
+
+    /// Has the registry read `_schemas` if the shard's image has that topic. The registry itself looks for a new topic
+    /// only every few seconds, and the cluster's first schema may have rules.
+    func noticeSchemasTopic() {
+        guard shard.index == 0, shard.image.topic(named: RegistryRecord.topic) != nil,
+            let registry = shard.node.registry.port, registry.image != nil
+        else { return }
+        Task { _ = try? await registry.latestImage() }
     }
 
     func admit(
@@ -48,11 +66,12 @@ final class SchemaAdmission {
         let arrival = Arrival(batch: batch, records: records, partition: partition, terms: terms, reply: reply)
         // The log answers a retry with the offsets of the first attempt, whatever the registry says by now.
         if batch.header.isControl || partition.log.contains(batch.header) { return append(batch, arrival) }
+        if registry == nil { registry = shard.node.registry.port }
+        let settings = settingsToCheck(in: partition)
+        if settings == nil, partition.schemaChecks == nil, !batch.mayHaveDeadLetters { return append(batch, arrival) }
         let checks = partition.schemaChecks ?? SchemaChecks()
         partition.schemaChecks = checks
-        let registry = shard.node.registry.port
-        let settings = partition.settings.schemas
-        let passes = settings.map { hasAcceptedTags(batch, $0.requirements, checks, registry) } ?? true
+        let passes = settings.map { hasAcceptedTags(batch, $0.requirements, checks) } ?? true
         let origins = LetterOrigins(shard: shard)
         let entries = origins.missingEntries(for: batch, in: partition.topic, by: records.terms.client)
         if passes, entries.isEmpty, !checks.isWaiting(batch.header.producerID) { return append(batch, arrival) }
@@ -68,14 +87,30 @@ final class SchemaAdmission {
         entries.isEmpty ? validate(nil) : origins.declare(entries, in: partition.topic, then: validate)
     }
 
-    private func hasAcceptedTags(
-        _ batch: ValidatedBatch, _ requirements: RecordRequirements, _ checks: SchemaChecks,
-        _ registry: (any SchemaRegistryPort)?
-    ) -> Bool {
-        guard !requirements.readsPayloads, batch.recordsByteCount <= Self.inlineByteCountMax, let registry,
+    /// Nil if the partition takes any record.
+    private func settingsToCheck(in partition: Partition) -> SchemaSettings? {
+        if let settings = partition.settings.schemas, settings.validates { return settings }
+        guard let registry else { return nil }
+        let settings = partition.settings.schemas ?? SchemaSettings(RecordRequirements(defaultsOf: partition.topic))
+        let generation = registry.generation
+        guard let image = registry.image else {
+            // Until the broker has read the schemas, any topic but the cluster's own may have rules.
+            let hasSchemas = shard.image.topic(named: RegistryRecord.topic) != nil
+            return hasSchemas && InternalTopic(rawValue: partition.topic) == nil ? settings : nil
+        }
+        guard !settings.requirements.mayRefuse(by: image) else { return settings }
+        // Batches may still be waiting for an earlier check, and later ones must not overtake them.
+        if partition.schemaChecks?.isIdle ?? true { partition.uncheckedGeneration = generation }
+        return nil
+    }
+
+    private func hasAcceptedTags(_ batch: ValidatedBatch, _ requirements: RecordRequirements, _ checks: SchemaChecks)
+        -> Bool
+    {
+        guard batch.recordsByteCount <= Self.inlineByteCountMax, let registry,
             let tags = checks.acceptedTags(for: requirements, at: registry.generation)
         else { return false }
-        return tags.cover(batch.batch, requirements, using: shard.codecs.decompressor)
+        return tags.cover(batch.batch, using: shard.codecs.decompressor)
     }
 
     // MARK: Waiting
@@ -88,6 +123,7 @@ final class SchemaAdmission {
         let byteCount = max(arrival.batch.batch.bytes.count, Self.batchByteCountMin)
         guard shard.metrics.validatingByteCount + byteCount <= Self.waitingByteCountMax else { return nil }
         shard.metrics.validatingByteCount += byteCount
+        arrival.partition.uncheckedGeneration = nil
         let producer = arrival.batch.header.producerID
         let ticket = checks.enqueue(for: producer)
         let epoch = arrival.partition.leaderEpoch
@@ -137,11 +173,13 @@ final class SchemaAdmission {
     ) {
         let generation = registry.generation
         let job = ValidationWorker.Job(
-            batch: arrival.batch, settings: settings, partition: arrival.partition.id.index, registry: registry,
+            batch: arrival.batch, requirements: settings.requirements, partition: arrival.partition.id.index,
+            registry: registry,
+            deadLetterTopic: arrival.records.terms.isDeadLetter ? nil : settings.deadLetterTopic,
             receivedAt: shard.wallClock, rights: .of(arrival.records.terms.client, on: shard))
         run(job) { [self] outcome in
             arrival.records.terms.chargeValidation(nanoseconds: outcome.busyTime / .nanoseconds(1), at: shard.now)
-            if !settings.requirements.readsPayloads {
+            if !outcome.acceptedTags.isEmpty {
                 checks.remember(outcome.acceptedTags, for: settings.requirements, at: generation)
             }
             switch outcome.verdict {

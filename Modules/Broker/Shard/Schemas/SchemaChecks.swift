@@ -26,6 +26,8 @@ package final class SchemaChecks {
 
     // MARK: Order
 
+    var isIdle: Bool { queues.isEmpty }
+
     func isWaiting(_ producer: ProducerID) -> Bool { !queues.isEmpty && queues[producer] != nil }
 
     func enqueue(for producer: ProducerID) -> Ticket {

@@ -5,41 +5,47 @@ internal import Primitives
 package import SchemaRegistry
 internal import Settings
 
-/// The settings of a topic that validates records. A class, so that other topics carry only a null pointer.
+/// The settings by which a topic's records are checked. A class, so that a topic with the defaults carries only a null
+/// pointer.
 final class SchemaSettings: Sendable {
     let requirements: RecordRequirements
+    /// As `requirements` tell, but without a search for each batch.
+    let validates: Bool
     /// nil: a batch with an invalid record is refused.
     let deadLetterTopic: String?
 
-    /// nil for a topic that validates nothing.
-    init?(_ configs: EffectiveConfigs, topic: String) {
-        let choice = configs[.schemaValidation, of: topic]
-        let checksRules = configs[.schemaRules, of: topic]
-        let checksKeys = configs[.keySchemaValidation, of: topic]
-        let requiresEncryption = configs[.requiresEncryption, of: topic]
-        let checksValues =
-            choice != .off || checksRules || requiresEncryption || configs[.valueSchemaValidation, of: topic]
-        // The registry could never write again if its own topic demanded a schema.
-        guard checksKeys || checksValues, topic != RegistryRecord.topic else { return nil }
-        var requirements = RecordRequirements(subjectsOf: topic, configs)
-        requirements.level = checksRules ? .rules : choice == .payload ? .payload : .id
-        requirements.requiresEncryption = requiresEncryption
-        if !checksKeys { requirements.keyStrategy = nil }
-        if !checksValues { requirements.valueStrategy = nil }
+    init(_ requirements: RecordRequirements, deadLetterTopic: String? = nil) {
         self.requirements = requirements
-        let deadLetters = configs[.deadLetterTopic, of: topic]
-        deadLetterTopic = deadLetters.isEmpty ? nil : deadLetters
+        self.deadLetterTopic = deadLetterTopic
+        validates = requirements.validates
+    }
+
+    /// nil for a topic that has the defaults.
+    convenience init?(_ configs: EffectiveConfigs, topic: String) {
+        let (requirements, deadLetters) = (RecordRequirements(of: topic, configs), configs[.deadLetterTopic, of: topic])
+        guard requirements != RecordRequirements(defaultsOf: topic) || !deadLetters.isEmpty else { return nil }
+        self.init(requirements, deadLetterTopic: deadLetters.isEmpty ? nil : deadLetters)
     }
 }
 
 extension RecordRequirements {
-    /// Where the schemas of a topic's keys and values are registered, whether or not the topic validates them.
-    package init(subjectsOf topic: String, _ configs: EffectiveConfigs) {
-        let context = configs[.schemaContext, of: topic]
-        self.init(
-            topic: topic, keyStrategy: SubjectNameStrategy(configs[.keySubjectStrategy, of: topic]),
-            valueStrategy: SubjectNameStrategy(configs[.valueSubjectStrategy, of: topic]),
-            context: context == "default" ? .default : ContextName(context))
+    /// Those of a topic without settings, which only the rules of its subjects bind.
+    init(defaultsOf topic: String) {
+        self.init(topic: topic, keyStrategy: .topicName)
+        unvalidatedParts = [.key, .value]
+    }
+
+    package init(of topic: String, _ configs: EffectiveConfigs) {
+        self.init(defaultsOf: topic)
+        // The registry could never write again if its own topic demanded a schema.
+        guard topic != RegistryRecord.topic else { return }
+        let (choice, context) = (configs[.schemaValidation, of: topic], configs[.schemaContext, of: topic])
+        if context != "default" { self.context = ContextName(context) }
+        keyStrategy = SubjectNameStrategy(configs[.keySubjectStrategy, of: topic])
+        valueStrategy = SubjectNameStrategy(configs[.valueSubjectStrategy, of: topic])
+        if choice == .payload { level = .payload }
+        if configs[.keySchemaValidation, of: topic] { unvalidatedParts.remove(.key) }
+        if choice != .off || configs[.valueSchemaValidation, of: topic] { unvalidatedParts.remove(.value) }
     }
 }
 

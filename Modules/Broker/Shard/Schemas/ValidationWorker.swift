@@ -12,9 +12,11 @@ internal import SchemaValidation
 actor ValidationWorker {
     struct Job: Sendable {
         let batch: ValidatedBatch
-        let settings: SchemaSettings
+        let requirements: RecordRequirements
         let partition: PartitionIndex
         let registry: any SchemaRegistryPort
+        /// nil: a batch with an invalid record is refused.
+        let deadLetterTopic: String?
         let receivedAt: Timestamp
         /// The producer's.
         let rights: SchemaRights
@@ -77,8 +79,7 @@ actor ValidationWorker {
     ) async throws(RecordsError) -> Outcome? {
         var outcome = Outcome()
         var turnStart = ContinuousClock.now
-        var validator = RecordValidator(job.settings.requirements, image: image, at: job.receivedAt, for: job.rights)
-        var encryption = Self.encryptionValidator(for: job, image)
+        var validator = RecordValidator(job.requirements, image: image, at: job.receivedAt, for: job.rights)
         var invalid = InvalidRecords(batchByteCount: job.batch.batch.bytes.count)
         var letters: DeadLetters?
         var records = try Records(job.batch.batch, using: codecs.decompressor)
@@ -86,11 +87,10 @@ actor ValidationWorker {
         while invalid.indexes.count < InvalidRecords.countMax, let record = try records.next() {
             if let violation = validator.violation(in: record, schemas: &schemas) {
                 guard isLatest || !violation.dependsOnRegistry else { return nil }
-                if invalid.isEmpty, job.settings.deadLetterTopic != nil {
-                    let topic = job.settings.requirements.topic
-                    letters = DeadLetters(topic: topic, partition: job.partition, at: job.receivedAt)
+                if invalid.isEmpty, job.deadLetterTopic != nil {
+                    letters = DeadLetters(topic: job.requirements.topic, partition: job.partition, at: job.receivedAt)
                 }
-                if letters != nil, encryption?.violation(in: record, schemas: &schemas) != nil {
+                if letters != nil, validator.mayExposeClearText(record, schemas: &schemas) {
                     invalid.deadLetterProblem = "a record that may have clear text does not become a dead letter"
                 }
                 invalid.add(violation, at: index)
@@ -108,14 +108,6 @@ actor ValidationWorker {
         outcome.acceptedTags = validator.acceptedTags
         outcome.busyTime += .now - turnStart
         return outcome
-    }
-
-    /// Accepts the records that are known to be encrypted, whatever else is wrong with them; nil if the topic does not
-    /// require encryption.
-    private static func encryptionValidator(for job: Job, _ image: RegistryImage) -> RecordValidator? {
-        var requirements = job.settings.requirements
-        requirements.level = .id
-        return requirements.requiresEncryption ? RecordValidator(requirements, image: image) : nil
     }
 
     /// - Parameter letters: nil without a dead-letter topic.

@@ -63,7 +63,7 @@ public struct EffectiveConfigs: Sendable {
     /// One setting of a topic; nil when the table does not have the name.
     public func topicEntry(_ name: String, of topic: String) -> ConfigEntry? {
         SettingsTable.topic[name].map {
-            entry($0, override: image.configValue(name, of: .topic(topic)))
+            topicEntry($0) { image.configValue($0, of: .topic(topic)) }
                 .withDefault(forReplicaCount: replicaCount(of: topic))
         }
     }
@@ -143,9 +143,16 @@ public struct EffectiveConfigs: Sendable {
 
     package func topicEntries(overrides: [(name: String, value: String)], replicaCount: Int) -> [ConfigEntry] {
         SettingsTable.topic.definitions.map { definition in
-            entry(definition, override: overrides.first { $0.name == definition.name }?.value)
+            topicEntry(definition) { name in overrides.first { $0.name == name }?.value }
                 .withDefault(forReplicaCount: replicaCount)
         }
+    }
+
+    /// - Parameter own: Gives the value that the topic itself has under a name.
+    private func topicEntry(_ definition: SettingDefinition, own: (String) -> String?) -> ConfigEntry {
+        let isValidation = definition === TopicSetting.schemaValidation
+        return entry(
+            definition, override: isValidation ? FormerValidationSettings.validation(own) : own(definition.name))
     }
 
     /// - Parameter level: The origin of `override`.

@@ -2,6 +2,7 @@
 
 internal import Governance
 internal import Primitives
+internal import Settings
 
 extension TopicPolicy {
     func write(into fields: inout FieldWriter) {
@@ -22,6 +23,19 @@ extension TopicPolicy {
                 throw fields.invalid(2, 0)
             }
         }
-        self.init(name: try fields.text(1), topics: try fields.text(2), rules: rules)
+        self.init(name: try fields.text(1), topics: try fields.text(2), rules: Self.replacingFormer(rules))
+    }
+
+    /// No topic could meet a rule about one of `FormerValidationSettings`. The policy demands the validation that the
+    /// setting implied instead, unless it has a rule about that.
+    private static func replacingFormer(_ rules: [PolicyRule]) -> [PolicyRule] {
+        let kept = rules.filter { !FormerValidationSettings.contains($0.subject.text) }
+        let subject = PolicySubject(TopicSetting.schemaValidation.name)
+        let demanded = Set(rules.filter { $0.constraintText.lowercased() == "true" }.map(\.subject.text))
+        guard let depth = FormerValidationSettings.validation({ demanded.contains($0) ? "true" : nil }),
+            !kept.contains(where: { $0.subject == subject }),
+            let rule = try? PolicyRule(subject, depth == "id" ? "id|payload" : depth)
+        else { return kept }
+        return kept + [rule]
     }
 }

@@ -100,7 +100,7 @@ struct EncryptionSet: ParsableCommand, PortalCommand {
 
             EXAMPLES:
               myelin encryption set shop.payments card --key shop.cards
-              myelin encryption set shop.payments --refuse-clear-text
+              myelin encryption set shop.payments card --rollout-until 2027-12-31
             """)
 
     @Argument(help: "Name of the topic.")
@@ -121,8 +121,8 @@ struct EncryptionSet: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("When producers make a new data key; 0 for never.", valueName: "days"))
     var rotationDays: Int?
 
-    @Flag(inversion: .prefixedNo, help: "Have the brokers refuse clear text in the fields.")
-    var refuseClearText: Bool?
+    @Option(help: ArgumentHelp("Brokers accept clear text until then; a past date ends that.", valueName: "date"))
+    var rolloutUntil: String?
 
     @OptionGroup var environment: EnvironmentOptions
     @OptionGroup var confirmation: ConfirmationOptions
@@ -130,10 +130,14 @@ struct EncryptionSet: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard fields.isEmpty || !none else { throw Failure.usage("--none cannot be combined with fields") }
+        let end = rolloutUntil.flatMap { Moment($0) }
+        guard rolloutUntil == nil || end != nil else {
+            throw Failure.usage("--rollout-until \(TypedTime.Refusal.notADate)")
+        }
         let query = environment.query
         var wish = EncryptionChoice(
             fields: fields, key: key, deterministic: deterministic, rotationDays: rotationDays,
-            refusesClearText: refuseClearText)
+            rolloutUntil: end)
         if fields.isEmpty, !none {
             wish.fields = try await portal.call(PortalCall(EncryptionEndpoints.encryption, topic, query: query))
                 .choice.fields
@@ -162,7 +166,10 @@ extension TopicEncryption: Tabular {
             facts.add("algorithm", Cell(choice.deterministic == true ? "deterministic" : "randomized"))
             facts.add("rotation", Cell(choice.rotationDays.flatMap { $0 > 0 ? "every \($0) days" : nil } ?? "none"))
         }
-        facts.add("clear text", Cell(choice.refusesClearText == true ? "refused" : "not checked"))
+        if fields.contains(where: \.isEncrypted) {
+            let rollout = choice.rolloutUntil.map { "accepted until \(TimeText.format($0.timestamp))" }
+            facts.add("clear text", Cell(rollout ?? "refused"))
+        }
         for field in fields {
             let state = (field.isEncrypted ? "encrypted" : "clear") + (field.obstacle.map { " (\($0))" } ?? "")
             facts.add("field", Cell("\(([field.name] + field.alsoAt).joined(separator: ", ")): \(state)"))

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import DataContracts
+internal import PortalAPI
+package import Primitives
 package import SchemaRegistry
 package import Tenancy
 package import Text
@@ -14,6 +16,8 @@ package struct SchemaEncryption: Sendable {
     private static let expiryParameter = "encrypt.dek.expiry.days"
     private static let deterministicAlgorithm = "AES256_SIV"
     private static let rotationDaysMax = 3_650
+    /// A rollout is an exception, so it has to end.
+    private static let rolloutDaysMax: Int64 = 90
     /// The registry answers a definition that it has with the old version, which producers would not take as the
     /// latest.
     private static let revisionProperty = "myelin.encryption.after.version"
@@ -21,9 +25,12 @@ package struct SchemaEncryption: Sendable {
     package let version: SchemaVersion
     package let fields: [TextField]
     private let schema: ParsedSchema
+    private let now: Timestamp
 
-    package init(of version: SchemaVersion, _ schema: ParsedSchema, budget: WorkBudget) throws(ParseError) {
-        (self.version, self.schema) = (version, schema)
+    package init(of version: SchemaVersion, _ schema: ParsedSchema, at now: Timestamp, budget: WorkBudget)
+        throws(ParseError)
+    {
+        (self.version, self.schema, self.now) = (version, schema, now)
         var others = version.definition
         others.ruleSet.domainRules.removeAll { $0.name == Self.ruleName }
         let covered = EncryptedFields(of: schema, others)
@@ -41,18 +48,20 @@ package struct SchemaEncryption: Sendable {
     /// What the rule does now.
     package var choice: EncryptionChoice {
         guard let rule = version.definition.ruleSet.encryptingRules.first(where: { $0.name == Self.ruleName }) else {
-            return EncryptionChoice(fields: [])
+            return EncryptionChoice(fields: [], rolloutUntil: rolloutUntil)
         }
         return EncryptionChoice(
             fields: fields.filter { $0.tags.contains(EncryptionTag.encrypted) }.map(\.name),
             key: rule.params[Rule.kekParameter],
             deterministic: rule.params[Self.algorithmParameter] == Self.deterministicAlgorithm,
-            rotationDays: rule.params[Self.expiryParameter].flatMap(Int.init) ?? 0)
+            rotationDays: rule.params[Self.expiryParameter].flatMap(Int.init) ?? 0, rolloutUntil: rolloutUntil)
     }
 
-    package func view(refusesClearText: Bool?) -> TopicEncryption {
-        var choice = choice
-        choice.refusesClearText = refusesClearText
+    /// Nil unless a rollout lasts.
+    private var rolloutUntil: Moment? { version.definition.metadata.rolloutEnd.flatMap { $0 > now ? Moment($0) : nil } }
+
+    package var view: TopicEncryption {
+        let choice = choice
         let chosen = Set(choice.fields)
         let items = fields.map {
             TopicEncryption.Field(
@@ -76,7 +85,15 @@ package struct SchemaEncryption: Sendable {
             guard let obstacle = field.obstacle else { continue }
             throw .invalid(field: "fields", "cannot have '\(field.name)', because \(obstacle)", validValue: "")
         }
-        guard !chosen.isEmpty else { return EncryptionChoice(fields: []) }
+        let latestEnd = now.advanced(byMilliseconds: Self.rolloutDaysMax * 86_400_000)
+        if let end = wish.rolloutUntil, end != present.rolloutUntil, end.timestamp > latestEnd {
+            throw .invalid(field: "rolloutUntil", "has to be within \(Self.rolloutDaysMax) days", validValue: "")
+        }
+        let end = (wish.rolloutUntil ?? present.rolloutUntil).flatMap { $0.timestamp > now ? $0 : nil }
+        guard !chosen.isEmpty else {
+            return EncryptionChoice(
+                fields: [], rolloutUntil: fields.contains { $0.obstacle == Self.otherRule } ? end : nil)
+        }
         guard let key = wish.key ?? present.key else { throw .invalid(field: "key", "is needed", validValue: "") }
         let days = wish.rotationDays ?? present.rotationDays ?? 0
         guard (0...Self.rotationDaysMax).contains(days) else {
@@ -84,7 +101,7 @@ package struct SchemaEncryption: Sendable {
         }
         return EncryptionChoice(
             fields: chosen.map(\.name), key: key, deterministic: wish.deterministic ?? present.deterministic ?? false,
-            rotationDays: days)
+            rotationDays: days, rolloutUntil: end)
     }
 
     /// The next version.
@@ -103,6 +120,7 @@ package struct SchemaEncryption: Sendable {
             removingTags: tagging(chosen, EncryptionTag.clearText) + tagging(released, EncryptionTag.encrypted))
         definition.metadata.properties[SchemaMetadata.versionProperty] = nil
         definition.metadata.properties[Self.revisionProperty] = "\(version.number)"
+        definition.metadata.rolloutEnd = choice.rolloutUntil?.timestamp
         definition.ruleSet.domainRules.removeAll { $0.name == Self.ruleName }
         // It comes last, so that the other rules see clear text.
         if let rule = try Self.rule(for: choice) { definition.ruleSet.domainRules.append(rule) }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
+internal import Text
+
 /// What relies on the fields of a topic.
 package struct TopicUses: Sendable {
     package var maskedFields: [String] = []
@@ -14,15 +17,14 @@ package struct TopicUses: Sendable {
     /// Sentences that say what follows from a change. Empty if nothing changes.
     ///
     /// - Parameters:
-    ///   - old: Like `new`, complete and with `refusesClearText`.
+    ///   - old: Like `new`, complete.
     ///   - fields: Those of the latest version.
     package func consequences(from old: EncryptionChoice, to new: EncryptionChoice, among fields: [TextField])
         -> [String]
     {
         let added = fields.filter { new.fields.contains($0.name) && !old.fields.contains($0.name) }
         let released = old.fields.filter { !new.fields.contains($0) }
-        let refuses = new.refusesClearText == true
-        var sentences = added.isEmpty ? [] : consequences(ofEncrypting: added, refusesClearText: refuses)
+        var sentences = added.isEmpty ? [] : consequences(ofEncrypting: added, hasRollout: new.rolloutUntil != nil)
         if !released.isEmpty {
             sentences.append("Producers that restart write \(released.joined(separator: ", ")) in clear text.")
         }
@@ -43,24 +45,24 @@ package struct TopicUses: Sendable {
         if new.deterministic == true, !added.isEmpty || old.deterministic != true {
             sentences.append("Every reader sees which records have equal values, until the data key rotates.")
         }
-        if refuses != (old.refusesClearText == true) {
+        if let end = new.rolloutUntil, end != old.rolloutUntil || !added.isEmpty {
             sentences.append(
-                refuses
-                    ? "The brokers refuse clear text in the encrypted fields, and values without a schema."
-                    : "The brokers no longer refuse clear text in the encrypted fields.")
+                "Until \(TimeText.format(end.timestamp)), the brokers accept clear text in all encrypted fields. Then they refuse it."
+            )
+        } else if new.rolloutUntil == nil, old.rolloutUntil != nil {
+            sentences.append("The rollout ends, and the brokers refuse clear text in the encrypted fields.")
         }
         return sentences
     }
 
-    private func consequences(ofEncrypting fields: [TextField], refusesClearText: Bool) -> [String] {
+    private func consequences(ofEncrypting fields: [TextField], hasRollout: Bool) -> [String] {
         let paths = fields.flatMap(\.paths)
         var sentences = [
             "Existing records keep \(list(paths)) in clear text, until retention or an erasure removes them.",
             "Restart every producer and source connector with the settings of the topic's sample programs: the rule's "
                 + "executor, the KMS's driver, auto.register.schemas=false and use.latest.version=true. Until then "
-                + (refusesClearText
-                    ? "the brokers refuse its records."
-                    : "it writes clear text. Afterwards, have the brokers refuse clear text."),
+                + (hasRollout
+                    ? "it writes clear text." : "the brokers refuse its records, unless you choose a rollout period."),
             "Consumers need the executor, the driver and a right in the KMS, or their deserializers fail.",
             "Records can no longer be sent over HTTP or from the portal. Keys and headers are not encrypted.",
         ]

@@ -90,7 +90,6 @@ public enum TermKind: String, Codable, CaseIterable, Sendable {
         case .schemaContext: value == "." ? "default" : value
         case .retentionBytes: value == "-1" ? "none" : "\(counted("byte")) for each partition"
         case .compaction, .tiering: "on"
-        case .validation: value == "rules" ? "payload and rules" : value
         case .schema, .keySchema: "version \(value.prefix { $0 != " " })"
         case .completeness, .freshness: "\(value) %"
         case .completenessGroup, .freshnessGroup: value == Self.everyGroup ? "every group" : "the group \(value)"
@@ -101,7 +100,8 @@ public enum TermKind: String, Codable, CaseIterable, Sendable {
     /// Whether `new` gives readers less than `old`. Two schemas need the registry for that: see `Promise.isBreaking`.
     func isLoss(from old: String, to new: String) -> Bool {
         func limit(_ value: String) -> Int64 { Int64(value).flatMap { $0 < 0 ? nil : $0 } ?? .max }
-        func depth(_ value: String) -> Int { ["id", "payload", "rules"].firstIndex(of: value) ?? -1 }
+        /// Terms from releases up to 0.6.0 have `rules` for `payload` with the conditions, which brokers always check.
+        func depth(_ value: String) -> Int { ["id": 1, "payload": 2, "rules": 2][value] ?? 0 }
         func share(_ value: String) -> Int64 { Percentage(value)?.partsPerMillion ?? -1 }
         /// The directions that a level checks, against the latest version and against all.
         func checks(_ level: String) -> Set<String> {

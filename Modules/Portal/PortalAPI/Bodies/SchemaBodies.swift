@@ -60,20 +60,14 @@ package struct ReferenceBody: APIBody, Equatable {
 package struct SchemaRules: APIBody {
     package var level: CompatibilityLevel?
     package var validation: SchemaValidation?
-    /// Whether the brokers also check the conditions of each record's schema. Only for values, and with `payload`.
-    package var checksRules: Bool?
     package var deadLetterTopic: String?
 
-    package init(
-        level: CompatibilityLevel?, validation: SchemaValidation? = nil, checksRules: Bool? = nil,
-        deadLetterTopic: String? = nil
-    ) {
-        (self.level, self.validation) = (level, validation)
-        (self.checksRules, self.deadLetterTopic) = (checksRules, deadLetterTopic)
+    package init(level: CompatibilityLevel?, validation: SchemaValidation? = nil, deadLetterTopic: String? = nil) {
+        (self.level, self.validation, self.deadLetterTopic) = (level, validation, deadLetterTopic)
     }
 
     package static let example = SchemaRules(
-        level: .full, validation: .payload, checksRules: true, deadLetterTopic: "payments.orders-invalid")
+        level: .full, validation: .payload, deadLetterTopic: "payments.orders-invalid")
 }
 
 // MARK: Responses
@@ -83,7 +77,6 @@ package struct SubjectBody: APIBody {
     package var level: CompatibilityLevel
     /// Absent while the cluster does not report the topic's settings.
     package var validation: SchemaValidation?
-    package var checksRules: Bool?
     package var deadLetterTopic: String?
     /// Absent if there is no schema.
     package var latest: VersionBody?
@@ -92,16 +85,16 @@ package struct SubjectBody: APIBody {
     package var versions: [VersionItem]
 
     package init(
-        subject: String, level: CompatibilityLevel, validation: SchemaValidation? = nil, checksRules: Bool? = nil,
+        subject: String, level: CompatibilityLevel, validation: SchemaValidation? = nil,
         deadLetterTopic: String? = nil, latest: VersionBody? = nil, versionCount: Int, versions: [VersionItem]
     ) {
         (self.subject, self.level, self.validation) = (subject, level, validation)
-        (self.checksRules, self.deadLetterTopic, self.latest) = (checksRules, deadLetterTopic, latest)
+        (self.deadLetterTopic, self.latest) = (deadLetterTopic, latest)
         (self.versionCount, self.versions) = (versionCount, versions)
     }
 
     package static let example = SubjectBody(
-        subject: "payments.orders-value", level: .backward, validation: .payload, checksRules: false,
+        subject: "payments.orders-value", level: .backward, validation: .payload,
         deadLetterTopic: "payments.orders-invalid", latest: .example, versionCount: 1, versions: [.example])
     package static let schemaName = "Subject"
 }

@@ -2,7 +2,7 @@
 
 package import SchemaRegistry
 
-/// A change to try on a topic's recent records: either `schema` and `rules`, or `validation` and `checksRules`.
+/// A change to try on a topic's recent records: either `schema` and `rules`, or `validation`.
 package struct TrialWish: APIBody {
     package var format: SchemaFormat?
     /// Absent: that of the latest version.
@@ -10,14 +10,13 @@ package struct TrialWish: APIBody {
     package var references: [ReferenceBody]?
     package var rules: String?
     package var validation: SchemaValidation?
-    package var checksRules: Bool?
     /// A time such as `1h` or `2027-12-31`; absent: the newest records.
     package var from: String?
     package var limit: Int?
 
     package static let example = TrialWish(
         format: .avro, schema: #""long""#, references: [.example], rules: "positive: message > 0",
-        validation: .payload, checksRules: true, from: "1h", limit: 10_000)
+        validation: .payload, from: "1h", limit: 10_000)
 }
 
 /// How a topic's recent records fare under a change. All texts of records are masked.

@@ -117,13 +117,13 @@ private struct AvroRuleReader {
         }
     }
 
-    /// Applies a logical type. Decimals and times of day become objects of the client's language, which CEL lacks.
+    /// Applies a logical type.
     private static func convert(_ value: CELValue, by attributes: [JSONMember]) -> CELValue {
         guard let logicalType = JSONValue.object(attributes)["logicalType"]?.stringValue else { return value }
         if case .int(let count) = value, let unit = nanosecondsPerUnit[logicalType] {
             return CELTime.known(Int128(count) * unit)
         }
-        return ["decimal", "time-millis", "time-micros"].contains(logicalType) ? .unknown : value
+        return AvroSchema.opaqueTypes.contains(logicalType) ? .unknown : value
     }
 
     private static func checked<Result>(_ part: @autoclosure () throws(DecodeError) -> Result) throws(CELFault)
@@ -133,6 +133,24 @@ private struct AvroRuleReader {
             return try part()
         } catch {
             throw .unreadable(error)
+        }
+    }
+}
+
+extension AvroSchema {
+    /// The logical types that become objects of the client's language, which CEL lacks.
+    fileprivate static let opaqueTypes = ["decimal", "time-millis", "time-micros"]
+
+    /// Whether the type is or holds a value that rules cannot read at a broker. It does not look into records.
+    func isOpaque(_ type: AvroType) -> Bool {
+        func isOpaque(by attributes: [JSONMember]) -> Bool {
+            Self.opaqueTypes.contains(JSONValue.object(attributes)["logicalType"]?.stringValue ?? "")
+        }
+        return switch type.form {
+        case .primitive: isOpaque(by: type.attributes)
+        case .array(let element), .map(let element): self.isOpaque(element)
+        case .union(let branches): branches.contains { self.isOpaque($0) }
+        case .named(let place): isOpaque(by: definitions[place].attributes)
         }
     }
 }

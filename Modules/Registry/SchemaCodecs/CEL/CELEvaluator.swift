@@ -2,7 +2,7 @@
 
 /// Computes the values of expressions within a budget of steps.
 struct CELEvaluator {
-    private static let typeNames: Set = [
+    static let typeNames: Set = [
         "bool", "bytes", "double", "int", "list", "map", "null_type", "string", "type", "uint",
     ]
 

@@ -64,7 +64,7 @@ enum CELOperator: String, Sendable {
         case .map(let map):
             if let value = map[key] { return value }
             if case .string(let name) = key, let value = map.defaultValue?(name) { return value }
-            throw .failed("a field or key does not exist")
+            throw .missingField
         case .null: throw .failed("a field or element of null was requested")
         default: return nil
         }

@@ -107,6 +107,7 @@ enum CELFault: Error, Equatable {
     case budgetExhausted
 
     static let overflow = CELFault.failed("a number or time is out of range")
+    static let missingField = CELFault.failed("a field or key does not exist")
 }
 
 /// The steps that an evaluation may still take. A step is one operation, one element or four bytes of text.

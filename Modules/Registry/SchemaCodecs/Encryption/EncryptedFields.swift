@@ -53,8 +53,14 @@ package struct EncryptedFields: Sendable {
 
     /// Tells a reader that a record has clear text in one of `names`.
     package static func warning(ofClearTextIn name: String, topic: String) -> String {
-        "a record has clear text in \(name == anyName ? "its content" : name), which should be encrypted. Fix its "
-            + "producer, and have the brokers refuse such records: myelin encryption set \(topic) --refuse-clear-text"
+        "a record has clear text in \(name == anyName ? "its content" : name), which should be encrypted. It stays "
+            + "until retention or an erasure removes it. To see whether brokers refuse such records now, run: myelin "
+            + "encryption show \(topic)"
+    }
+
+    /// The paths of the fields that have `clearTextTag`.
+    package static func releasedPaths(in schema: ParsedSchema) -> Set<[String]> {
+        Set(SchemaOutline(of: schema).paths(tagged: { $0.contains(clearTextTag) }))
     }
 
     /// Whether the names, in any of their spellings, lead to an encrypted field.
@@ -63,12 +69,16 @@ package struct EncryptedFields: Sendable {
     /// The name of a field that is encrypted here, and that another version has in clear text; `anyName` if that cannot
     /// be told.
     ///
-    /// - Parameter other: What that version encrypts.
-    package func exposedName(in schema: ParsedSchema, encrypting other: EncryptedFields?) -> String? {
+    /// - Parameters:
+    ///   - other: What that version encrypts.
+    ///   - released: The paths of the fields that the subject has stopped encrypting.
+    package func exposedName(
+        in schema: ParsedSchema, encrypting other: EncryptedFields?, except released: Set<[String]> = []
+    ) -> String? {
         if other?.encryptsPayload == true { return nil }
         guard let fields else { return Self.anyName }
         let kept = Set(other?.fields?.map(\.path) ?? [])
-        let missing = fields.filter { !kept.contains($0.path) }
+        let missing = fields.filter { !kept.contains($0.path) && !released.contains($0.path) }
         guard !missing.isEmpty else { return nil }
         guard let places = SchemaOutline(of: schema).places else { return Self.anyName }
         let exposed = places.first { place in

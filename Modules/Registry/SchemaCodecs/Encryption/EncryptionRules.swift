@@ -46,6 +46,9 @@ extension RuleSet {
         guard enableAt != "NONE" else { return [] }
         return (domainRules + encodingRules).filter { !$0.isDisabled && ($0.encryptsPayload || $0.hasType("ENCRYPT")) }
     }
+
+    /// The rules by which producers have to encrypt, so that brokers refuse clear text.
+    package var bindingEncryption: [Rule] { encryptingRules.filter(\.runsOnWrite) }
 }
 
 extension Rule {

@@ -171,4 +171,13 @@ private struct ProtoRuleReader: Sendable {
 extension ProtoTypes.Message {
     /// Whether clients turn the message into an object of their own: a decimal or a variant.
     fileprivate var isClientSpecific: Bool { package == "confluent.type" }
+
+    /// Whether rules cannot read such a message at a broker.
+    var isOpaque: Bool {
+        switch wellKnown {
+        case .timestamp, .duration, .wrapper: false
+        case .fieldMask, nil: isClientSpecific
+        case .any, .value, .structure, .list: true
+        }
+    }
 }

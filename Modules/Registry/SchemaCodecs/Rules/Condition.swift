@@ -8,14 +8,16 @@ struct Condition: Sendable {
     let isForFields: Bool
     /// The tags of the fields that clients change after they have checked this condition.
     let hiddenTags: Set<String>
-    private let expression: RuleExpression
+    let expression: RuleExpression
     private let needsTags: Bool
+    /// Whether a record passes that lacks a field which the condition reads.
+    var excusesMissingFields = false
 
     /// The conditions of a definition that can be judged on stored bytes.
     static func all(in definition: SchemaDefinition) throws(ParseError) -> [Condition] {
         let ruleSet = definition.ruleSet
         // An encoding rule turns the whole payload into bytes that only clients can read.
-        guard [nil, "ALL", "SERVER"].contains(ruleSet.enableAt),
+        guard ruleSet.isEnabledAtBrokers,
             !ruleSet.encodingRules.contains(where: { $0.runsOnWrite && $0.kind == .transform })
         else { return [] }
         var conditions: [Condition] = []
@@ -26,7 +28,7 @@ struct Condition: Sendable {
             if rule.kind == .transform {
                 guard rule.changesTaggedFieldsOnly else { break }
                 hiddenTags.formUnion(rule.tags)
-            } else if rule.isCEL, rule.stopsWriteOnFailure {
+            } else if rule.isCEL, rule.bindsBrokers {
                 try budget.require(steps: hiddenTags.count, bytes: 32 * hiddenTags.count)
                 conditions.append(Condition(rule, try RuleExpression(rule, budget), hiding: hiddenTags))
             }
@@ -60,7 +62,7 @@ struct Condition: Sendable {
             }
             return nil
         } catch {
-            return sentence(for: error, field: current)
+            return excusesMissingFields && error == .missingField ? nil : sentence(for: error, field: current)
         }
     }
 
@@ -97,14 +99,30 @@ struct Condition: Sendable {
     }
 }
 
+extension RuleSet {
+    /// The conditions that brokers have to enforce, whether or not they can decide them.
+    package var bindingConditions: [Rule] {
+        isEnabledAtBrokers ? (domainRules + encodingRules).filter(\.bindsBrokers) : []
+    }
+
+    fileprivate var isEnabledAtBrokers: Bool { [nil, "ALL", "SERVER"].contains(enableAt) }
+}
+
 extension Rule {
+    /// With the value `CLIENT`, it leaves one condition to the serializers, as `enableAt` does for a whole rule set.
+    static let placeParameter = "myelin.enable.at"
+
     package var runsOnWrite: Bool { !isDisabled && (mode == .write || mode == .writeRead) }
 
     /// Any other transform may change every part of a record.
     fileprivate var changesTaggedFieldsOnly: Bool { !tags.isEmpty && (hasType("CEL_FIELD") || hasType("ENCRYPT")) }
 
+    fileprivate var bindsBrokers: Bool {
+        kind == .condition && runsOnWrite && stopsWriteOnFailure && params[Self.placeParameter] != "CLIENT"
+    }
+
     /// `DLQ` fails the write too. `NONE` does not, and an action of the client's own may not.
-    fileprivate var stopsWriteOnFailure: Bool {
+    private var stopsWriteOnFailure: Bool {
         ["", "ERROR", "DLQ"].contains((onFailure ?? "").prefix { $0 != "," }.filter { $0 != " " }.uppercased())
     }
 }

@@ -26,9 +26,35 @@ public struct Contract: Sendable {
 
     /// - Throws: when a condition that the broker has to check is not valid CEL.
     public init(_ schema: ParsedSchema, _ definition: SchemaDefinition) throws(ParseError) {
+        try self.init(schema, try Condition.all(in: definition), definition.metadata)
+    }
+
+    /// The conditions that a later version of the subject has added, for records that were written with `definition`.
+    /// Such a record passes a condition that reads a field which it lacks.
+    package init(
+        _ schema: ParsedSchema, _ definition: SchemaDefinition, addedBy later: SchemaDefinition,
+        _ laterSchema: ParsedSchema
+    ) throws(ParseError) {
+        let own = Set(try Condition.all(in: definition).map(\.rule))
+        var combined = definition
+        combined.ruleSet.enableAt = nil
+        combined.ruleSet.domainRules =
+            try Condition.all(in: later).map(\.rule).filter { !own.contains($0) }
+            + definition.ruleSet.domainRules.filter { $0.kind == .transform }
+        // The earlier schema may lack the tags by which a condition chooses its fields.
+        combined.metadata.tags.merge(later.metadata.tags) { $0.union($1) }
+        for place in SchemaOutline(of: laterSchema).places ?? [] where !place.tags.isEmpty {
+            combined.metadata.tags[place.fullName, default: []].formUnion(place.tags)
+        }
+        var conditions = try Condition.all(in: combined)
+        for index in conditions.indices { conditions[index].excusesMissingFields = true }
+        try self.init(schema, conditions, combined.metadata)
+    }
+
+    private init(_ schema: ParsedSchema, _ conditions: [Condition], _ metadata: SchemaMetadata) throws(ParseError) {
         self.schema = schema
-        conditions = try Condition.all(in: definition)
-        metadataTags = try MetadataTags(conditions.isEmpty ? SchemaMetadata() : definition.metadata)
+        self.conditions = conditions
+        metadataTags = try MetadataTags(conditions.isEmpty ? SchemaMetadata() : metadata)
         hasFieldConditions = conditions.contains(where: \.isForFields)
     }
 

@@ -13,6 +13,7 @@ public struct SchemaOutline: Sendable {
         /// With the name of its type; nil in JSON Schema, whose fields are known by their paths.
         var fullName: String?
         var holdsText = false
+        var isOpaque = false
         /// Marks a root that the other roots use, and that is hardly ever a record of its own.
         var isPart = false
     }
@@ -31,6 +32,8 @@ public struct SchemaOutline: Sendable {
         var fullName = ""
         /// Whether it has strings or bytes, itself or in an array or a union. An Avro map counts too.
         var holdsText = false
+        /// Whether clients give rules its value as an object of their own language, such as a decimal.
+        var isOpaque = false
         /// Whether it is in a Protobuf message that is listed again within another one.
         var isInPart = false
 
@@ -60,8 +63,11 @@ public struct SchemaOutline: Sendable {
                 return fields.flatMap { field in
                     let (names, tags) = ([field.name] + field.aliases, field.attributes.inlineTags)
                     let (fullName, holdsText) = ("\(definition.name).\(field.name)", field.type.holdsText)
+                    let isOpaque = avro.isOpaque(field.type)
                     return (field.type.namedTypes + [-1]).map {
-                        Field(names: names, type: $0, tags: tags, fullName: fullName, holdsText: holdsText)
+                        Field(
+                            names: names, type: $0, tags: tags, fullName: fullName, holdsText: holdsText,
+                            isOpaque: isOpaque)
                     }
                 }
             }
@@ -85,7 +91,8 @@ public struct SchemaOutline: Sendable {
                     let tags = protobuf.types.fieldOptions[fullName]?.inlineTags(in: ProtoOption.fieldMeta) ?? []
                     var outlined = Field(names: names, type: -1, tags: tags, fullName: fullName)
                     switch field.type {
-                    case .message(let type): outlined.type = type
+                    case .message(let type):
+                        (outlined.type, outlined.isOpaque) = (type, protobuf.types.messages[type].isOpaque)
                     case .scalar(.string), .scalar(.bytes): outlined.holdsText = !message.isMapEntry
                     default: break
                     }
@@ -123,9 +130,8 @@ public struct SchemaOutline: Sendable {
             place.steps = field.names.isEmpty ? above.steps : above.steps + [field.names]
             place.isInPart = above.isInPart || field.isPart
             place.holdsText = field.holdsText && !place.isInPart
-            if place.holdsText || !field.tags.isEmpty {
-                place.fullName = field.fullName ?? (["$"] + place.path).joined(separator: ".")
-            }
+            place.isOpaque = field.isOpaque
+            place.fullName = field.fullName ?? (["$"] + place.path).joined(separator: ".")
             let entered = outer + [field.type]
             byteCount = place.names.reduce(byteCount) { $0 + 16 + $1.utf8.count }
             guard byteCount <= Self.pathByteCountMax else { return nil }

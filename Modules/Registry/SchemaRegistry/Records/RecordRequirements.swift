@@ -12,7 +12,7 @@ public enum SubjectNameStrategy: Sendable {
     case topicRecordName
 }
 
-/// What a topic demands of its records.
+/// What a topic's settings demand of its records. The rules of its subjects bind them too, whatever the settings are.
 public struct RecordRequirements: Equatable, Sendable {
     /// Each level includes the ones before it.
     public enum Level: Comparable, Sendable {
@@ -20,8 +20,6 @@ public struct RecordRequirements: Equatable, Sendable {
         case id
         /// Its bytes are a value of that schema.
         case payload
-        /// The value meets the conditions in that schema's rule set.
-        case rules
     }
 
     public var topic: String
@@ -30,8 +28,10 @@ public struct RecordRequirements: Equatable, Sendable {
     public var keyStrategy: SubjectNameStrategy?
     /// nil: values are not checked.
     public var valueStrategy: SubjectNameStrategy?
-    /// Whether the parts that are checked must have ciphertext wherever their subjects encrypt.
-    public var requiresEncryption = false
+    /// The parts to which `level` does not apply. They are checked only as far as rules demand it.
+    public var unvalidatedParts: Set<RecordPart> = []
+    /// False for records that stand for what a serializer gets, before it encrypts them.
+    public var checksEncryption = true
     /// Where subjects and ids are looked up.
     public var context: ContextName
 
@@ -46,10 +46,45 @@ public struct RecordRequirements: Equatable, Sendable {
         self.context = context
     }
 
-    /// False if the id of its schema alone decides about a record.
-    public var readsPayloads: Bool { level >= .payload || requiresEncryption }
-
     public func strategy(for part: RecordPart) -> SubjectNameStrategy? { part == .key ? keyStrategy : valueStrategy }
+
+    /// Whether the topic's settings have brokers check every record.
+    public var validates: Bool {
+        RecordPart.allCases.contains { strategy(for: $0) != nil && !unvalidatedParts.contains($0) }
+    }
+
+    /// False if every record passes.
+    public func mayRefuse(by image: RegistryImage) -> Bool {
+        validates || RecordPart.allCases.contains { mayHaveRules($0, in: image) }
+    }
+
+    package func mayHaveRules(_ part: RecordPart, in image: RegistryImage) -> Bool {
+        !subjectsWithRules(for: part, in: image).isEmpty
+    }
+
+    /// The subjects that the part may name, and that have rules for brokers. The cluster's own topics have none.
+    package func subjectsWithRules(for part: RecordPart, in image: RegistryImage) -> [SubjectName] {
+        guard image.hasRules, let strategy = strategy(for: part), InternalTopic(rawValue: topic) == nil else {
+            return []
+        }
+        let starts: [String?] = strategy == .recordName ? [topic, nil] : [topic]
+        return ownSubjects(of: part, in: image).filter(image.hasRules)
+            + starts.flatMap(image.subjectsWithRules).filter { isNamedAfterType($0, of: part) }
+    }
+
+    /// The subjects under the topic name strategy: those of the topic's associations, then the one named after it.
+    package func ownSubjects(of part: RecordPart, in image: RegistryImage) -> [SubjectName] {
+        image.associations(ofTopic: topic).filter { $0.part == part }.map { image.resolvingAlias($0.subject) }
+            + [subject(named: "\(topic)-\(part)", in: image)]
+    }
+
+    /// Whether the subject may be that of one type of the topic's records. A name such as `orders-shop.Order` tells
+    /// its topic, so it counts whichever strategy the topic has.
+    private func isNamedAfterType(_ subject: SubjectName, of part: RecordPart) -> Bool {
+        guard subject.context == context else { return false }
+        guard let start = subject.nameStart else { return strategy(for: part) == .recordName }
+        return start == topic && !RecordPart.allCases.contains { subject.name == "\(topic)-\($0)" }
+    }
 
     /// The subject that a name stands for in the topic's context.
     package func subject(named name: String, in image: RegistryImage) -> SubjectName {

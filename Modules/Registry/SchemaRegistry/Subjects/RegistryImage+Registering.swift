@@ -36,6 +36,7 @@ extension RegistryImage {
         var candidate = try parsed.get()
         if mode != .import {
             candidate.definition = inheriting(candidate.definition, for: request, as: key.number)
+            try requireEnforceable(candidate, in: subject, budget)
             let earlier = request.isForced ? [] : versions(of: subject)
             let reasons = try reasons(against: candidate, after: earlier, in: subject, budget)
             guard reasons.isEmpty else { throw .incompatible(subject, reasons) }
@@ -94,6 +95,7 @@ extension RegistryImage {
         guard request.hasText else { throw .invalidSchema("Empty schema") }
         var candidate = try candidate(request, isNew: true, budget)
         candidate.definition = inheriting(candidate.definition, for: request, as: nil)
+        try requireEnforceable(candidate, in: request.subject, budget)
         return try reasons(against: candidate, after: earlier, in: request.subject, budget)
     }
 
@@ -107,6 +109,25 @@ extension RegistryImage {
         do { try rules.check(expressions: config.validatesRules != false, budget: budget) } catch {
             throw .invalidRuleSet(error)
         }
+    }
+
+    /// Refuses a rule that brokers could not enforce, unless the latest version has it with the same defect. Such a
+    /// rule was imported or is older than this check, and serializers pass it on to the versions that they register.
+    private func requireEnforceable(_ candidate: Candidate, in subject: SubjectName, _ budget: WorkBudget)
+        throws(RegistryRefusal)
+    {
+        let metadata = candidate.definition.metadata
+        guard metadata.properties[SchemaMetadata.rolloutProperty] == nil || metadata.rolloutEnd != nil else {
+            throw .invalidSchema("'\(SchemaMetadata.rolloutProperty)' must be a time such as 2027-12-31T00:00:00Z.")
+        }
+        var found = UnenforceableRule.all(in: candidate.definition, candidate.schema)
+        if !found.isEmpty, let latest = latest(of: subject),
+            let schema = budget.releasing({ try? parse(latest, budget: budget) })
+        {
+            let inherited = Set(UnenforceableRule.all(in: latest.definition, schema).map(\.rule))
+            found.removeAll { inherited.contains($0.rule) }
+        }
+        if let first = found.first { throw .invalidRuleSet(first.error) }
     }
 
     // MARK: What would be stored

@@ -26,6 +26,8 @@ public struct RegistryImage: Sendable {
     private var lastIDs: PersistentDictionary<ContextName, SchemaID> = [:]
     /// No set is empty.
     private var keyNeedsBySubject: PersistentDictionary<SubjectName, Set<KeyNeed>> = [:]
+    /// The subjects that have a living version with rules for brokers, by their `nameStart`. No set is empty.
+    private var ruledSubjects: PersistentDictionary<String?, Set<SubjectName>> = [:]
     private var namedContexts: Set<ContextName> = []
 
     public init() {}
@@ -69,6 +71,7 @@ public struct RegistryImage: Sendable {
         versionsByGUID[version.guid, default: []].append(version)
         for key in Set(version.referencedKeys) { referrersByKey[key, default: []].append(version) }
         for need in version.keyNeeds { keyNeedsBySubject[version.subject, default: []].insert(need) }
+        if version.bindsBrokers { ruledSubjects[version.subject.nameStart, default: []].insert(version.subject) }
         replay(.lastID(context, version.id))
         replay(.context(context, exists: true))
     }
@@ -80,6 +83,10 @@ public struct RegistryImage: Sendable {
         versionsByID.remove(version, under: QualifiedID(context: key.subject.context, id: version.id))
         versionsByGUID.remove(version, under: version.guid)
         for referenced in version.referencedKeys { referrersByKey.remove(version, under: referenced) }
+        if version.bindsBrokers, !versions(of: key.subject).contains(where: \.bindsBrokers) {
+            let rest = subjectsWithRules(namedAfter: key.subject.nameStart).subtracting([key.subject])
+            ruledSubjects[key.subject.nameStart] = rest.isEmpty ? nil : rest
+        }
         guard !version.keyNeeds.isEmpty else { return }
         let needs = Set(versions(of: key.subject, includingDeleted: true).flatMap(\.keyNeeds))
         keyNeedsBySubject[key.subject] = needs.isEmpty ? nil : needs
@@ -142,6 +149,17 @@ public struct RegistryImage: Sendable {
     public func keyNeeds(of subject: SubjectName) -> Set<KeyNeed> { keyNeedsBySubject[subject] ?? [] }
     public var hasKeyNeeds: Bool { !keyNeedsBySubject.isEmpty }
 
+    // MARK: Rules
+
+    /// Whether a living version of any subject has a condition or an encryption that brokers enforce.
+    public var hasRules: Bool { !ruledSubjects.isEmpty }
+    public func hasRules(_ subject: SubjectName) -> Bool {
+        hasRules && subjectsWithRules(namedAfter: subject.nameStart).contains(subject)
+    }
+
+    /// - Parameter topic: Nil for the subjects that are named after no topic.
+    func subjectsWithRules(namedAfter topic: String?) -> Set<SubjectName> { ruledSubjects[topic] ?? [] }
+
     // MARK: Associations
 
     /// In no order.
@@ -184,6 +202,13 @@ extension SubjectName {
     /// Whether this is `subject` itself, its context, or the global context.
     public func covers(_ subject: SubjectName) -> Bool {
         self == subject || isContext && (context == subject.context || context == .global)
+    }
+}
+
+extension SchemaVersion {
+    fileprivate var bindsBrokers: Bool {
+        let rules = definition.ruleSet
+        return !isDeleted && (!rules.bindingEncryption.isEmpty || rules.bindingConditions.contains(where: \.isCEL))
     }
 }
 

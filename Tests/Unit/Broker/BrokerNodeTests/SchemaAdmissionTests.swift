@@ -10,13 +10,15 @@ import Shard
 import Synchronization
 import TestNode
 import Testing
+import Text
 import Transport
 
 /// A registry whose own image stays behind, and which answers `latestImage` only when the test lets it.
 private final class LaggingRegistry: SchemaRegistryPort {
     struct Unreadable: Error {}
     struct State {
-        var image = RegistryImage.with(ids: [1])
+        /// nil: the registry has not read its topic yet.
+        var image: RegistryImage? = .with(ids: [1])
         var generation = 0
         /// nil: the registry cannot be read.
         var latest: RegistryImage? = .with(ids: [1, 2])
@@ -116,6 +118,27 @@ struct SchemaAdmissionTests {
             registry.state.withLock { $0.isStalled = false }
             #expect(try await client.answer().baseOffset == 2)
             #expect(try await client.answer().baseOffset == 3)
+        }
+    }
+
+    @Test("a topic without settings is checked as soon as its subject has a rule, and while that cannot be known")
+    func declaredRules() async throws {
+        try await AdminNode.with { node in
+            let (client, registry) = (try node.kafkaClient(), LaggingRegistry())
+            try await client.createTopic("orders")
+            try await client.createTopic("_schemas", configs: [("cleanup.policy", "compact")])
+            registry.state.withLock { ($0.image, $0.latest) = (nil, nil) }
+            node.node.attach(registry)
+            #expect(try await client.answer(to: request([1])).errorCode == ErrorCode.notEnoughReplicas.rawValue)
+            registry.deleteEverything()
+            for offset in Int64(0)...1 { #expect(try await client.answer(to: request([1])).baseOffset == offset) }
+
+            let rules = #"{"domainRules":[{"name":"never","kind":"CONDITION","type":"CEL","expr":"false"}]}"#
+            let definition = SchemaDefinition(.json, "{}", ruleSet: try RuleSet(JSONValue(parsing: rules)))
+            var image = RegistryImage()
+            image.replay(.version(SchemaVersion(VersionKey("orders-value", 1), id: SchemaID(1), definition)))
+            registry.state.withLock { [image] in ($0.image, $0.latest, $0.generation) = (image, image, 2) }
+            #expect(try await client.answer(to: request([1])).errorCode == ErrorCode.invalidRecord.rawValue)
         }
     }
 

@@ -2,6 +2,7 @@
 
 import DataContracts
 import EncryptionModel
+import PortalAPI
 import Primitives
 import SchemaRegistry
 import Settings
@@ -44,7 +45,7 @@ struct SchemaEncryptionTests {
 
     private func state(_ definition: SchemaDefinition, number: Int32 = 1) throws -> SchemaEncryption {
         let version = SchemaVersion(VersionKey(SubjectName("shop.payments-value"), number), id: SchemaID(1), definition)
-        return try SchemaEncryption(of: version, parsed(definition).schema, budget: WorkBudget())
+        return try SchemaEncryption(of: version, parsed(definition).schema, at: Timestamp(1_000), budget: WorkBudget())
     }
 
     private func encrypting(_ fields: [String], in definition: SchemaDefinition, number: Int32 = 1) throws
@@ -202,8 +203,22 @@ struct SchemaEncryptionTests {
     func otherRule() throws {
         var definition = try encrypting(["card"], in: Self.avro)
         definition.ruleSet.domainRules[0].name = "own"
-        #expect(try state(definition).view(refusesClearText: nil).fields.map(\.isEncrypted) == [true, false])
+        #expect(try state(definition).view.fields.map(\.isEncrypted) == [true, false])
         #expect(throws: TenancyRefusal.self) { try encrypting(["card"], in: definition) }
+    }
+
+    @Test("a rollout has an end, stays until it is changed, and ends with a time that has passed")
+    func rollout() throws {
+        func until(_ time: Int64?, in definition: SchemaDefinition) throws -> SchemaDefinition {
+            let wish = EncryptionChoice(
+                fields: ["card"], key: "shop.cards", rolloutUntil: time.map { Moment(Timestamp($0)) })
+            return try state(definition).definition(for: state(definition).completing(wish))
+        }
+        #expect(try until(nil, in: Self.avro).metadata.rolloutEnd == nil)
+        let rolling = try until(60_000, in: Self.avro)
+        #expect(try until(nil, in: rolling).metadata.rolloutEnd == Timestamp(60_000))
+        #expect(try until(0, in: rolling).metadata.rolloutEnd == nil)
+        #expect(throws: TenancyRefusal.self) { try until(91 * 86_400_000, in: rolling) }
     }
 
     @Test("the consequences name what relies on the chosen fields")

@@ -139,7 +139,9 @@ extension LostTopics.Topic {
 
     func restored(onBrokerCount brokerCount: Int) -> RestoredTopic {
         // Throttles name brokers of moves that are over.
-        var configs = remote.configs.filter { !$0.key.hasSuffix(".throttled.replicas") }
+        var configs = FormerValidationSettings.replaced(in: remote.configs).filter {
+            !$0.key.hasSuffix(".throttled.replicas")
+        }
         if remote.folder != nil { configs[TopicSetting.isTiered.name] = "true" }
         let topic = NewTopic(
             name: remote.name, partitionCount: Int32(clamping: remote.partitions.count),

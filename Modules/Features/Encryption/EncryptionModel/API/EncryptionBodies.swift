@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import PortalAPI
+package import PortalAPI
+internal import Primitives
 
 package struct NewTeamKey: APIBody {
     /// It gets the tenant's prefix if it lacks it.
@@ -40,19 +41,20 @@ package struct EncryptionChoice: APIBody, Equatable {
     package var deterministic: Bool?
     /// After how many days producers make a new data key; 0 for never.
     package var rotationDays: Int?
-    /// Whether the brokers refuse records with clear text in these fields.
-    package var refusesClearText: Bool?
+    /// Until when the brokers still accept clear text, while the producers are restarted. A past time ends that period.
+    package var rolloutUntil: Moment?
 
     package init(
         fields: [String], key: String? = nil, deterministic: Bool? = nil, rotationDays: Int? = nil,
-        refusesClearText: Bool? = nil
+        rolloutUntil: Moment? = nil
     ) {
         (self.fields, self.key, self.deterministic) = (fields, key, deterministic)
-        (self.rotationDays, self.refusesClearText) = (rotationDays, refusesClearText)
+        (self.rotationDays, self.rolloutUntil) = (rotationDays, rolloutUntil)
     }
 
     package static let example = EncryptionChoice(
-        fields: ["card"], key: "payments.cards", deterministic: false, rotationDays: 90, refusesClearText: false)
+        fields: ["card"], key: "payments.cards", deterministic: false, rotationDays: 90,
+        rolloutUntil: Moment(Timestamp(1_800_000_000_000)))
 }
 
 package struct TopicEncryption: APIBody {

@@ -5,30 +5,24 @@ internal import PortalService
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
-internal import Settings
 internal import Tenancy
 internal import Text
 
 /// Changes which fields of a topic's values are encrypted, by a new version of their schema.
 struct EncryptionService: SubjectService {
-    private static let refusalSetting = TopicSetting.requiresEncryption.name
-
     let context: ServiceContext
     @Given var schemaService: SchemaService
     @Given var topicService: TopicService
 
     private struct Plan {
-        let topic: OwnedTopic
         /// Nil if the schema stays as it is.
         var definition: SchemaDefinition?
-        /// Nil if the topic's setting stays as it is.
-        var refusesClearText: Bool?
         var outcome: EncryptionOutcome
     }
 
     func encryption(of name: String, in environment: String?, for account: Account) async throws -> TopicEncryption {
         let topic = try await topicService.entry(of: name, in: environment, for: account).topic
-        return try await latest(of: topic, for: account).view(refusesClearText: refusesClearText(topic))
+        return try await latest(of: topic, for: account).view
     }
 
     func check(_ wish: EncryptionChoice, for name: String, in environment: String?, by account: Account) async throws
@@ -41,14 +35,11 @@ struct EncryptionService: SubjectService {
         -> EncryptionOutcome
     {
         var plan = try await plan(wish, for: name, in: environment, by: account)
-        // The schema may have to wait for the notice period of the topic's readers, which ends this call.
-        if plan.refusesClearText == true { try await setRefusal("true", of: plan.topic, by: account) }
         if let definition = plan.definition {
             let version = try await schemaService.register(
                 definition, as: .value, of: name, in: environment, by: account)
             plan.outcome.version = version.number
         }
-        if plan.refusesClearText == false { try await setRefusal("", of: plan.topic, by: account) }
         return plan.outcome
     }
 
@@ -57,8 +48,8 @@ struct EncryptionService: SubjectService {
     {
         let topic = try await schemaService.topicForSchemaChange(name, in: environment, by: account)
         let latest = try await latest(of: topic, for: account)
-        var (old, new) = (latest.choice, try latest.completing(wish))
-        var plan = Plan(topic: topic, outcome: EncryptionOutcome(version: latest.version.number, consequences: []))
+        let (old, new) = (latest.choice, try latest.completing(wish))
+        var plan = Plan(outcome: EncryptionOutcome(version: latest.version.number, consequences: []))
         if new != old {
             if let key = new.key { try await requireEncryption(with: key, keeps: key == old.key, of: topic) }
             let definition = try latest.definition(for: new)
@@ -67,13 +58,6 @@ struct EncryptionService: SubjectService {
                 throw TenancyRefusal.conflict(.protected, "the new schema is not allowed: \(exposure)")
             }
             plan.definition = definition
-        }
-        old.refusesClearText = try await refusesClearText(topic)
-        new.refusesClearText = wish.refusesClearText ?? old.refusesClearText
-        if new.refusesClearText != old.refusesClearText { plan.refusesClearText = new.refusesClearText }
-        guard plan.refusesClearText != true || !latest.version.definition.ruleSet.encryptingRules.isEmpty else {
-            let rule = "would stop all producers. Encrypt the fields and restart the producers first"
-            throw TenancyRefusal.invalid(field: "refusesClearText", rule, validValue: "")
         }
         plan.outcome.consequences = try await uses(of: topic).consequences(from: old, to: new, among: latest.fields)
         return plan
@@ -100,8 +84,8 @@ struct EncryptionService: SubjectService {
         }
         do {
             return try await visible.environment.schemas.registry.parse(version.definition, in: version.subject.context)
-            {
-                try SchemaEncryption(of: version, $0, budget: $1)
+            { [now = clock.now] in
+                try SchemaEncryption(of: version, $0, at: now, budget: $1)
             }
         } catch let error as ParseError {
             throw TenancyRefusal.conflict(.wrongState, "the fields of '\(topic.name)' cannot be listed: \(error)")
@@ -126,16 +110,5 @@ struct EncryptionService: SubjectService {
             }
         }
         return uses
-    }
-
-    private func refusesClearText(_ topic: OwnedTopic) async throws -> Bool {
-        let live = try await environment(topic.environment).topics.describe(topic.name, readers: false)
-        return live.settings[Self.refusalSetting] == "true"
-    }
-
-    private func setRefusal(_ value: String, of topic: OwnedTopic, by account: Account) async throws {
-        var edit = TopicEdit()
-        edit.settings = [Self.refusalSetting: value]
-        _ = try await topicService.update(topic.name, in: topic.environment, edit, by: account)
     }
 }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import EncryptionModel
+internal import PortalAPI
 internal import PortalService
 internal import PortalWeb
 internal import Tenancy
+internal import Text
 
 enum EncryptionPath {
     static func keys(of team: String) -> PagePath { PagePath("teams", team, "encryption-keys") }
@@ -46,8 +48,8 @@ struct EncryptionPages: SubjectPages {
             return link.map { Panel(title: title, text: text, link: $0) }
         }
         let key = encryption.choice.key.map { " with the key \($0)" } ?? ""
-        let refusal = encryption.choice.refusesClearText == true ? "refuse" : "do not check for"
-        let text = "Producers encrypt \(names.joined(separator: ", "))\(key). The brokers \(refusal) clear text."
+        let start = encryption.choice.rolloutUntil.map { " from \(TimeText.format($0.timestamp)) on" } ?? ""
+        let text = "Producers encrypt \(names.joined(separator: ", "))\(key). The brokers refuse clear text\(start)."
         return Panel(title: title, text: text, link: link)
     }
 }

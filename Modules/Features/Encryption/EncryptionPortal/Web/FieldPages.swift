@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import EncryptionModel
+internal import PortalAPI
 internal import PortalService
 internal import PortalWeb
+internal import Primitives
 internal import Tenancy
+internal import Text
 
 /// The form that chooses the encrypted fields, and the page that says what follows before anything changes.
 struct FieldPages: SubjectPages {
@@ -74,7 +77,7 @@ struct FieldPages: SubjectPages {
         let remarks =
             ["Only strings and bytes can be encrypted."]
             + closed.compactMap { field in field.obstacle.map { "\(field.name) cannot be chosen, because \($0)." } }
-        var settings: [FormField] = [
+        let settings: [FormField] = [
             .choice("key", "Key", choice.key ?? "", keys.map { ($0, $0) }),
             .choice(
                 "deterministic", "Algorithm", "\(choice.deterministic ?? false)",
@@ -85,14 +88,14 @@ struct FieldPages: SubjectPages {
                 value: choice.rotationDays.flatMap { $0 > 0 ? "\($0)" : nil } ?? "",
                 help: "Leave empty for no rotation.",
                 isOptional: true),
+            FormField(
+                name: "rolloutUntil", label: "Accept clear text until",
+                value: choice.rolloutUntil.map { TimeText.format($0.timestamp) } ?? "",
+                help:
+                    "A date such as 2027-12-31, which gives you time to restart the producers. Empty: refuse it at once.",
+                isOptional: true),
             .hidden("version", "\(encryption.version)"),
         ]
-        if choice.refusesClearText == true || encryption.fields.contains(where: \.isEncrypted) {
-            settings.append(
-                .checkbox(
-                    "refusesClearText", "The brokers refuse clear text in these fields",
-                    isOn: choice.refusesClearText == true, help: "Turn this on once all producers encrypt."))
-        }
         return FormView(
             heading: "Encrypt fields of \(topic.name)",
             intro: "This registers a new version of the schema. The next page says what follows from it.",
@@ -118,10 +121,14 @@ struct FieldPages: SubjectPages {
 
     private static func choice(in values: FormValues) throws -> EncryptionChoice {
         let days = try values.number("rotationDays", unit: "days", in: 0...100_000, else: "has to be a number of days")
+        // An empty field ends a rollout.
+        guard let end = values.filled("rolloutUntil").map({ Moment($0) }) ?? Moment(Timestamp(0)) else {
+            throw TenancyRefusal.invalid(field: "rolloutUntil", "\(TypedTime.Refusal.notADate)", validValue: "")
+        }
         return EncryptionChoice(
             fields: values.filledFields.map(\.name).filter { $0.hasPrefix(fieldPrefix) }
                 .map { String($0.dropFirst(fieldPrefix.count)) },
             key: values.filled("key"), deterministic: values["deterministic"] == "true", rotationDays: Int(days ?? 0),
-            refusesClearText: values.filled("refusesClearText") != nil)
+            rolloutUntil: end)
     }
 }

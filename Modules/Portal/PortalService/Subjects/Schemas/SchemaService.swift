@@ -197,18 +197,8 @@ extension SchemaService {
         async throws -> [String: String]
     {
         let present = SchemaValidation(of: part, in: current)
-        let validation = edit.validation ?? (edit.checksRules == true ? .payload : present)
-        var settings = validation == present ? [:] : validation.settings(for: part)
-        if let checksRules = edit.checksRules, checksRules != SchemaValidation.checksRules(in: current) {
-            guard part == .value, !checksRules || validation == .payload else {
-                throw TenancyRefusal.invalid(
-                    field: "checksRules", "goes with the validation 'payload' of the values", validValue: "")
-            }
-            // The rules may have been all that turned validation on.
-            settings = validation.settings(for: part)
-            settings[SchemaValidation.rulesSetting] = checksRules ? "true" : ""
-        }
-        guard !settings.isEmpty else { return [:] }
+        guard let validation = edit.validation, validation != present else { return [:] }
+        let settings = validation.settings(for: part)
         let result = SchemaValidation(of: part, in: current.merging(settings) { $1 })
         guard result == validation else {
             throw TenancyRefusal.invalid(

@@ -21,27 +21,20 @@ extension SchemaValidation {
     package static let deadLetterSetting = OwnedTopic.deadLetterSetting
     /// Turns the validation of values on, and sets its depth. Keys that are validated follow that depth.
     private static let depthSetting = "myelin.schema.validation"
-    /// Implies `payload`.
-    static let rulesSetting = "myelin.schema.rules.enable"
 
     private static func switchSetting(_ part: RecordPart) -> String { "confluent.\(part.rawValue).schema.validation" }
 
     package init(of part: RecordPart, in settings: [String: String]) {
-        let depth = settings[Self.rulesSetting] == "true" ? .payload : Self(rawValue: settings[Self.depthSetting] ?? "")
-        let isImplied = depth != nil || settings[TopicSetting.requiresEncryption.name] == "true"
-        let isOn = settings[Self.switchSetting(part)] == "true" || part == .value && isImplied
+        let depth = Self(rawValue: settings[Self.depthSetting] ?? "")
+        let isOn = settings[Self.switchSetting(part)] == "true" || part == .value && depth != nil
         self = isOn ? depth ?? .id : .off
     }
-
-    /// Whether the brokers check the conditions of the schemas too.
-    package static func checksRules(in settings: [String: String]) -> Bool { settings[rulesSetting] == "true" }
 
     /// The topic settings to change for this validation. An empty value restores the default.
     package func settings(for part: RecordPart) -> [String: String] {
         var settings = [Self.switchSetting(part): self == .off ? "" : "true"]
         guard part == .value else { return settings }
         settings[Self.depthSetting] = self == .off ? "" : rawValue
-        if self != .payload { settings[Self.rulesSetting] = "" }
         return settings
     }
 }
@@ -62,7 +55,7 @@ extension RecordRequirements {
         let context = settings["confluent.schema.validation.context.name"] ?? "default"
         self.init(
             topic: topic,
-            level: SchemaValidation.checksRules(in: settings) ? .rules : levels.contains(.payload) ? .payload : .id,
+            level: levels.contains(.payload) ? .payload : .id,
             keyStrategy: strategy(.key), valueStrategy: strategy(.value),
             context: context == "default" ? .default : ContextName(context))
     }
@@ -72,14 +65,12 @@ extension RecordRequirements {
 package struct SchemaRulesEdit: Sendable {
     package var level: CompatibilityLevel?
     package var validation: SchemaValidation?
-    package var checksRules: Bool?
     /// Empty makes the brokers refuse invalid records.
     package var deadLetterTopic: String?
 
     package init(
-        level: CompatibilityLevel?, validation: SchemaValidation?, checksRules: Bool? = nil, deadLetterTopic: String?
+        level: CompatibilityLevel?, validation: SchemaValidation?, deadLetterTopic: String?
     ) {
-        self.checksRules = checksRules
         (self.level, self.validation, self.deadLetterTopic) = (level, validation, deadLetterTopic)
     }
 }

@@ -88,10 +88,9 @@ struct ClusterTerms: ClusterPart {
 
     private static func promises(of topic: String, in given: [String: String]) -> [Promise] {
         let terms = TopicTerms(settings: given)
-        let (settings, checksRules) = (terms.settings, SchemaValidation.checksRules(in: terms.settings))
+        let settings = terms.settings
         return terms.promises(of: topic) + [
-            Promise(
-                .validation, of: topic, checksRules ? "rules" : SchemaValidation(of: .value, in: settings).rawValue),
+            Promise(.validation, of: topic, SchemaValidation(of: .value, in: settings).rawValue),
             Promise(.keyValidation, of: topic, SchemaValidation(of: .key, in: settings).rawValue),
         ]
     }

@@ -231,7 +231,7 @@ extension ClusterTopics {
 
     /// The settings that a new topic is created with, including `myelin.owner`.
     private func configs(of topic: OwnedTopic) async throws(RPCError) -> [Admin.ConfigSetting] {
-        var settings = topic.settings.filter { !$0.value.isEmpty }
+        var settings = FormerValidationSettings.replaced(in: topic.settings).filter { !$0.value.isEmpty }
         if try await cluster.protection.isAllowed() { settings.merge(topic.protection.settings) { own, _ in own } }
         settings["myelin.owner"] = topic.tenant
         return settings.sorted { $0.key < $1.key }.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
@@ -243,7 +243,8 @@ extension ClusterTopics {
         if try await cluster.protection.isAllowed() {
             present = try await cluster.protection.ownSettings(of: topic.name)
         }
-        try await adjust(topic.name, partitionCount: topic.partitionCount, topic.settingsToSend(over: present))
+        let settings = FormerValidationSettings.replaced(in: topic.settingsToSend(over: present))
+        try await adjust(topic.name, partitionCount: topic.partitionCount, settings)
     }
 
     /// The policies that a new topic would break.
@@ -315,6 +316,8 @@ extension ClusterTopics {
     func check(_ edit: TopicEdit, of topic: String) async throws {
         // The cluster deletes any name without an error.
         for name in edit.settings.keys.sorted() where edit.settings[name] == "" && SettingsTable.topic[name] == nil {
+            // A change that an earlier release has announced to a product's readers may remove these.
+            if FormerValidationSettings.contains(name) { continue }
             let error = SettingError.unknown(name: name, nearest: SettingsTable.topic.nearestName(to: name))
             throw TenancyRefusal.invalid(field: name, "\(error)", validValue: "")
         }

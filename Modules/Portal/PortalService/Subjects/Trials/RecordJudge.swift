@@ -87,7 +87,7 @@ struct RecordJudge: Sendable {
         var validator = RecordValidator(requirements, image: proposal?.image ?? excerpt.image, at: time)
         do {
             try validator.check(part, content, header: header, schemas: &cache)
-            guard requirements.level == .rules, let tag else { return .passed }
+            guard let tag else { return .passed }
             return outcome(ofAccepted: (header?.array ?? []) + content.array, tag, at: time)
         } catch {
             guard error.dependsOnRegistry, let tag, !excerpt.tags.contains(tag) else {
@@ -104,6 +104,7 @@ struct RecordJudge: Sendable {
     private mutating func outcome(ofAccepted tagged: [UInt8], _ tag: SchemaTag, at time: Timestamp) -> Outcome {
         if probes[tag] == nil {
             let (image, version) = (proposal?.image ?? excerpt.image, versions(tagged: tag).first)
+            if version?.definition.ruleSet.bindingConditions.isEmpty == true { return .passed }
             guard let version, let schema = try? image.parse(version) else {
                 return .unjudged("name a schema that cannot be read")
             }

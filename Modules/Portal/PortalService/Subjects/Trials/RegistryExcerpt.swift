@@ -72,7 +72,9 @@ struct RegistryExcerpt: Sendable {
             if context == requirements.context, let version = image.versions(withID: id, in: context).first {
                 try await addSubjects(namedAfter: version, for: requirements)
             }
-            try await add(keys.filter { subjects.contains($0.subject) })
+            // The rules of a subject's latest version bind the records of all its versions.
+            let own = keys.filter { subjects.contains($0.subject) }
+            try await add(own + own.map { VersionKey($0.subject, SchemaVersion.latest) })
         }
         tags.insert(tag)
     }

@@ -111,9 +111,10 @@ package struct TrialService: SubjectService {
             let tried = try await WorkLane.run { [image = excerpt.image] in
                 try TriedSchema(proposal, under: subject, in: image, $0)
             }
-            let requirements = RecordRequirements(
-                topic: topic.name, level: .rules, keyStrategy: part == .key ? .topicName : nil,
+            var requirements = RecordRequirements(
+                topic: topic.name, level: .payload, keyStrategy: part == .key ? .topicName : nil,
                 valueStrategy: part == .value ? .topicName : nil)
+            requirements.checksEncryption = false
             let renamed = try await registry.suspects(in: proposal, after: excerpt.image.version(latest), of: topic)
             return (RecordJudge(requirements, excerpt, proposal: tried), renamed)
         }

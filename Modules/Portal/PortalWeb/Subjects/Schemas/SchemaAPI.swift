@@ -17,8 +17,7 @@ struct SchemaAPI: SubjectAPI {
         Route(SchemaEndpoints.editRules) { call, rules in
             try await service.schemas.editRules(
                 SchemaRulesEdit(
-                    level: rules.level, validation: rules.validation, checksRules: rules.checksRules,
-                    deadLetterTopic: rules.deadLetterTopic),
+                    level: rules.level, validation: rules.validation, deadLetterTopic: rules.deadLetterTopic),
                 for: call.part, of: call.path("topic"), in: call.query(.environment), by: call.account)
             return try await subject(call)
         }
@@ -81,13 +80,12 @@ struct SchemaAPI: SubjectAPI {
     private func trial(_ call: Call, _ wish: TrialWish) async throws -> OK<TrialBody> {
         let (topic, environment) = (try call.path("topic"), call.query(.environment))
         var change = TrialService.Change.validation(
-            SchemaRulesEdit(
-                level: nil, validation: wish.validation, checksRules: wish.checksRules, deadLetterTopic: nil))
+            SchemaRulesEdit(level: nil, validation: wish.validation, deadLetterTopic: nil))
         if wish.schema != nil || wish.rules != nil {
             let proposal = try await service.schemas.proposal(
                 wish.schema.map { SchemaDefinition(wish.format, sent: $0, wish.references) }, rules: wish.rules,
                 as: call.part, of: topic, in: environment, by: call.account)
-            guard wish.validation == nil, wish.checksRules == nil else {
+            guard wish.validation == nil else {
                 throw TenancyRefusal.invalid(
                     field: "validation", "needs a trial of its own, without a schema or rules", validValue: "")
             }

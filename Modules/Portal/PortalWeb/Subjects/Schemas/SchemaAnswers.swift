@@ -28,7 +28,6 @@ extension SubjectBody {
         self.init(
             subject: subject.name.rawValue, level: subject.level,
             validation: settings.map { SchemaValidation(of: subject.part, in: $0) },
-            checksRules: settings.map(SchemaValidation.checksRules),
             deadLetterTopic: settings?[SchemaValidation.deadLetterSetting].flatMap { $0.isEmpty ? nil : $0 },
             latest: subject.recent.first.map(VersionBody.init(withRules:)), versionCount: subject.numbers.count,
             versions: subject.recent.map(VersionItem.init))

@@ -181,9 +181,6 @@ extension [SchemaReference] {
 // MARK: Level and validation
 
 extension SchemaPages {
-    /// The choice of validation that stands for `payload` with the schema's conditions.
-    private static let rulesChoice = "rules"
-
     func rulesForm(_ visit: Visit) async throws -> FormView {
         let (topic, part) = try await subjectToChange(visit)
         let settings = try await service.environment(topic.environment).topics.describe(topic.name, readers: false)
@@ -198,11 +195,8 @@ extension SchemaPages {
             help: "A topic of your team. Empty: such records are refused, and the writer gets an error.",
             isOptional: true)
         if values.filled("level") == nil { deadLetters.value = settings[SchemaValidation.deadLetterSetting] ?? "" }
-        let checksRules = part == .value && SchemaValidation.checksRules(in: settings)
-        let validation = checksRules ? Self.rulesChoice : SchemaValidation(of: part, in: settings).rawValue
-        let depths =
-            SchemaValidation.allCases.map { ($0.rawValue, $0.label) }
-            + (part == .value ? [(Self.rulesChoice, "That it fits, and meets the conditions")] : [])
+        let validation = SchemaValidation(of: part, in: settings).rawValue
+        let depths = SchemaValidation.allCases.map { ($0.rawValue, $0.label) }
         let fields = [
             .choice(
                 "level", "Which changes are allowed?", values.filled("level") ?? level.rawValue,
@@ -225,11 +219,9 @@ extension SchemaPages {
 
     @Sendable func editRules(_ visit: Visit) async throws -> PageAnswer {
         let (topic, part) = try await subjectToChange(visit)
-        let depth = visit.values["validation"]
-        let validation = depth == Self.rulesChoice ? .payload : SchemaValidation(rawValue: depth)
+        let validation = SchemaValidation(rawValue: visit.values["validation"])
         let edit = SchemaRulesEdit(
             level: CompatibilityLevel(rawValue: visit.values["level"]), validation: validation,
-            checksRules: part == .value && validation != nil ? depth == Self.rulesChoice : nil,
             deadLetterTopic: visit.values[SchemaValidation.deadLetterSetting].filter { !$0.isWhitespace })
         var page = RulesPage(form: try await rulesForm(visit))
         do {

@@ -239,10 +239,11 @@ extension TopicView {
     /// The subject's level and the brokers' validation, in sentences.
     fileprivate func promises(_ subject: TopicSubject) -> String {
         guard let settings = live?.settings else { return subject.level.meaning }
-        let validation = SchemaValidation(of: subject.part, in: settings)
+        let rules = subject.recent.first?.definition.ruleSet ?? RuleSet()
+        let hasConditions = !rules.bindingConditions.isEmpty
+        // Conditions imply that the record fits its schema.
+        let validation = (hasConditions ? .payload : SchemaValidation(of: subject.part, in: settings))
             .meaning(deadLetterTopic: settings[SchemaValidation.deadLetterSetting] ?? "")
-        let checksRules =
-            SchemaValidation.checksRules(in: settings) && SchemaValidation(of: subject.part, in: settings) != .off
-        return "\(subject.level.meaning) \(validation)\(checksRules ? " The brokers check its conditions too." : "")"
+        return "\(subject.level.meaning) \(validation)\(hasConditions ? " The brokers check its conditions too." : "")"
     }
 }

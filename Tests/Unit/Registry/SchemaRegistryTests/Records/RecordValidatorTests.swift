@@ -164,9 +164,6 @@ struct RecordValidatorTests {
                     """))
         var topic = Topic()
         topic.register(definition, as: 1, under: "orders-value")
-        topic.requirements.level = .payload
-        #expect(topic.violation(tag(1) + [1]) == nil)
-        topic.requirements.level = .rules
         #expect(topic.violation(tag(1) + [2]) == nil)
         let found = topic.violation(tag(1) + [1])
         let violation = try #require(found)

@@ -33,22 +33,29 @@ private func definition(
 private struct Topic {
     var image = RegistryImage()
     var requirements = RecordRequirements(topic: "sales")
+    var now = Timestamp(0)
     private var schemas = SchemaCache()
     private let definitions: [SchemaDefinition]
 
     /// The versions have the ids 1, 2 and so on.
     init(_ definitions: SchemaDefinition...) {
         self.definitions = definitions
-        requirements.requiresEncryption = true
+        requirements.unvalidatedParts = [.value]
         for (id, definition) in zip(Int32(1)..., definitions) {
             image.replay(.version(SchemaVersion(VersionKey("sales-value", id), id: SchemaID(id), definition)))
         }
     }
 
     mutating func violation(payload: [UInt8], id: Int32 = 1) -> RecordViolation? {
-        var validator = RecordValidator(requirements, image: image)
+        violation(in: SharedBytes(SchemaTag.id(SchemaID(id)).bytes + payload))
+    }
+
+    mutating func violation(untagged text: String) -> RecordViolation? { violation(in: SharedBytes(text)) }
+
+    private mutating func violation(in value: SharedBytes) -> RecordViolation? {
+        var validator = RecordValidator(requirements, image: image, at: now)
         do {
-            try validator.check(.value, SharedBytes(SchemaTag.id(SchemaID(id)).bytes + payload), schemas: &schemas)
+            try validator.check(.value, value, schemas: &schemas)
             return nil
         } catch {
             return error
@@ -168,7 +175,8 @@ struct EncryptedFieldTests {
         let whole = try definition(.avro, card, rule: #""type":"ENCRYPT_PAYLOAD""#)
         #expect(try encrypted(whole)?.names == ["*"])
         var topic = Topic(whole)
-        topic.requirements.level = .rules
+        topic.requirements.level = .payload
+        topic.requirements.unvalidatedParts = []
         #expect(topic.violation(payload: noise(28)) == nil && topic.violation(payload: noise(27)) != nil)
         #expect(try topic.violation(#"{"card":"The card has the number \#(cardNumber)"}"#)?.kind == .clearText)
     }
@@ -185,12 +193,34 @@ struct EncryptedFieldTests {
         #expect(try topic.violation(#"{"card":"x"}"#, id: 4) == nil && topic.violation(#"{"store":"x"}"#, id: 5) == nil)
     }
 
-    @Test("a subject that encrypts nothing gets no records, and only if the topic requires encryption")
+    @Test("a rule that covers no field, or that producers do not run, demands nothing")
     func nothingEncrypted() throws {
-        var topic = Topic(try definition(.avro, card, rule: #""type":"ENCRYPT","tags":["PCl"]"#))
-        #expect(try topic.violation(#"{"card":"x"}"#)?.message.contains("no version") == true)
-        topic.requirements.requiresEncryption = false
-        #expect(try topic.violation(#"{"card":"x"}"#) == nil)
+        for rule in [#""tags":["SSN"]"#, #""tags":["PCI"],"mode":"READ""#, #""tags":["PCI"],"disabled":true"#] {
+            var topic = Topic(try definition(.avro, card, rule: #""type":"ENCRYPT",\#(rule)"#))
+            #expect(try topic.violation(#"{"card":"x"}"#) == nil && topic.violation(untagged: cardNumber) == nil)
+        }
+    }
+
+    @Test("clear text is refused under any version and without one, from the end of a rollout on")
+    func rollout() throws {
+        let metadata = #"{"properties":{"myelin.encryption.rollout.until":"1970-01-01T00:00:01Z"}}"#
+        var topic = Topic(SchemaDefinition(.avro, card), try definition(.avro, card, metadata: metadata))
+        func refusals() throws -> [RecordViolation.Kind?] {
+            try [1, 2].map { try topic.violation(#"{"card":"x"}"#, id: $0)?.kind } + [
+                topic.violation(untagged: cardNumber)?.kind
+            ]
+        }
+        topic.now = Timestamp(999)
+        #expect(try refusals() == [nil, nil, nil])
+        topic.now = Timestamp(1_000)
+        #expect(try refusals() == [.clearText, .clearText, .missingSchemaID])
+    }
+
+    @Test("the latest version releases a field for all versions")
+    func release() throws {
+        let released = avro(#"{"name":"card","type":"string","confluent:tags":["MYELIN_CLEAR_TEXT"]}"#)
+        var topic = Topic(SchemaDefinition(.avro, card), try definition(.avro, card), SchemaDefinition(.avro, released))
+        #expect(try topic.violation(#"{"card":"x"}"#, id: 1) == nil && topic.violation(untagged: cardNumber) == nil)
     }
 
     @Test(
@@ -215,6 +245,7 @@ struct EncryptedFieldTests {
     func mismatch() throws {
         var topic = Topic(try definition(.json, json(#""card":{"type":"string","enum":["a"],\#(tagged)}"#)))
         topic.requirements = RecordRequirements(topic: "sales", level: .payload)
+        topic.requirements.checksEncryption = false
         let violation = try #require(try topic.violation(#"{"card":"\#(cardNumber)"}"#))
         #expect(violation.message.contains("/card") && !violation.message.contains("4111"))
     }
