@@ -4,6 +4,7 @@
 import json
 import re
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 import requests
@@ -211,5 +212,25 @@ def test_without_its_cluster_a_portal_is_not_ready_and_audits_later():
         until(lambda: "POST /api/v1/tenants" in cluster.log("portal", 1), "the portal logs the entry")
         cluster.begin("broker", 1)
         until(lambda: readiness() == (200, 1), "the portal is ready")
+        until(lambda: "POST /api/v1/tenants" in cluster.myelin(
+            "audit", "search", "--user", account.email, check=False).stdout, "the audit log has the entry")
+
+
+@pytest.mark.long
+def test_a_portal_keeps_its_audit_entries_on_disk_and_refuses_changes_while_it_cannot():
+    settings = PROMPT_PORTAL | {"myelin.portal.password.cost": 4, "myelin.audit.enable": "true"}
+    with closing(Cluster(brokers=1, controllers=1, portals=1, settings=settings)) as cluster:
+        node = cluster.start().node("portal", 1)
+        account, spool = Account(node["portal"], "root@example.com"), Path(node["data"]) / "audit-spool"
+        # A file in the folder's place makes the spool unwritable.
+        spool.touch()
+        cluster.kill("broker", 1)
+        assert account.post("tenants", {"name": "late"}).status_code == 503
+        assert "cannot keep more of its entries" in account.post("tenants", {"name": "refused"}).text
+        spool.unlink()
+        until(lambda: list(spool.glob("*.v1")), "the portal saves the entry")
+        cluster.kill("portal", 1)
+        cluster.begin("broker", 1)
+        cluster.begin("portal", 1)
         until(lambda: "POST /api/v1/tenants" in cluster.myelin(
             "audit", "search", "--user", account.email, check=False).stdout, "the audit log has the entry")

@@ -6,7 +6,7 @@ public import Primitives
 /// The end of an ACL that allows one user something on one topic. The controller removes the ACL at that time.
 public struct AccessExpiry: Hashable, Sendable, Codable {
     public var time: Timestamp
-    /// Whether the controller puts a deny in the ACL's place, because a wider ACL would go on allowing the operation.
+    /// Whether the controller puts a deny in the ACL's place, because a wider ACL would still allow the operation.
     public var leavesDeny: Bool
 
     public init(at time: Timestamp, leavesDeny: Bool = false) { (self.time, self.leavesDeny) = (time, leavesDeny) }

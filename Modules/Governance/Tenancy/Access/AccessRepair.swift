@@ -43,8 +43,8 @@ extension AccessControl {
         return repairs
     }
 
-    /// Whether the rule differs because a grant of its team has just ended, or because the grant's masking was announced
-    /// or withdrawn. No operation settles the rules for these.
+    /// Whether the rule differs because a grant of its team has just ended, or because the grant's masking was
+    /// announced or withdrawn. No operation settles the rules for these.
     private func followsSchedule(_ rule: AccessRule, in environment: String, at now: Timestamp) throws -> Bool {
         guard rule.topicID != nil, let team = AccessScope.team(of: rule.entry.principal) else { return false }
         let held = try grants(in: AccessScope(environment: environment, topic: rule.entry.pattern.name))

@@ -42,6 +42,7 @@ extension Site {
             .producerIDsAllocated(ProducerIDsRecord(broker: NodeID(1), next: ProducerID(5_000))),
             .security(.scramCredentialChanged(user: "ann", .scramSHA256, credential(1))),
             .security(.entryBound(rule(.allow), to: orders)), .security(.entryBound(rule(.deny), to: orders)),
+            .security(.entryExpirySet(rule(.allow), AccessExpiry(at: Timestamp(1_800_000_000_000)))),
             .link(.linkSet(Link(name: "east", source: ["east:9092"], topics: ["*"]))),
             .erasure(.orderSet(order)), .erasure(.progressSet(id: "e1", progress)))
         try site.register("string", id: 1, under: "orders-value")
