@@ -40,8 +40,11 @@ package final class RecentLogins: Sendable {
     ) {
         let (message, mechanism) = (login.saslMessage, login.mechanism)
         let (proof, directory) = (HashFunction.sha256.hash(message), shard.image.security)
-        if var known = self.client(provedBy: proof, in: directory, at: shard.now) {
-            (known.host, known.listener) = (client.host, client.listener)
+        if let earlier = self.client(provedBy: proof, in: directory, at: shard.now) {
+            // The proof may come from another machine than before.
+            var known = ClientIdentity(
+                earlier.principal, by: earlier.proof, host: client.host, listener: client.listener)
+            (known.credential, known.external) = (earlier.credential, earlier.external)
             shard.selectGroups(of: &known)
             return answer(.success(known))
         }
