@@ -21,6 +21,9 @@ enum AccessDefaults {
             with: hasOwnUsers && !isDeclared ? AccessPolicy.teamAuthorizer : "StandardAuthorizer")
         let superUsers = settings[.superUsers].principals.union([.anonymous]).sorted()
         configuration.replace("super.users", with: superUsers.map(\.description).joined(separator: ";"))
+        if !settings[.listeners].addresses.allSatisfy({ ClientIdentity.isLoopback($0.host) }) {
+            configuration.remark("without an ACL, clients on other machines reach only what no team owns")
+        }
         if !hasPortal { configuration.setDefault("myelin.audit.enable", "false") }
     }
 }
