@@ -158,7 +158,8 @@ struct AuditChainTests {
 @Suite("counting refusals together")
 struct AuditTallyTests {
     private func refusal(_ name: String = "ann", _ resource: String = "topic:a", host: String = "h") -> AuditEvent {
-        let identity = ClientIdentity(.user(name), by: caller(name).proof, host: host, listener: "CLIENTS")
+        var identity = caller(name)
+        identity.host = host
         return AuditEvent("Fetch", by: identity, at: Timestamp(5), on: [resource], .denied)
     }
 
@@ -200,7 +201,7 @@ struct AuditTallyTests {
         for number in 0..<10_000 {
             var login = AuditEvent("Login", by: caller("user\(number)", .none), at: Timestamp(5), .failed)
             if tally.record(login, at: at(0)) != nil { told += 1 }
-            login.client = ClientIdentity(login.client.principal, host: "host\(number)", listener: "CLIENTS")
+            login.client.host = "host\(number)"
             if tally.record(login, at: at(0)) != nil { told += 1 }
         }
         #expect(told <= 201)
