@@ -30,7 +30,7 @@ public struct ClientIdentity: Hashable, Sendable {
     public var external: ExternalLogin? { didSet { selectedGroups = nil } }
     var selectedGroups: GroupSelection?
     /// Numeric address of the client.
-    public var host: String { didSet { isLocal = Self.isLoopback(host) } }
+    public let host: String
     /// Whether the client runs on the node's own machine.
     public var isLocal: Bool
     /// The name of the Kafka listener that the client connected to; `RPC` or `HTTP` for the other ports.

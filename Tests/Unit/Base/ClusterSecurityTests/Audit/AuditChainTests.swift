@@ -158,8 +158,7 @@ struct AuditChainTests {
 @Suite("counting refusals together")
 struct AuditTallyTests {
     private func refusal(_ name: String = "ann", _ resource: String = "topic:a", host: String = "h") -> AuditEvent {
-        var identity = caller(name)
-        identity.host = host
+        let identity = ClientIdentity(.user(name), by: caller(name).proof, host: host, listener: "CLIENTS")
         return AuditEvent("Fetch", by: identity, at: Timestamp(5), on: [resource], .denied)
     }
 
@@ -201,7 +200,7 @@ struct AuditTallyTests {
         for number in 0..<10_000 {
             var login = AuditEvent("Login", by: caller("user\(number)", .none), at: Timestamp(5), .failed)
             if tally.record(login, at: at(0)) != nil { told += 1 }
-            login.client.host = "host\(number)"
+            login.client = ClientIdentity(login.client.principal, host: "host\(number)", listener: "CLIENTS")
             if tally.record(login, at: at(0)) != nil { told += 1 }
         }
         #expect(told <= 201)
