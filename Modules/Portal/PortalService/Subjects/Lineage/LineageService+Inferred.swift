@@ -24,11 +24,12 @@ extension LineageService {
     /// - Parameter showsConsumer: Chooses among the applications that read the topic itself.
     /// - Returns: With `isTruncated` if the lineage was too large to follow to its end.
     package func inferredTopics(
-        of name: String, in environment: String,
+        of name: String, in environment: String, for account: Account,
         showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> (topics: [InferredTopic], isTruncated: Bool) {
+        let viewer = try await store.read { try LineageViewer(account, in: $0) }
         let graph = try await graph(
-            around: name, in: try self.environment(environment), upstream: 0, downstream: .max / 2,
+            around: name, in: try self.environment(environment), upstream: 0, downstream: .max / 2, for: viewer,
             showsConsumer: showsConsumer)
         let edges = graph.firstLinks(besides: name).map(\.edge)
         let topics = try await store.read { rows in

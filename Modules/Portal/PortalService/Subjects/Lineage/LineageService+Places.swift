@@ -34,7 +34,8 @@ extension LineageService {
 
         var isTruncated = list.holders.count > Self.holderCountMax
         for holder in list.holders.prefix(Self.holderCountMax) {
-            let found = try await inferredTopics(of: holder.topic, in: holder.environment ?? topic.environment) {
+            let environment = holder.environment ?? topic.environment
+            let found = try await inferredTopics(of: holder.topic, in: environment, for: account) {
                 isMember || tenants.contains($0.tenantPrefix)
             }
             list.add(found.topics, below: holder, tenants: tenants)
