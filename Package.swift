@@ -320,7 +320,7 @@ let broker: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
             "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport",
-            "ObjectStorage", "Telemetry", "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard",
+            "ObjectStorage", "Telemetry", "Text", "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard",
             "KafkaFrontEnd", "AdminFrontEnd", "BrokerNode", "Simulation", "TestNode",
         ]),
 ]

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Two topic settings of releases up to 0.6.0, which metadata, policies, snapshots and the portal's rows may still have.
+/// Two topic settings of releases up to 0.6.0, which metadata, policies, snapshots and the portal's rows may have.
 ///
 /// Brokers enforce what they switched on for every topic. What remains of each is the validation that it implied.
 package enum FormerValidationSettings {

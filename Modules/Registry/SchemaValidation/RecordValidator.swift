@@ -4,7 +4,7 @@ public import Primitives
 public import SchemaRegistry
 internal import Text
 
-/// Checks keys and values against the requirements of a topic and the rules of its subjects, by one image of the registry.
+/// Checks keys and values against a topic's requirements and its subjects' rules, by one image of the registry.
 public struct RecordValidator: Sendable {
     /// What a tag that fits the topic stands for.
     private struct Match: Sendable {
