@@ -55,7 +55,7 @@ def granted(team, topic):
     return [one["application"] for one in team.get(f"topics/{topic}")["access"]]
 
 
-def test_a_standby_ends_a_grant_without_its_source_and_without_a_portal(own_site):
+def test_a_standby_ends_a_grant_without_its_source(own_site):
     source, target = own_site("eu-west", settings=QUICK), own_site("eu-north")
     portal = SitePortal(source)
     shop = Team(portal, "shop")

@@ -122,15 +122,12 @@ struct AuditingTests {
     @Test("records that wait in an outage outlast a crash, and the chains stay whole")
     func crash() throws {
         let audited = try AuditedCluster()
-        let (cluster, second) = (audited.cluster, audited.cluster.broker(NodeID(2)))
-        cluster.publish([.partitionChanged(PartitionChangeRecord(id: audited.topic, leader: NodeID(2)))])
-        cluster.run(milliseconds: 1_000)
-        second.isPaused = true
+        let cluster = audited.cluster
+        cluster.publish([.partitionChanged(PartitionChangeRecord(id: audited.topic, leader: NodeID.none))])
         for offset: Int64 in [3, 5] { _ = try audited.act(before: offset) }
         cluster.restartFromHistory(1)
         let election = PartitionChangeRecord(id: audited.topic, leader: NodeID(1))
         cluster.publish([cluster.broker(NodeID(1)).registration, .partitionChanged(election)])
-        second.isPaused = false
         cluster.run(milliseconds: 20_000)
         let verification = try audited.verification()
         #expect(verification.findings.isEmpty)
