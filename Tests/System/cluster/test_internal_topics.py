@@ -16,7 +16,7 @@ from harness.protocol import wire
 from harness.registry import Registry, record
 from harness.waiting import PATIENCE, PATIENCE_MS, until
 
-TOPICS = ["__usage", "_portal", "_portal_usage", "_schemas"]
+TOPICS = ["__audit", "__usage", "_portal", "_portal_usage", "_schemas"]
 SERVICE_TOPICS = ["_portal", "_schemas"]
 
 

@@ -210,7 +210,8 @@ def test_revoking_deleting_and_moving_end_the_bindings(portal: SitePortal, root:
     member("app", "delete", deleted, "--yes")
     admin("app", "move", moved, "--to", heir.name)
     assert [bound(portal.site, name) for name in (revoked, deleted, moved)] == [[], [], []]
-    (role,) = (one for one in links.tool(portal.site, "role", "list")["roles"] if one["name"] == "myelin-applications")
+    # The role of its team also reserves its name.
+    (role,) = (one for one in links.tool(portal.site, "role", "list")["roles"] if one["name"] == f"myelin-team-{heir.name}")
     assert f"{heir.name}.moved" in role["users"]
     for name in (deleted, moved):
         admin("app", "identity", "add", f"{heir.name}.moved", "--token-subject", f"id-{name}", "--issuer", "entra")
@@ -242,8 +243,6 @@ def test_a_token_with_the_name_of_an_application_is_refused_while_its_identity_i
 
     create(team.account, team, "other", 202, issuer="entra", subject=f"{team.name}-other")
     assert "and cannot log in" in pages.text(f"/applications/{team.name}.other")
-    portal.site.myelin("role", "revoke", "myelin-applications", f"{team.name}.other")
-    assert "with its name can log in" in pages.text(f"/applications/{team.name}.other")
 
 
 def test_the_page_of_an_application_has_the_certificate_of_the_cluster(portal: SitePortal, root: Account) -> None:

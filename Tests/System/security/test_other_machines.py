@@ -31,7 +31,7 @@ from harness.portal.api import Account, numbers
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.protocol import wire
-from harness.waiting import PATIENCE, until
+from harness.waiting import PATIENCE, briefly, until
 
 CARD = "4111111111111111"
 SCHEMA = {"schema": json.dumps({"type": "record", "name": "Payment", "fields": [{"name": "card", "type": "string"}]})}
@@ -283,7 +283,7 @@ def test_a_client_without_a_login_uses_what_no_team_owns(shop: Shop) -> None:
         writer.commit_transaction(PATIENCE)
         with closing(Consumer(settings | {"group.id": "app", "auto.offset.reset": "earliest"})) as reader:
             reader.subscribe(["^app.*"])
-            assert until(lambda: reader.poll(0.1), "the record is read").value() == b"first"
+            assert until(lambda: reader.poll(briefly(0.1)), "the record is read").value() == b"first"
             reader.commit(offsets=[TopicPartition("app.orders", 0, 1)], asynchronous=False)
         assert code(admin.delete_consumer_groups(["app"])) == "done"
         assert call("POST", f"{shop.node.registry}/topics/app.orders/events", json=[{}]).ok

@@ -7,7 +7,7 @@ internal import Tenancy
 internal import WireProtocol
 
 extension Provisioner {
-    /// Closes what teams own to the guests of a cluster, if it has any. It removes no rule, so a stale row opens nothing.
+    /// Closes what teams own to the guests of a cluster. It removes no rule, so a stale row opens nothing.
     ///
     /// - Parameters:
     ///   - teams: Nil for all teams.

@@ -20,7 +20,7 @@ package enum SourceRules: Sendable {
             guard hasRules, policy.hasGuests else { return }
             return round.notes(
                 "acl:enforcement",
-                "no ACL binds a local client that does not log in here, because ANONYMOUS is a super user",
+                "no ACL binds a client that does not log in here, because ANONYMOUS is a super user",
                 remedy: "Take it out of super.users, or keep applications away from the listeners without a login.")
         }
         let remedy =

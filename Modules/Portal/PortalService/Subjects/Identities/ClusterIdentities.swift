@@ -49,7 +49,7 @@ package struct ClusterIdentities: ClusterPart {
     }
 
     /// Keeps an unbound token, certificate or principal that has the application's name from logging in as it, in a
-    /// cluster that does not reserve the names of all applications.
+    /// cluster of 0.6.0 that does not reserve the names of all applications.
     func reserveName(of user: String) async throws {
         guard try await loginOptions().unboundNames else { return }
         try await admin.alterRole(SecurityImage.applicationsRole, adding: [user])
