@@ -25,7 +25,7 @@ struct MaskCheck: Sendable {
 
     /// Compares those of the masks that have not matched before. It stores nothing.
     func findings(for masks: [String], of topic: OwnedTopic) async throws -> Findings {
-        let open = Self.unproved(among: masks, of: topic)
+        let open = try await unproved(among: masks, of: topic)
         guard !open.isEmpty else { return Findings() }
         let (unmatched, wrong, known) = try await environment.within(.call) { try await compare(open, with: topic) }
         var findings = Findings(matches: Dictionary(open.map { ($0, !unmatched.contains($0)) }) { $1 })
@@ -68,11 +68,11 @@ struct MaskCheck: Sendable {
             AccessScope(environment: topic.environment, topic: topic.name), in: environment)
     }
 
-    /// The portal itself masks the headers of derived topics, whether or not a record has them.
-    private static func unproved(among masks: [String], of topic: OwnedTopic) -> [String] {
-        FieldMask(masks).unmatched(among: []).filter {
-            topic.maskMatches?[$0] != true && ![QueryLineage.subjectHeader, QueryLineage.keyHeader].contains($0)
-        }
+    private func unproved(among masks: [String], of topic: OwnedTopic) async throws -> [String] {
+        let open = FieldMask(masks).unmatched(among: []).filter { topic.maskMatches?[$0] != true }
+        guard !open.isEmpty else { return [] }
+        let computed = try await provisioner.store.read { try $0.computedMasks(of: topic) }
+        return open.filter { !computed.contains($0) }
     }
 
     /// - Returns: The masks that match no field, and those of them that the known fields prove `wrong`.
@@ -94,12 +94,25 @@ struct MaskCheck: Sendable {
             let id = OwnedTopic.id(topic.environment, name)
             guard let origin = try await provisioner.store.read({ try $0.find(OwnedTopic.self, id) }) else { continue }
             let inherited = open.filter(origin.maskedFields.contains)
-            let unproved = Self.unproved(among: inherited, of: origin)
+            let unproved = try await unproved(among: inherited, of: origin)
             let there = unproved.isEmpty ? nil : try await compare(unproved, with: origin, depth: depth + 1)
             open.removeAll { inherited.contains($0) && there?.unmatched.contains($0) != true }
             wrong = wrong.filter { !inherited.contains($0) } + (there?.wrong ?? [])
         }
         return (open, wrong, known)
+    }
+}
+
+extension StoredRows {
+    /// The masks that the portal has derived from a query. They cover all that a column or a header may hold, so they
+    /// need not match. A mask that the team has added is in `maskMatches`.
+    fileprivate func computedMasks(of topic: OwnedTopic) throws -> [String] {
+        let headers = [QueryLineage.subjectHeader, QueryLineage.keyHeader]
+        guard try find(DerivedLineage.self, topic.id) != nil else { return headers }
+        let inherited = try topic.origins.flatMap {
+            try find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0.topic))?.maskedFields ?? []
+        }
+        return headers + topic.maskedFields.filter { topic.maskMatches?[$0] == nil && !inherited.contains($0) }
     }
 }
 
