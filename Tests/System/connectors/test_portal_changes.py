@@ -78,7 +78,7 @@ def test_a_search_counts_and_names_the_records_that_it_cannot_decode(portal: Por
     for value in (tag(schema) + b"\x0e", tag(schema) + b"\xff", b"\x0e"):
         team.produce(value)
     # The last value has no schema id. Under a mask, no schema is assumed for it.
-    for masks, offsets, count in (([], [0, 2], "1 record was"), (["email"], [0], "2 records were")):
+    for masks, offsets, count in (([], [0, 2], "1 record was"), (["email?"], [0], "2 records were")):
         assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": masks}).ok
         [part] = parts(team, field="id=7", order="oldest")
         [warning] = part["warnings"]
@@ -110,7 +110,7 @@ def test_a_renaming_is_found_between_the_oldest_and_the_newest_records(portal: P
         for _ in range(count):
             producer.produce(team.topic, value.replace(b'"email"', name), key, partition=0)
     assert producer.flush() == 0
-    assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["email"]}).ok
+    assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["email?"]}).ok
     until(lambda: "contact" in team.account.get(f"topics/{team.topic}").json()["maskedFields"], "the mask on the new name")
 
 

@@ -108,8 +108,11 @@ struct MaskedGrantTests {
         try world.unmask("done", fields: ["phone"])
         try world.mask(["card", "phone?"])
         #expect(try world.reading("pay.refunds") == "full")
+
+        // An operator adds a mask in the cluster.
+        let topic = try #require(try world.topic("pay.refunds"))
+        _ = try world.rows.decide { try $0.confirm(topic) }
         try world.see("pay.refunds", id: 2, settings: ["myelin.masked.fields": "card,phone?,email"])
-        try world.mask(["card", "phone?", "email"])
         #expect(try world.reading("pay.refunds") == "masked")
     }
 

@@ -60,7 +60,7 @@ struct TopicTermsTests {
         #expect(change.action == .editTopic("pay.orders", waiting) && edit.rest(beside: change) == rest)
     }
 
-    @Test("a new mask is news for a topic's users once one of them reads it masked")
+    @Test("a new mask is news for a topic's users unless all of them are confirmed for it")
     mutating func newMask() throws {
         func mask(_ fields: [String]) throws -> Int {
             var edit = TopicEdit()
@@ -71,8 +71,7 @@ struct TopicTermsTests {
             try portal.review()
             return try portal.notices(.protectionChanged).count
         }
-        #expect(try mask(["card"]) == 0)
-        try portal.act(as: .admin) { try $0.grants.mask(request: "sales", reason: nil, by: $1) }
+        try portal.act(as: .admin) { try $0.grants.unmask(request: "sales", fields: ["card"], reason: nil, by: $1) }
         #expect(try mask(["card"]) == 0)
         #expect(try mask(["card", "email"]) == 1)
     }
