@@ -5,6 +5,7 @@ public import Governance
 internal import HashTreeCollections
 public import PersistentCollections
 public import Primitives
+package import Settings
 @_exported public import Topology
 
 /// The metadata of the cluster as of one offset of its log.
@@ -153,6 +154,23 @@ public struct MetadataImage: Equatable, Sendable {
     /// The value set on the resource itself.
     @inlinable
     public func configValue(_ name: String, of resource: ConfigResource) -> String? { configs[resource]?[name] }
+
+    /// The replicas of a topic that is created without a replication factor.
+    ///
+    /// Brokers that are down count, so that a restart does not give new topics fewer replicas for good.
+    /// - Parameter settings: With the cluster's agreed values and dynamic overrides.
+    package func defaultReplicationFactor(_ settings: BrokerSettings) -> Int {
+        settings[.defaultReplicationFactor]
+            ?? ReplicaDefaults.replicationFactor(brokerCount: brokers().count { !$0.isDraining })
+    }
+
+    /// `min.insync.replicas` as set on the topic or cluster-wide; nil if it follows each partition's replicas.
+    ///
+    /// A node's own settings have no part in it, because the controller and all leaders must agree (KIP-966).
+    package func inSyncReplicasMin(of topic: String) -> Int? {
+        let name = BrokerSetting.inSyncReplicasMinDefault.name
+        return (configValue(name, of: .topic(topic)) ?? configValue(name, of: .brokerDefaults)).flatMap { Int($0) }
+    }
 
     /// Resources with entries of their own, sorted.
     func configuredResources() -> [ConfigResource] { configs.keys.sorted() }
