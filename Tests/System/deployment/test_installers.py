@@ -31,7 +31,7 @@ SITE_DATA = {
     "identity providers": r"oauth.(issuers|audiences|groups.claims|jwks.*)|portal.oidc.(issuer|client.*|admin.groups)"
                           r"|sasl.oauthbearer.(jwks.endpoint.url|expected.*)",
     "the format that the site's log collector reads": r"log.format",
-    "the tool's own variables": r"cluster|ca|certificate|portal",
+    "the tool's own variables": r"cluster|ca|certificate|user|portal",
 }
 Names = Iterator[str]
 

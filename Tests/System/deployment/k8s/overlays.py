@@ -106,7 +106,8 @@ def query_a_table(reader: Reader) -> None:
     tool = (f"{KUBECTL} exec -i {reader.kubelet.newest('myelin-portal').name} -- "
             "env -u MYELIN_CERTIFICATE XDG_CONFIG_HOME=/var/lib/myelin MYELIN_PORTAL=http://127.0.0.1:8080 myelin")
     declared = "{tenants: [shop], topics: [{name: shop.notes, partitions: 1, table: {lagSeconds: 1}}]}"
-    reader.run(f"echo a long enough password | {tool} portal register --email admin@myelin.invalid --password-file -")
+    code = reader.run(f"{KUBECTL} exec deploy/myelin-admin -- myelin portal setup-code").strip()
+    reader.run(f"echo a long enough password | {tool} portal register --setup-code {code} --email ann@example.org --password-file -")
     reader.run(f"echo '{declared}' | {tool} apply --file -")
     reader.run(f"{KUBECTL} exec deploy/myelin-admin -- myelin topic produce shop.notes --value hello")
     until("the record in the table", lambda: "hello" in reader.run(f"{tool} sql 'SELECT _value FROM shop.notes'", None))

@@ -81,7 +81,7 @@ def start(guest: Machine) -> None:
 
 def write_a_record(guest: Machine) -> None:
     guest.run(f"""
-        myelin portal register --email {ADMINISTRATOR} --password-file production/admin/portal-password
+        myelin portal register --setup-code "$(myelin portal setup-code)" --email {ADMINISTRATOR} --password-file production/admin/portal-password
         myelin apply --file production/admin/initial.yaml
         myelin app create shop.web --form librdkafka --file shop.conf""")
     produce(guest, "first")

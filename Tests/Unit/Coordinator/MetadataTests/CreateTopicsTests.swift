@@ -198,7 +198,7 @@ struct CreateTopicsTests {
 
     @Test("the answer shows every topic setting, with what was asked for on top")
     func effectiveConfigs() throws {
-        var deciding = try Deciding()
+        var deciding = try Deciding(settings: BrokerSettings())
         let created = try deciding.createTopic(
             NewTopic(name: "a", configs: [.init(name: "retention.ms", value: " 5 ")]))
         #expect(created.configs.count == SettingsTable.topic.definitions.count)

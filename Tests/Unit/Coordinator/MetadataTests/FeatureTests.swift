@@ -26,8 +26,8 @@ struct FeatureTests {
     func bounds() throws {
         var deciding = try Deciding()
         #expect(deciding.image.features().map(\.name) == [name])
-        #expect(try update(&deciding, to: 14) == nil)
-        #expect(try update(&deciding, to: 15) == .unsupportedLevel(15, supported: Features.metadata))
+        #expect(try update(&deciding, to: 15) == nil)
+        #expect(try update(&deciding, to: 16) == .unsupportedLevel(16, supported: Features.metadata))
         #expect(try update(&deciding, to: 0) == .required)
         #expect(try update(&deciding, to: 1, of: "metadata.version") == .unknownFeature("metadata.version"))
     }

@@ -3,6 +3,7 @@
 import ClusterControl
 import Metadata
 import Primitives
+import Settings
 import Testing
 
 /// Brokers that start, crash, stop, catch up and lag, while people move, drain, elect and delete, all by one seed.
@@ -16,7 +17,7 @@ private struct Model {
     private(set) var uncleanCount = 0
 
     init(seed: UInt64) throws {
-        deciding = try Deciding(seed: seed, brokers: [])
+        deciding = try Deciding(seed: seed, brokers: [], settings: BrokerSettings())
         chance = Entropy(seed: seed ^ 0xc1a0)
         for id in 1...5 as ClosedRange<Int32> { try start(id) }
     }

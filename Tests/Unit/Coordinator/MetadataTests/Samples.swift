@@ -272,12 +272,15 @@ struct Deciding {
     var quorum = QuorumFeatures()
 
     /// A cluster of the highest metadata level with brokers that are live.
+    ///
+    /// - Parameter settings: By default, a topic has one replica and needs one in sync, unless the test asks for more.
     init(
         seed: UInt64 = 1, brokers: [(id: Int32, rack: String?)] = [(1, nil)],
-        level: Int16 = Features.metadata.levelMax, settings: BrokerSettings = BrokerSettings()
+        level: Int16 = Features.metadata.levelMax, settings: BrokerSettings? = nil
     ) throws {
         entropy = Entropy(seed: seed)
-        self.settings = settings
+        let singleCopies = ["default.replication.factor": "1", "min.insync.replicas": "1"]
+        self.settings = try settings ?? BrokerSettings(SettingLayers(file: singleCopies))
         _ = try run(UpdateFeatures([FeatureUpdate(name: Features.metadata.name, level: level)]))[0].get()
         for broker in brokers { try join(broker.id, rack: broker.rack) }
     }

@@ -37,7 +37,8 @@ struct SettingsTableTests {
             if synonym.factor == 1 { #expect(broker.kind == definition.kind) }
         }
         let last = definition.brokerSettings.last.flatMap { SettingsTable.node[$0.name] }
-        #expect(definition.brokerSettings.isEmpty || last?.defaultValue != nil)
+        let followsReplicas = ReplicaDefaults.value(of: definition.name, replicaCount: 1) != nil
+        #expect(definition.brokerSettings.isEmpty || last?.defaultValue != nil || followsReplicas)
     }
 
     @Test("every topic setting of Kafka 4 that clients may send is known")
