@@ -50,7 +50,7 @@ def code(answer: Response, status: int) -> str:
 
 
 @cache
-def with_another_token(account: Account, password: str) -> Account:
+def with_another_token(account: Account, password: str = PASSWORD) -> Account:
     """Its retries cannot read the stored response, so they take the path of a retry after a crash."""
     return account.with_token(account.post("tokens", {"email": account.email, "password": password}).json()["token"])
 

@@ -41,8 +41,8 @@ class Account:
     def verify(self, other: "Account") -> "Account":
         """As a platform administrator, has `other` prove its address, so that roles and grants reach it."""
         link = self.post(f"accounts/{other.email}/proof-link")
-        # Benchmarks also measure 0.6.0, which has no such link and gives roles without one.
-        if link.status_code != 404:
+        # Benchmarks also measure 0.6.0, which needs no such link, and kept data, in which the address is proved already.
+        if link.status_code not in (404, 409):
             assert link.status_code == 201, link.text
             proof = other.post("me/proof", {"code": link.json()["code"]})
             assert proof.ok, proof.text

@@ -96,11 +96,29 @@ struct DirectoryTests {
 
     @Test("an account that is taken over gets the directory's groups once its address is proved, and no token's")
     mutating func takeover() throws {
+        var viewer = try world.account("viewer")
+        viewer.provedAt = nil
+        try world.decide { draft, _ in draft.put(viewer) }
         try world.addUser("viewer")
         try world.patchGroup("devs", #"{"op":"add","path":"members","value":[{"value":"viewer"}]}"#)
         #expect(try world.role(of: "viewer") == .viewer)
         #expect(try !world.signIn("viewer", groups: ["platform"]).isPlatformAdmin)
         #expect(try world.role(of: "viewer") == .developer)
+    }
+
+    @Test("a member who leaves a group leaves no working team token behind")
+    mutating func teamToken() throws {
+        try world.give(.admin, to: "group:devs")
+        try world.runUpdate(of: "devs")
+        let ann = try world.account("ann")
+        let token = try world.decide { draft, _ in
+            try draft.teamTokens.create("ci", of: "pay", as: .viewer, days: 1, secretHash: "00", by: ann)
+        }
+        #expect(try world.rows.role(of: token.account, in: "pay") == .viewer)
+        for verb in ["remove", "add"] {
+            try world.patchGroup("devs", #"{"op":"\#(verb)","path":"members","value":[{"value":"ann"}]}"#)
+            #expect(try world.rows.role(of: token.account, in: "pay") == nil)
+        }
     }
 
     @Test("an unproved account loses the group of its last token when it leaves that group")

@@ -42,7 +42,10 @@ struct LakeTests {
     /// An account in no tenant, which the request `own` lets read `pay.sales`.
     private mutating func analyst(_ email: String = "pay.ann@example.com", until end: Int64? = nil) throws -> Account {
         let account = try portal.act(as: .admin) { draft, _ in
-            try draft.accounts.register(name: "Ann", email: email, passwordHash: nil, admins: [])
+            var account = try draft.accounts.register(name: "Ann", email: email, passwordHash: nil, admins: [])
+            account.provedAt = draft.now
+            draft.put(account)
+            return account
         }
         try portal.act(as: .admin) { draft, _ in
             try draft.products.requestAccess(

@@ -21,8 +21,10 @@ struct TeamTokenRowTests {
         try await TestPortal.with { portal, root in
             try await portal.store.change {
                 var tenant = try $0.tenants.create("pay", by: root)
-                tenant.createdAt = Timestamp(1_000)
+                var creator = root
+                (tenant.createdAt, creator.createdAt) = (Timestamp(1_000), Timestamp(1_000))
                 $0.put(tenant)
+                $0.put(creator)
             }
             for version in [1, 2] {
                 let text = Self.vector.replacing("\"version\":1", with: "\"version\":\(version)")
