@@ -208,7 +208,7 @@ def test_an_erasure_waits_for_a_stalled_transaction_and_reaches_its_aborted_reco
     assert gaps(portal, order) == []
     # The worker may have aborted an attempt of its own, which leaves a further copy.
     left = read_all(copy.reader, copy.topic, "read_uncommitted")
-    assert {(record.partition(), record.key()) for record in left} == {(bob.partition(), b"bob"), (1, b"bob")}
+    assert {(record.partition(), record.value()) for record in left} == {(bob.partition(), bob.value()), (1, bob.value())}
 
 
 def test_records_that_cannot_be_masked_leave_letters_without_content_and_erased_ones_none(portal: Portal, shop: Team) -> None:

@@ -48,11 +48,15 @@ def until_published(catalog, table):
 
 def test_a_dead_letter_gets_the_earlier_and_later_masks_of_its_origin_and_no_other_row_changes(company):
     node, shop, catalog = company
-    early, late, topic = shop.topic("orders", maskedFields=["card"]), shop.topic("refunds"), shop.topic("letters")
+    early, late, topic = (f"{shop.name}.{name}" for name in ("orders", "refunds", "letters"))
+    shop.topic("letters")
     schema = Registry(node.registry).register(f"{topic}-value", record("Sale", "customer", "card"))
     for origin, card in ((early, "first-canary"), (late, "second-canary"), ("made-up", "kept")):
         produce(node.bootstrap, topic, [f"\0\0\0\0{chr(schema)}\6ann{chr(2 * len(card))}{card}", json.dumps({"card": card})],
                 key=card, headers={ORIGIN: origin})
+    # The origins come after their letters, which therefore have not made the whole topic a copy.
+    shop.topic("orders", maskedFields=["card"])
+    shop.topic("refunds")
     table = Table(shop.account, topic)
     # The letters in JSON do not fit the topic's Avro schema.
     table.until(state="current", records=6, errorRecords=3)

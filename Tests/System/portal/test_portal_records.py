@@ -264,7 +264,8 @@ def test_protobuf_does_not_tell_that_a_masked_field_is_zero(portal):
 
 def test_a_dead_letter_has_the_masks_of_its_original_topic(portal):
     team = Team(portal)
-    origin = team.create("people", maskedFields=["email"])
+    # The producer may not read the origin, so the topic as a whole inherits nothing.
+    origin = Team(portal).create("people", maskedFields=["email"])
     failure = {"__connect.errors.topic": origin, "__connect.errors.exception.message": "bad address planted"}
     for value, headers in (({"id": 1, "email": "planted"}, failure), ({"id": 2, "email": "public"}, {})):
         team.produce(json.dumps(value), headers=headers)

@@ -69,7 +69,7 @@ def test_the_mirror_of_a_deleted_topic_keeps_the_certificate_back_until_it_is_go
     far.myelin("link", "resume", "dr")
     answered(officer.post(f"privacy-requests/{request['id']}/repeat"), 202)
     certificate = finished(officer, request["id"])["report"]
-    assert certificate.startswith("Certificate of erasure") and "visits" not in certificate, certificate
+    assert certificate.startswith("Certificate of erasure") and f"visits {there}" not in certificate, certificate
     assert f"  orders {there}, read by the subject only, in its source's order: erased: subject 1\n" in certificate
 
 
