@@ -17,34 +17,32 @@ extension SchemaDefinition {
             shown.text = "{}"
             return shown
         }
-        let closed = document.withoutKeys(at: masks.flatMap(FieldPath.readings))
+        let closed = Self.withoutKeys(document, at: masks.flatMap(FieldPath.readings))
         if closed != document { shown.text = closed.indentedText }
         return shown
     }
-}
 
-extension JSONValue {
     /// The keywords of JSON Schema that list an object's keys, or whose meaning depends on that list.
     private static let keyKeywords = ["properties", "required", "additionalProperties"]
 
-    /// - Parameter paths: What is left of each mask at the place that this subschema describes.
-    fileprivate func withoutKeys(at paths: [FieldPath]) -> JSONValue {
-        guard case .object(var keywords) = self else { return self }
+    /// - Parameter paths: What is left of each mask at the place that the subschema describes.
+    private static func withoutKeys(_ subschema: JSONValue, at paths: [FieldPath]) -> JSONValue {
+        guard case .object(var keywords) = subschema else { return subschema }
         if paths.contains(where: \.isComplete), keywords.contains(where: { $0.name == "properties" }) {
-            keywords.removeAll { Self.keyKeywords.contains($0.name) }
+            keywords.removeAll { keyKeywords.contains($0.name) }
         }
         for (index, keyword) in keywords.enumerated() {
             switch (keyword.name, keyword.value) {
             case ("items", let inner), ("additionalProperties", let inner):
-                keywords[index].value = inner.withoutKeys(at: paths)
+                keywords[index].value = withoutKeys(inner, at: paths)
             case ("anyOf", .array(let parts)), ("allOf", .array(let parts)):
-                keywords[index].value = .array(parts.map { $0.withoutKeys(at: paths) })
+                keywords[index].value = .array(parts.map { withoutKeys($0, at: paths) })
             case ("properties", .object(let properties)):
                 keywords[index].value = .object(
                     properties.map { property in
                         let steps = FieldPath.steps(ofMember: property.name)
                         return JSONMember(
-                            property.name, property.value.withoutKeys(at: paths.map { $0.passing(steps) }))
+                            property.name, withoutKeys(property.value, at: paths.map { $0.passing(steps) }))
                     })
             default: break
             }

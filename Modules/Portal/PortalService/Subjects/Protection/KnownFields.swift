@@ -86,9 +86,8 @@ struct KnownFields: Sendable {
         for (name, value) in headers {
             // A mask finds an attribute of a CloudEvent with and without the prefix of its header.
             let place = [name] + (name.hasPrefix("ce_") ? [String(name.dropFirst(3))] : [])
-            let inner = value.flatMap { try? JSONValue(parsing: $0.array, budget: budget) }?.fieldPaths(
-                at: place, budget)
-            add([place] + (inner ?? []), ofValue: false, isOwn: true)
+            let document = value.flatMap { try? JSONValue(parsing: $0.array, budget: budget) }
+            add([place] + Self.paths(in: document, at: place, budget), ofValue: false, isOwn: true)
         }
         for (part, content) in [(RecordPart.key, record.key), (.value, record.value)] {
             guard let content else { continue }
@@ -102,7 +101,7 @@ struct KnownFields: Sendable {
             } else {
                 document = try? JSONValue(parsing: content.array, budget: budget)
             }
-            var found = document?.fieldPaths(at: place, budget) ?? []
+            var found = Self.paths(in: document, at: place, budget)
             if document?["specversion"] != nil { found += found.filter { $0.count == 1 }.map { ["ce_\($0[0])"] } }
             add(found, ofValue: part == .value, isOwn: named == nil)
         }
@@ -121,22 +120,20 @@ struct KnownFields: Sendable {
         schemas.note(schema, for: missing)
         add(schema.flatMap { SchemaOutline(of: $0).paths } ?? [], ofValue: missing.part == .value, isOwn: false)
     }
-}
 
-extension JSONValue {
-    /// The names that lead to each member within the value, also in embedded JSON and in `{key, value}` pairs.
-    fileprivate func fieldPaths(at place: [String], _ budget: WorkBudget) -> [[String]] {
-        guard budget.spend(steps: 1 + place.count, bytes: 16 * place.count) else { return [] }
-        switch self {
+    /// The names that lead to each member within a value, also in embedded JSON and in `{key, value}` pairs.
+    private static func paths(in value: JSONValue?, at place: [String], _ budget: WorkBudget) -> [[String]] {
+        guard let value, budget.spend(steps: 1 + place.count, bytes: 16 * place.count) else { return [] }
+        switch value {
         case .object(let members):
-            let pair = self["value"] == nil ? nil : self["key"]?.stringValue
+            let pair = value["value"] == nil ? nil : value["key"]?.stringValue
             return members.flatMap { member in
                 let inner = place + [member.name] + (member.name == "value" ? [pair].compactMap(\.self) : [])
-                return [inner] + member.value.fieldPaths(at: inner, budget)
+                return [inner] + paths(in: member.value, at: inner, budget)
             }
-        case .array(let elements): return elements.flatMap { $0.fieldPaths(at: place, budget) }
+        case .array(let elements): return elements.flatMap { paths(in: $0, at: place, budget) }
         case .string(let text) where text.first == "{" || text.first == "[":
-            return (try? JSONValue(parsing: text, budget: budget))?.fieldPaths(at: place, budget) ?? []
+            return paths(in: try? JSONValue(parsing: text, budget: budget), at: place, budget)
         case .null, .boolean, .number, .string: return []
         }
     }

@@ -71,8 +71,19 @@ struct MaskCheck: Sendable {
     private func unproved(among masks: [String], of topic: OwnedTopic) async throws -> [String] {
         let open = FieldMask(masks).unmatched(among: []).filter { topic.maskMatches?[$0] != true }
         guard !open.isEmpty else { return [] }
-        let computed = try await provisioner.store.read { try $0.computedMasks(of: topic) }
+        let computed = try await provisioner.store.read { try Self.computedMasks(of: topic, in: $0) }
         return open.filter { !computed.contains($0) }
+    }
+
+    /// The masks that the portal has derived from a query. They cover all that a column or a header may hold, so they
+    /// need not match. A mask that the team has added is in `maskMatches`.
+    private static func computedMasks(of topic: OwnedTopic, in rows: StoredRows) throws -> [String] {
+        let headers = [QueryLineage.subjectHeader, QueryLineage.keyHeader]
+        guard try rows.find(DerivedLineage.self, topic.id) != nil else { return headers }
+        let inherited = try topic.origins.flatMap {
+            try rows.find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0.topic))?.maskedFields ?? []
+        }
+        return headers + topic.maskedFields.filter { topic.maskMatches?[$0] == nil && !inherited.contains($0) }
     }
 
     /// - Returns: The masks that match no field, and those of them that the known fields prove `wrong`.
@@ -100,19 +111,6 @@ struct MaskCheck: Sendable {
             wrong = wrong.filter { !inherited.contains($0) } + (there?.wrong ?? [])
         }
         return (open, wrong, known)
-    }
-}
-
-extension StoredRows {
-    /// The masks that the portal has derived from a query. They cover all that a column or a header may hold, so they
-    /// need not match. A mask that the team has added is in `maskMatches`.
-    fileprivate func computedMasks(of topic: OwnedTopic) throws -> [String] {
-        let headers = [QueryLineage.subjectHeader, QueryLineage.keyHeader]
-        guard try find(DerivedLineage.self, topic.id) != nil else { return headers }
-        let inherited = try topic.origins.flatMap {
-            try find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0.topic))?.maskedFields ?? []
-        }
-        return headers + topic.maskedFields.filter { topic.maskMatches?[$0] == nil && !inherited.contains($0) }
     }
 }
 
