@@ -48,6 +48,9 @@ struct AccessDuty: LinkDuty {
                 entries += denies
                 omissions.removeAll(where: \.isOfGroupsInRole)
             }
+            if isMyelin, policy?.hasGuests == true, try await !source.hasGuests() {
+                entries += AccessPlan.reservations(standingInFor: entries)
+            }
             let names = MaskedGrants.topics(of: entries, among: round.followed(among: topics))
             let masks = names.isEmpty ? [:] : try await source.settings([Protection.maskedFieldsName], of: names)
             guard

@@ -75,6 +75,9 @@ package protocol SourceCluster: Sendable {
     /// Whether a broker shows that it has `allow.everyone.if.no.acl.found`, as true or with a hidden value.
     func mayAllowWithoutRules() async throws(RemoteFault) -> Bool
 
+    /// Whether a Myelin source shows that it has guests. If so, its own rules tell what its teams own.
+    func hasGuests() async throws(RemoteFault) -> Bool
+
     /// The users that have SCRAM credentials.
     func passwordUsers() async throws(RemoteFault) -> Set<String>
 

@@ -159,6 +159,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func topics(of group: GroupID, isShare: Bool) -> Set<String> { [] }
     func groupSettings(including groups: [GroupID]) -> SourceGroupSettings { SourceGroupSettings() }
     func mayAllowWithoutRules() -> Bool { false }
+    func hasGuests() -> Bool { false }
     func passwordUsers() -> Set<String> { [] }
     func quotas() -> [SourceQuota] { [] }
     func schemaRegistry() -> RegistryClient? { nil }

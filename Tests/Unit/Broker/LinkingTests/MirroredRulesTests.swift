@@ -148,6 +148,21 @@ struct MirroredRulesTests {
         #expect(try plan(there: nil, here: "card") == ["acl:User:ann/topic/orders"])
     }
 
+    @Test("the guests of a standby get nothing of a source that has none, and keep the standby's own topics")
+    func guests() throws {
+        var round = try LinkedPair().round
+        let source = [AccessControlEntry(.allow, .all, on: ResourcePattern(.group, "shop.", .prefixed), to: .user("a"))]
+        var rules = Authorizer(AccessPolicy(superUsers: [.anonymous]))
+        let plan = AccessPlan(
+            source + AccessPlan.reservations(standingInFor: source), topics: LinkedPair.topics(), isFromMyelin: true,
+            under: rules.policy, in: &round)
+        for rule in plan?.additions ?? [] { rules.image.replay(.entryAdded(rule)) }
+        let guest = ClientIdentity(host: "10.0.0.1", listener: "PLAINTEXT")
+        #expect(["orders", "_schemas", "own"].filter { rules.allows(guest, .read, .topic, $0) } == ["own"])
+        #expect(["shop.readers", "own"].filter { rules.allows(guest, .read, .group, $0) } == ["own"])
+        #expect(lacks(in: round).isEmpty)
+    }
+
     @Test("a mirror without rules is a loss if the source may allow everyone, and this cluster does not")
     func unruled() throws {
         func losses(_ rules: [AccessControlEntry], sourceMayAllow: Bool) throws -> [String] {

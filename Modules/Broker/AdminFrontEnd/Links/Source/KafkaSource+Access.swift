@@ -7,6 +7,7 @@ internal import KafkaClient
 internal import KafkaProtocol
 internal import Linking
 internal import Primitives
+internal import Settings
 internal import WireProtocol
 
 extension KafkaSource {
@@ -50,20 +51,33 @@ extension KafkaSource {
     }
 
     func mayAllowWithoutRules() async throws(RemoteFault) -> Bool {
-        guard let broker = try await cluster.metadata(topics: []).brokers.map(\.nodeID).min() else { return false }
         let name = "allow.everyone.if.no.acl.found"
+        // Kafka lists an authorizer's setting only if the broker's file has it, and hides its value.
+        return try await brokerSettings([name]).contains { $0.name == name && $0.value?.lowercased() != "false" }
+    }
+
+    func hasGuests() async throws(RemoteFault) -> Bool {
+        let (superUsers, authorizer) = ("super.users", "authorizer.class.name")
+        return try await brokerSettings([superUsers, authorizer]).contains { name, value in
+            name == superUsers && SuperUsers.read(value)?.principals.contains(.anonymous) == true
+                || name == authorizer && value == AccessPolicy.teamAuthorizer
+        }
+    }
+
+    /// Those of the named settings that one broker shows to the link's user.
+    private func brokerSettings(_ names: [String]) async throws(RemoteFault) -> [(name: String, value: String?)] {
+        guard let broker = try await cluster.metadata(topics: []).brokers.map(\.nodeID).min() else { return [] }
         var resource = DescribeConfigsRequest.DescribeConfigsResource()
         // 4 is Kafka's `ConfigResource.Type.BROKER`.
-        (resource.resourceType, resource.resourceName, resource.configurationKeys) = (4, "\(broker)", [name])
+        (resource.resourceType, resource.resourceName, resource.configurationKeys) = (4, "\(broker)", names)
         var request = DescribeConfigsRequest()
         request.resources = [resource]
         do throws(RemoteFault) {
-            // Kafka lists an authorizer's setting only if the broker's file has it, and hides its value.
             return try await cluster.send(request, to: NodeID(broker), versions: 1...4).results.flatMap(\.configs)
-                .contains { $0.name == name && $0.value?.lowercased() != "false" }
+                .map { ($0.name, $0.value) }
         } catch {
             guard error.kind == .unsupported else { throw error }
-            return false
+            return []
         }
     }
 

@@ -75,7 +75,11 @@ package struct AccessPlan {
                     "A pattern that covers other topics here becomes a rule for each mirror. Use a link with --prefix.")
             return nil
         }
-        let wanted = rules.entries.filter { !isFrozen($0) }
+        var wanted = rules.entries.filter { !isFrozen($0) }
+        // The registry's topic is no mirror, but it has the schemas of the reserved ones.
+        if policy?.hasGuests == true, isFromMyelin, rules.entries.contains(where: \.isReservation) {
+            wanted.insert(.reserving(ResourcePattern(.topic, InternalTopic.schemas.name)))
+        }
         var copied = round.copiedItems(.acls)
         let ownFences = Set(isFromMyelin ? [] : names.map(\.0).filter { copied.remove(CopiedItem(fenceOf: $0)) != nil })
         let wasSource = copied.remove(.formerSource) != nil
@@ -137,6 +141,15 @@ package struct AccessPlan {
     }
 
     /// Returns no ends, and reports that, while this cluster cannot store them.
+    /// The rules that keep this cluster's guests out of what a source without guests protects: all its topics, and the
+    /// groups and transactional ids that it gives to somebody. Such a source does not tell what its teams own.
+    package static func reservations(standingInFor source: [AccessControlEntry]) -> [AccessControlEntry] {
+        let given = source.filter { $0.permission == .allow }.map(\.pattern).filter {
+            [.group, .transactionalID].contains($0.kind) && !$0.isWildcard
+        }
+        return Set(given + [ResourcePattern(.topic, ResourcePattern.wildcard)]).sorted().map { .reserving($0) }
+    }
+
     private static func supported(
         _ expiries: [AccessControlEntry: AccessExpiry], in round: inout LinkRound
     ) -> [AccessControlEntry: AccessExpiry] {
