@@ -4,7 +4,7 @@ import Settings
 
 /// A setting whose default differs from that of the release before this one. `--check` names those that a node takes.
 ///
-/// Each release replaces the list, as it adds its steps to docs/reference/upgrade.md.
+/// Each release replaces the list, as it adds its upgrade steps to the changelog.
 struct ChangedDefault {
     private static let formerRelease = "0.6.0"
 
