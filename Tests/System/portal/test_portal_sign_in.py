@@ -21,7 +21,8 @@ def provider(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def portal(provider):
-    portal = Portal(**provider.settings | {"myelin.portal.trusted.proxies": "127.0.0.0/8", "myelin.portal.registration": "true"})
+    portal = Portal(**provider.settings | {
+        "myelin.portal.trusted.proxies": "127.0.0.0/8", "myelin.portal.registration": "true", "myelin.audit.enable": "false"})
     yield portal
     portal.close()
 
