@@ -159,7 +159,7 @@ struct SchemaPages: SubjectPages {
         let view = try await service.topics.topic(try visit.part("topic"), in: visit.environment, for: visit.account)
         let (topic, part) = (view.topic, try RecordPart(path: visit.part("part")))
         let registry = try service.schemas.registry(of: topic, for: visit.account)
-        let subject = try await registry.subject(part, of: topic.name, recent: 0)
+        let subject = try await registry.subject(part, of: topic.name, recent: 1)
         var page = SchemaPage(subject.name, level: subject.level, at: href(part, of: topic), visit)
         page.promises = view.promises(subject)
         offerChanges(of: part, in: view, on: &page)
@@ -242,8 +242,10 @@ extension TopicView {
         let rules = subject.recent.first?.definition.ruleSet ?? RuleSet()
         let hasConditions = !rules.bindingConditions.isEmpty
         // Conditions imply that the record fits its schema.
-        let validation = (hasConditions ? .payload : SchemaValidation(of: subject.part, in: settings))
-            .meaning(deadLetterTopic: settings[SchemaValidation.deadLetterSetting] ?? "")
+        let depth = hasConditions ? .payload : SchemaValidation(of: subject.part, in: settings)
+        // The panel of the encrypted fields says what the brokers check then.
+        guard depth != .off || rules.bindingEncryption.isEmpty else { return subject.level.meaning }
+        let validation = depth.meaning(deadLetterTopic: settings[SchemaValidation.deadLetterSetting] ?? "")
         return "\(subject.level.meaning) \(validation)\(hasConditions ? " The brokers check its conditions too." : "")"
     }
 }
