@@ -25,7 +25,7 @@ from confluent_kafka.admin import (
 )
 
 from harness.certificates import Certificates
-from harness.machines import SERVER_ADDRESS, Machine, server_and_client
+from harness.machines import CLIENT_ADDRESS, SERVER_ADDRESS, Machine, server_and_client
 from harness.node import BINARIES, Node, clean_environment
 from harness.portal.api import Account, numbers
 from harness.portal.tenant_clients import Team, answered
@@ -200,7 +200,8 @@ def try_rpc(shop: Shop, login: dict[str, str]) -> None:
         "user create root --password-file -", "link list", "doctor",
     ):
         done = tool(*words.split())
-        assert done.returncode != 0 and any(why in done.stderr for why in ("may not", "authoriz", "authenticated")), (words, done.stderr)
+        said = done.stdout + done.stderr
+        assert done.returncode != 0 and any(why in said for why in ("may not", "authoriz", "authenticated")), (words, said)
 
 
 def try_to_be_a_node(shop: Shop) -> None:
@@ -264,6 +265,10 @@ def test_no_port_gives_away_what_a_team_owns(shop: Shop, way: Way) -> None:
                 try_to_be_a_node(shop)
         for login in ({}, {"auth": (user, password)}):
             try_http(shop, "https" if authority else "http", ports, verify=authority or True, **login)
+    if ports and not authority:
+        with shop.server.entered():
+            search = ["audit", "search", "--outcome", "denied"]
+            until(lambda: CLIENT_ADDRESS in node.myelin(*search, check=False).stdout, "the audit log has the refusals")
 
 
 @pytest.mark.long
