@@ -17,6 +17,8 @@ package struct CommandEnvironment: Sendable {
     package var completionMilliseconds: Int64 = 1_000
     /// Whether something may listen at the default address. Only the real process looks.
     package var isLocalNodeListening: @Sendable () -> Bool = { true }
+    /// Whether that node takes the tool for a guest from another machine. Only the real process asks.
+    package var isGuestOfLocalNode: @Sendable () async -> Bool = { false }
     /// If it is not empty, a node of any other cluster is refused.
     package var clusterID = ""
     package let lastWords = LastWords()
@@ -42,6 +44,7 @@ package struct CommandEnvironment: Sendable {
         context.isLocalNodeListening = {
             NetworkAddress(parsing: NodeAddress.builtIn).map { !PortProbe(address: $0).isClosed() } ?? true
         }
+        context.isGuestOfLocalNode = { await NodeAddress.isGuestAtBuiltIn() }
         return context
     }
 

@@ -158,6 +158,8 @@ extension NodeAddress {
     func explained(_ error: RPCError) -> Failure {
         if error.code.endsConnection, error.code != .wrongRole, let misunderstanding { return misunderstanding }
         return switch error.code {
+        case .unauthorized where error.isRefusalOfGuest:
+            Failure(error.message, advice: [error.remedy, "As a member of the team, add --portal URL."])
         case .unauthorized where credentials.login == nil && credentials.tls?.certificate == nil:
             Failure(error.message, advice: Self.loginAdvice)
         case .connectionRefused, .unreachable:

@@ -148,7 +148,9 @@ final class SenderGate: Sendable {
         if let obstacle = Self.obstacle(on: shard) { return Verdict(503, obstacle) }
         // The right comes first, so that the answer does not tell whether another tenant's topic exists.
         guard ProduceRight(shard: shard).admits(client, to: route.topic) else {
-            return Verdict(client.proof == .none ? 401 : 403, "\(client.principal) may not write to '\(route.topic)'.")
+            let advice = shard.authorizer?.isGuest(client) == true ? " " + Authorizer.adviceToGuests : ""
+            return Verdict(
+                client.proof == .none ? 401 : 403, "\(client.principal) may not write to '\(route.topic)'.\(advice)")
         }
         guard let terms = topics.terms(of: route.topic, on: shard) else {
             return Verdict(404, "The topic '\(route.topic)' does not exist.")

@@ -27,7 +27,7 @@ from confluent_kafka.admin import (
 from harness.certificates import Certificates
 from harness.machines import CLIENT_ADDRESS, SERVER_ADDRESS, Machine, server_and_client
 from harness.node import BINARIES, Node, clean_environment
-from harness.portal.api import Account, numbers
+from harness.portal.api import PASSWORD, Account, numbers
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.protocol import wire
@@ -55,7 +55,7 @@ class Shop:
             self.node.start()
             administrator = self.account()
             team, young = Team(self, "shop"), Team(self, "young")
-            self.team, self.owner = team.name, team.application("till")
+            self.member, self.team, self.owner = team.account, team.name, team.application("till")
             self.stranger = Team(self, "ads").application("web")
             self.topic = team.topic("payments", classification="personal", maskedFields=["card"])
             self.node.myelin("topic", "create", ADOPTED)
@@ -310,6 +310,19 @@ def test_the_users_of_a_node_without_an_authorizer_use_what_no_team_owns(shop: S
         producer = Producer(ann)
         producer.produce("trial", b"record")
         assert producer.refusals() == []
+
+
+@pytest.mark.long
+def test_a_member_on_the_host_of_a_container_works_through_the_portal(shop: Shop) -> None:
+    def tool(*words: str, text: str = "") -> subprocess.CompletedProcess[str]:
+        variables = clean_environment({"XDG_CONFIG_HOME": str(shop.folder), "MYELIN_PORTAL": shop.portal})
+        return subprocess.run([BINARIES / "myelin", *words], input=text, capture_output=True, text=True, timeout=PATIENCE, env=variables)
+    shop.node.arguments = ["--rpc-port", "9190"]
+    shop.restart(in_docker)
+    with shop.client.entered():
+        assert "--portal" in tool("topic", "create", f"{shop.team}.new").stderr
+        assert tool("portal", "login", "--email", shop.member.email, "--password-file", "-", text=PASSWORD).returncode == 0
+        assert shop.topic in tool("topic", "list").stdout
 
 
 CLUSTER = {"controller.quorum.bootstrap.servers": "127.0.0.1:9191"}

@@ -82,7 +82,7 @@ struct PortalLogin: ParsableCommand, ToolCommand {
     func run(in context: CommandEnvironment) async throws {
         let portal = try options.portal(in: context)
         let (token, email) = try await portal.newToken(.login, options, browser, in: context)
-        try portal.keep(token, of: email, options.connection, outputOptions, in: context)
+        try await portal.keep(token, of: email, options.connection, outputOptions, in: context)
     }
 }
 
@@ -113,7 +113,7 @@ struct PortalRegister: ParsableCommand, ToolCommand {
         let account = NewAccount(name: name ?? email, email: email, password: password, setupCode: setupCode)
         try await portal.perform(PortalCall(AccountEndpoints.register, body: account))
         let token = try await portal.newToken(.login, email, password)
-        try portal.keep(token, of: email, options.connection, outputOptions, in: context)
+        try await portal.keep(token, of: email, options.connection, outputOptions, in: context)
     }
 }
 
@@ -179,11 +179,13 @@ extension PortalSession {
     fileprivate func keep(
         _ token: String, of email: String, _ connection: ConnectionOptions, _ output: OutputOptions,
         in context: CommandEnvironment
-    ) throws {
+    ) async throws {
         var file = try ProfileFile.load(from: context.profilePath)
         let name = connection.profile ?? file.current ?? "default"
         var profile = file[name] ?? Profile(name: name, cluster: connection.cluster ?? NodeAddress.builtIn)
-        if file[name] == nil, connection.cluster == nil { profile.isPortalOnly = !context.isLocalNodeListening() }
+        if file[name] == nil, connection.cluster == nil {
+            profile.isPortalOnly = context.isLocalNodeListening() ? await context.isGuestOfLocalNode() : true
+        }
         if profile.namesCluster, profile.cluster == NodeAddress.builtIn, context.variable("MYELIN_CLUSTER") == nil {
             context.warnOfLocalNode(inPlaceOf: url)
         }
