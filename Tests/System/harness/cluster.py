@@ -27,6 +27,8 @@ TOOL = ROOT / "infra" / "local" / "cluster"
 SETTINGS = {"group.initial.rebalance.delay.ms": 100}
 # For tests that count on who leads and who is in sync. A pause of a few seconds would otherwise change both.
 STEADY = {"replica.lag.time.max.ms": 60_000, "myelin.fitness.enable": "false", "myelin.balance.enable": "false"}
+# For a cluster that is an environment of another one's portal, which gives teams nothing without ACLs.
+WITH_ACLS = {"authorizer.class.name": "StandardAuthorizer", "super.users": "User:ANONYMOUS"}
 PATIENT_PORTAL = {"myelin.portal.deadline.factor": DEADLINE_FACTOR, "myelin.portal.client.timeout.ms": CLIENT_TIMEOUT_MS}
 
 

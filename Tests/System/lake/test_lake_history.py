@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from harness.chance import unique_id
+from harness.cluster import WITH_ACLS
 from harness.erasure import awaited, erase_and_wait
 from harness.lake.sales import BY_KEY, PROMPT, doubts, filled, findings, rows, stored, until_doctor, until_forked, write
 from harness.lake.workers import Table, produce
@@ -221,7 +222,7 @@ def test_an_order_that_the_restored_cluster_has_forgotten_stays_applied_to_the_t
 
 @pytest.mark.long
 def test_an_old_disk_is_compared_with_the_table_when_its_epoch_is_forgotten(own_cluster: Callable, tmp_path: Path) -> None:
-    cluster = own_cluster(brokers=2)
+    cluster = own_cluster(brokers=2, settings=WITH_ACLS)
     brokers = ",".join(f"far={node['rpc']}" for node in cluster.nodes("broker"))
 
     def elect(broker: int) -> None:

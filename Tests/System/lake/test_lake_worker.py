@@ -15,6 +15,7 @@ import pytest
 
 from harness.chance import choose_seed
 from harness.clocks import clock_at
+from harness.cluster import WITH_ACLS
 from harness.lake.workers import PROMPT, Table, Worker, produce, samples
 from harness.node import DUCKDB
 from harness.object_store import CREDENTIALS, KEY_ID, REGION, SECRET_KEY, Bucket
@@ -259,7 +260,7 @@ def test_small_files_are_merged_and_a_backfill_has_all_partitions_and_days(porta
 @pytest.mark.long
 def test_a_table_keeps_the_records_that_an_unclean_election_has_lost(own_cluster):
     """The portal's rows are in another cluster, which keeps all its replicas."""
-    cluster = own_cluster(brokers=2)
+    cluster = own_cluster(brokers=2, settings=WITH_ACLS)
     brokers = ",".join(f"far={node['rpc']}" for node in cluster.nodes("broker"))
     with closing(Portal(**PROMPT, **{"myelin.portal.environments": brokers})) as portal:
         team = Team(portal, "shop")

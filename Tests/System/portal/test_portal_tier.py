@@ -11,7 +11,7 @@ import pytest
 from confluent_kafka import KafkaError
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
 
-from harness.cluster import Cluster
+from harness.cluster import WITH_ACLS, Cluster
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
 from harness.portal.visitor import Visitor
@@ -26,7 +26,7 @@ FOR_EVER = {
 @pytest.fixture(scope="module")
 def portal():
     """Its environment `plain` has no object store."""
-    with closing(Cluster(brokers=1, controllers=1, settings={"myelin.store.url": ""}).start()) as plain:
+    with closing(Cluster(brokers=1, controllers=1, settings=WITH_ACLS | {"myelin.store.url": ""}).start()) as plain:
         with closing(Portal(**{
                 "myelin.portal.environments": f"plain={plain.node('broker', 1)['rpc']}", "myelin.usage.interval.ms": 200,
                 "group.initial.rebalance.delay.ms": 0})) as portal:

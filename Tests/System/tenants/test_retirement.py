@@ -216,7 +216,7 @@ def test_an_archive_is_deleted_when_its_time_is_up(portal):
 
 
 def test_nothing_is_denied_where_a_refusal_would_go_unnoticed():
-    with closing(Portal(**SETTINGS)) as portal:
+    with closing(Portal(**SETTINGS, **{"myelin.audit.enable": "false"})) as portal:
         old = Retiree(portal)
         old.fill(values(1))
         assert old.retire(advances=2)["deniesAccess"] is False and old.denied() == []
