@@ -39,9 +39,14 @@ public struct Registrant: Sendable {
 }
 
 extension TenancyRefusal {
-    public static let needsSetupCode = forbidden(
+    fileprivate static let needsSetupCode = forbidden(
         needs: "a setup code, because the first account becomes the platform's administrator: take it from this "
             + "portal's log, or from 'myelin portal setup-code', and give it as --setup-code or setupCode")
+    fileprivate static let wrongSetupCode = forbidden(
+        needs: "another setup code, because this one is wrong, too old or of another portal: take it from this "
+            + "portal's log, or from 'myelin portal setup-code'")
+
+    public var isAboutSetupCode: Bool { self == .needsSetupCode || self == .wrongSetupCode }
 }
 
 extension Accounts {
@@ -63,7 +68,7 @@ extension Accounts {
         let codes = [SetupCode(loggedCode, at: now), try find(SetupCode.self, SetupCode.id)].compactMap(\.self)
         let given = visitor.setupCode.map { SetupCode($0, at: now).hash }
         guard codes.contains(where: { $0.hash == given && $0.validUntil > now }) else {
-            throw TenancyRefusal.needsSetupCode
+            throw given == nil ? TenancyRefusal.needsSetupCode : .wrongSetupCode
         }
     }
 

@@ -181,11 +181,18 @@ def test_through_a_proxy_the_first_administrator_needs_the_code_from_the_log() -
             for guess in ({}, {"setupCode": ""}, {"setupCode": "x" * 24}):
                 refusal = register(portal, OMAR, headers, **guess)
                 assert refusal.status_code == 403 and "setup code" in refusal.text
+                assert ("is wrong" in refusal.text) == bool(guess)
         assert "_portal" not in portal.node.kcat("-L").stdout
         code = re.search(r"code\W+(\w{24})\b", portal.node.says("register with this setup code"))[1]
         assert register(portal, ANN, REMOTE[0], setupCode=code).json()["isPlatformAdmin"]
         assert "registration is closed" in register(portal, OMAR, REMOTE[0], setupCode=code).text
         assert not register(portal, OMAR).json()["isPlatformAdmin"]
+
+        omar = Account(portal.address, OMAR)
+        assert omar.post("tenants", {"name": "shop"}).ok and omar.call("PUT", "tenants/shop/members/zed@example.com", {"role": "viewer"}).ok
+        link = omar.post("tenants/shop/members/zed@example.com/invitation").json()
+        assert "myelin portal add" in link["advice"]
+        assert "myelin portal add" in Account(portal.address).session.get(link["url"], headers=REMOTE[1]).text
 
 
 @pytest.mark.long

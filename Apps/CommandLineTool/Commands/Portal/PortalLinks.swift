@@ -34,6 +34,7 @@ struct PortalInvite: ParsableCommand, PortalCommand {
                 Sentence("mailed the invitation to \(email)", ["mailed": true]), as: common.output)
         }
         let link = try await portal.call(PortalCall(AccountEndpoints.makeInvitationLink, tenant, email))
+        if let advice = link.advice { context.console.tell(advice) }
         try context.show(link.sentence, as: common.output)
     }
 }

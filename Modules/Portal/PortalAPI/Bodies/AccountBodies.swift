@@ -123,13 +123,16 @@ package struct NewLink: APIBody {
     /// The secret part of `url`, for the API.
     package var code: String
     package var expires: Moment
+    /// What its recipient may need before the link works.
+    package var advice: String?
 
-    package init(url: String, code: String, expires: Moment) {
-        (self.url, self.code, self.expires) = (url, code, expires)
+    package init(url: String, code: String, expires: Moment, advice: String? = nil) {
+        (self.url, self.code, self.expires, self.advice) = (url, code, expires, advice)
     }
 
     package static let example = NewLink(
-        url: "https://portal.example.com/invitation?code=x7KqfJ2b", code: "x7KqfJ2b", expires: .example)
+        url: "https://portal.example.com/invitation?code=x7KqfJ2b", code: "x7KqfJ2b", expires: .example,
+        advice: "A person without an account first needs one.")
 }
 
 package struct PasswordReset: APIBody {

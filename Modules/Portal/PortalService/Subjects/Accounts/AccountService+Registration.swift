@@ -8,6 +8,12 @@ package import Tenancy
 extension AccountService {
     package var registration: AccountRegistration { state.registration }
 
+    /// What a team and the person whom it invites have to know; nil if a newcomer gets an account without help.
+    package var adviceToInvitees: String? {
+        guard registration != .open, provider == nil else { return nil }
+        return "A person without an account first needs one from a platform administrator (myelin portal add)."
+    }
+
     /// Whether the next account to register becomes the platform's administrator.
     package func awaitsFirstAdmin() async throws -> Bool {
         try await store.read { [rules] in try $0.accounts.awaitsFirstAdmin(admins: rules.namedAdmins) }
@@ -30,7 +36,7 @@ extension AccountService {
         do {
             // This comes first, so that strangers cannot keep a closed portal busy with hashes.
             try await store.read { try checkMayRegister(visitor, in: $0, at: $0.now) }
-        } catch let refusal as TenancyRefusal where refusal == .needsSetupCode {
+        } catch let refusal as TenancyRefusal where refusal.isAboutSetupCode {
             logSetupCode()
             throw refusal
         }

@@ -30,7 +30,9 @@ extension AccountAPI {
         Route(AccountEndpoints.makeInvitationLink) { call in
             let link = try await service.accounts.makeInvitationLink(
                 for: call.path("account"), to: call.path("tenant"), by: call.account)
-            return Created(NewLink(link, to: AccountPath.invitation, at: call.origin))
+            var shown = NewLink(link, to: AccountPath.invitation, at: call.origin)
+            shown.advice = service.accounts.adviceToInvitees
+            return Created(shown)
         }
         .offered(on: AccountPath.invitationLink(":team"), by: "portal invite")
         Route(AccountEndpoints.mailInvitation) { call in

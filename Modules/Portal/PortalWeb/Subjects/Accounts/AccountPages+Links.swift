@@ -28,9 +28,11 @@ extension AccountPages {
                 let team = try visit.part("team")
                 let link = try await service.accounts.makeInvitationLink(
                     for: visit.values["email"], to: team, by: visit.account)
+                let advice = service.accounts.adviceToInvitees.map { " \($0)" } ?? ""
                 return link.page(
                     "Invitation to \(team)", to: AccountPath.invitation, visit, at: .teams,
-                    power: "The link adds \(link.email) to the team, after a sign-in.", back: TenantPath.page(team))
+                    power: "The link adds \(link.email) to the team, after a sign-in.\(advice)",
+                    back: TenantPath.page(team))
             },
             .post(AccountPath.invitationMail(":team")) { visit in
                 let team = try visit.part("team")

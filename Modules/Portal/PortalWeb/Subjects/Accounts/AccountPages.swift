@@ -83,15 +83,20 @@ struct AccountPages: SubjectPages {
                 .init(fields: [.email(values), .password("password", "Password", autocomplete: "current-password")])
             ],
             submit: "Sign in")
+        let mayRegister = service.accounts.registration.admits(isLocal: context.isLocal)
+        let toInvitee = [
+            "To accept the invitation, use an account with the address that was invited.",
+            mayRegister ? nil : service.accounts.adviceToInvitees,
+        ]
         return Door(
             form: form, next: Self.safe(values["next"]), hasProvider: frame.identity.hasProvider,
             providerHref: AccountPath.providerSignIn.with("next", Self.safe(values["next"])),
             question: "No account yet?",
-            other: service.accounts.registration.admits(isLocal: context.isLocal) ? "Create an account" : nil,
+            other: mayRegister ? "Create an account" : nil,
             otherHref: AccountPath.register.with("next", Self.safe(values["next"])),
             forgottenHref: AccountPath.forgottenPassword,
             remark: values["next"].hasPrefix("\(AccountPath.invitation)?")
-                ? "To accept the invitation, use an account with the address that was invited."
+                ? toInvitee.compactMap(\.self).joined(separator: " ")
                 : nil)
     }
 
@@ -237,7 +242,7 @@ struct AccountPages: SubjectPages {
             return response
         } catch let refusal as TenancyRefusal {
             var door = await registrationDoor(values, context)
-            if refusal == .needsSetupCode {
+            if refusal.isAboutSetupCode {
                 door.form.note("the code is wrong, too old or of another portal", at: "setupCode")
             } else {
                 door.form.note(refusal, subject: "email")
