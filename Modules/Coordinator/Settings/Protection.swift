@@ -132,9 +132,11 @@ public struct Protection: Hashable, Sendable {
         return joined
     }
 
-    private func missingMasks(of other: Protection) -> [String] {
-        var known = Set(maskedFields)
-        return other.maskedFields.filter { known.insert($0).inserted }
+    /// The masks that `other` has and this one lacks. `iban` and `iban?` are one mask, because they hide the same.
+    public func missingMasks(of other: Protection) -> [String] {
+        func name(_ mask: String) -> Substring { mask.dropLast(mask.hasSuffix("?") ? 1 : 0) }
+        var known = Set(maskedFields.map(name))
+        return other.maskedFields.filter { known.insert(name($0)).inserted }
     }
 
     private static func intersection(_ one: Residency, _ other: Residency) -> Residency {

@@ -24,7 +24,8 @@ extension Lake {
             return "\(loss.text(namingColumns: isForReader)), so an administrator has to accept the loss \(loss.name), "
                 + "or withdraw the mask"
         }
-        guard Set(head.maskedFields).isSuperset(of: topic.maskedFields), !head.custody[owes: .masks] else {
+        guard FieldMask.additions(in: topic.maskedFields, to: head.maskedFields).isEmpty, !head.custody[owes: .masks]
+        else {
             return "its topic has a new mask, which is not applied to its files yet"
         }
         if try head.custody[owes: .letters] || !missingLetterMasks(of: head).isEmpty {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Settings
 internal import Text
 
 /// Tells which fields of a schema a topic's masks hide. The records themselves are masked by `RecordPrivacy`.
@@ -32,10 +33,8 @@ package struct FieldMask: Sendable {
     private static func isOptional(_ entry: String) -> Bool { entry.hasSuffix("?") || entry == "*" }
 
     /// The masks that `present` lacks, with or without a `?`.
-    static func additions(in masks: [String], to present: [String]) -> [String] {
-        func name(_ entry: String) -> Substring { entry.dropLast(entry.hasSuffix("?") ? 1 : 0) }
-        let known = Set(present.map(name))
-        return masks.filter { !known.contains(name($0)) }
+    package static func additions(in masks: [String], to present: [String]) -> [String] {
+        Protection(maskedFields: present).missingMasks(of: Protection(maskedFields: masks))
     }
 
     package var isEmpty: Bool { paths.isEmpty }

@@ -134,8 +134,10 @@ extension OwnedTopic {
         return raised == self ? nil : edit
     }
 
-    /// Raises the classification and the masks, and leaves the rest.
+    /// Raises the classification and the masks, and leaves the rest. A mask gets the `?` that it has in `other`.
     mutating func raise(to other: Protection) {
+        let optional = Set(other.maskedFields).subtracting(maskedFields)
+        maskedFields = maskedFields.map { optional.contains("\($0)?") ? "\($0)?" : $0 }
         for lacking in protection.weakenings(from: other) {
             // A topic that nobody has classified counts as internal, which is more than open.
             if case .classification(let higher, _) = lacking, higher != .open {

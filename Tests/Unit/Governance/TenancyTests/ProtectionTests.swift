@@ -170,6 +170,20 @@ struct ProtectionTests {
         #expect(try world.news(for: .admin).first?.contains("the erasure subject 'key'") == true)
     }
 
+    @Test("a mask becomes optional without a second person, in the portal or in the cluster", arguments: [true, false])
+    func optionalMask(isInCluster: Bool) throws {
+        var world = try TenancyWorld.protected()
+        if isInCluster {
+            let settings = try #require(try world.orders.inCluster).merging([masksSetting: "email?"]) { $1 }
+            try world.see("pay.orders", id: 1, settings: settings)
+        } else {
+            #expect(try world.edit(TopicEdit(masks: ["email?"])) == nil)
+            #expect(try world.apply()[masksSetting] == "email?")
+        }
+        #expect(try world.orders.maskedFields == ["email?"] && world.news(for: .admin).isEmpty)
+        #expect(try world.rows.protections.repairs(of: world.orders).isEmpty)
+    }
+
     @Test("the administrators hear who reads a topic in full that has inherited protection")
     func inheritance() throws {
         var world = try TenancyWorld.provisioned()

@@ -22,10 +22,10 @@ enum MaskedGrants {
     > {
         let masking = followed.filter { topic in
             guard case .success(let values)? = settings[topic.source.name] else { return false }
-            let theirs = Set(Protection { values[$0]?.text }.maskedFields)
-            return theirs.isEmpty
+            let theirs = Protection { values[$0]?.text }
+            return theirs.maskedFields.isEmpty
                 || round.link.parts.contains(.schemas)
-                    && theirs.isSubset(of: round.image.protection(of: topic.mirror.name).maskedFields)
+                    && round.image.protection(of: topic.mirror.name).missingMasks(of: theirs).isEmpty
         }
         return Set(masking.map(\.mirror.name))
     }

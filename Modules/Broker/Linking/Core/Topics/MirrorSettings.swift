@@ -223,8 +223,8 @@ package struct MirrorSettings: Sendable {
     /// The source's known columns were reviewed under the source's masks, and hold for no others.
     private var hasOtherMasks: Bool {
         guard let source else { return false }
-        let theirs = Protection { source[$0]?.text }.maskedFields
-        return !Set(theirs).isSuperset(of: Protection(settings: present).maskedFields)
+        let theirs = Protection { source[$0]?.text }
+        return !theirs.missingMasks(of: Protection(settings: present)).isEmpty
             || refusals.contains { $0.name == Protection.maskedFieldsName }
     }
 

@@ -69,7 +69,8 @@ struct MaskCheck: Sendable {
     }
 
     private func unproved(among masks: [String], of topic: OwnedTopic) async throws -> [String] {
-        let open = FieldMask(masks).unmatched(among: []).filter { topic.maskMatches?[$0] != true }
+        let open = FieldMask(masks).unmatched(among: [])
+            .filter { topic.maskMatches?[$0] != true && !topic.maskedFields.contains("\($0)?") }
         guard !open.isEmpty else { return [] }
         let computed = try await provisioner.store.read { try Self.computedMasks(of: topic, in: $0) }
         return open.filter { !computed.contains($0) }
@@ -104,8 +105,9 @@ struct MaskCheck: Sendable {
         for name in topic.origins.map(\.topic) where !open.isEmpty && depth < Self.originDepthMax {
             let id = OwnedTopic.id(topic.environment, name)
             guard let origin = try await provisioner.store.read({ try $0.find(OwnedTopic.self, id) }) else { continue }
-            let inherited = open.filter(origin.maskedFields.contains)
-            let unproved = try await unproved(among: inherited, of: origin)
+            let inherited = open.filter { FieldMask.additions(in: [$0], to: origin.maskedFields).isEmpty }
+            // A mask that the origin spells with a `?` needs no match.
+            let unproved = try await unproved(among: inherited.filter(origin.maskedFields.contains), of: origin)
             let there = unproved.isEmpty ? nil : try await compare(unproved, with: origin, depth: depth + 1)
             open.removeAll { inherited.contains($0) && there?.unmatched.contains($0) != true }
             wrong = wrong.filter { !inherited.contains($0) } + (there?.wrong ?? [])
