@@ -48,6 +48,7 @@ useCases: [{{name: {team}.invoices, applications: [billing]}}]
     assert bob.get(f"products/{team}.sales").json()["owner"] == bob.email
     entries = portal.administrator.get("audit", params={"user": f"token:{team}.ci"}).json()["items"]
     assert "POST /api/v1/tenants/{tenant}/topics" in {one["action"] for one in entries if not one["isFormerAccount"]}
+    assert "denied" in {one["outcome"] for one in entries}, "the refusal of the stopped token names it"
 
     file.write_text(file.read_text().replace("members: {", "members: {eve@example.com: admin, "))
     refusal = run_tool(portal, pipeline, "apply", "-f", str(file), check=False)

@@ -84,7 +84,8 @@ struct GuardedMethods {
                 try access.check(needs)
             } catch {
                 if !method.descriptor.isMutating {
-                    await AuditService(node: node).auditRefusal(of: method.descriptor, access.client, error)
+                    await AuditService(node: node).auditRefusal(
+                        of: method.descriptor, access.client, error, lacking: needs.filter { !access.allows($0) })
                 }
                 throw error
             }

@@ -67,15 +67,19 @@ struct AuditService: RPCSubject {
     /// Audits the permissions that a client lacks while the ACLs are not enforced.
     func auditWaiver(of method: MethodDescriptor, _ client: ClientIdentity, _ needs: [AccessNeed]) async {
         guard !needs.isEmpty else { return }
-        let resources = needs.prefix(AuditEvent.resourceCountMax).map { "\($0.kind.word):\($0.name)" }
+        let resources = needs.resources
         await node.ask { $1($0.audit(AuditEvent(method.name, by: client, at: $0.wallClock, on: resources, .waived))) }
     }
 
     /// Audits the refusal of a read-only method. A refused change is audited elsewhere, together with its details.
-    func auditRefusal(of method: MethodDescriptor, _ client: ClientIdentity, _ refusal: RPCError) async {
+    func auditRefusal(
+        of method: MethodDescriptor, _ client: ClientIdentity, _ refusal: RPCError, lacking needs: [AccessNeed] = []
+    ) async {
+        let resources = needs.resources
         await node.ask { shard, reply in
             shard.audit(
-                AuditEvent(method.name, by: client, at: shard.wallClock, .denied, detail: refusal.message))
+                AuditEvent(
+                    method.name, by: client, at: shard.wallClock, on: resources, .denied, detail: refusal.message))
             reply(())
         }
     }
@@ -132,6 +136,11 @@ struct AuditService: RPCSubject {
         default: []
         }
     }
+}
+
+extension [AccessNeed] {
+    /// As one audit event names them.
+    fileprivate var resources: [String] { prefix(AuditEvent.resourceCountMax).map { "\($0.kind.word):\($0.name)" } }
 }
 
 extension Admin.AuditedAction {

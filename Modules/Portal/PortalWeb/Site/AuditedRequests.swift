@@ -76,7 +76,7 @@ struct AuditedRequests: RouterMiddleware {
             // People type their password into the field for the address, too.
             action.person =
                 facts.account?.email ?? facts.program ?? facts.claimedEmail.flatMap {
-                    $0.contains("@") ? Self.short($0) : nil
+                    $0.contains("@") || !facts.isSignIn ? Self.short($0) : nil
                 } ?? ""
             action.personID = facts.account.map { "\($0.email)/\($0.createdAt.rawValue)" } ?? ""
             action.resources = resources(context.parameters, facts.rows)
@@ -114,7 +114,10 @@ struct AuditedRequests: RouterMiddleware {
 
     /// What the path names, and the rows that were changed, without the name of the audit log's own cluster.
     private func resources(_ parameters: Parameters, _ rows: [RowKey]) -> [String] {
-        let named = parameters.map { "\($0.key):\(Self.short(String($0.value).percentDecoded ?? String($0.value)))" }
+        let named = parameters.map { key, value in
+            // The pages say "team" where the API and the rows say "tenant".
+            "\(key == "team" ? Tenant.kind : String(key)):\(Self.short(String(value).percentDecoded ?? String(value)))"
+        }
         let own = "\(service.environments[0].name)/"
         let changed = rows.filter { !Self.unnamedKinds.contains($0.kind) }.map { row in
             "\(row.kind):\(Self.short(row.id.dropFirst(row.id.hasPrefix(own) ? own.count : 0)))"
