@@ -80,6 +80,8 @@ package struct SubjectSieve: Sendable {
     private var schemas = RecordSchemas()
     private var encrypted: [SchemaTag: EncryptedFields] = [:]
     package var showsHits = false
+    /// Whether a searched record with an encrypted field counts as not looked at. Its other fields are searched anyway.
+    package var doubtsEncryptedFields = true
 
     /// - Parameter holdsLetters: Whether the topic is for dead letters, so that `naming` does not apply to those.
     package init(_ people: SubjectIndex, naming: Naming?, holdsLetters: Bool, stamps: SubjectStamps = SubjectStamps()) {
@@ -228,7 +230,7 @@ package struct SubjectSieve: Sendable {
     }
 
     private func hasEncryptedFields(_ record: Record) -> Bool {
-        !encrypted.isEmpty
+        doubtsEncryptedFields && !encrypted.isEmpty
             && [(RecordPart.key, record.key), (.value, record.value)].contains { part, bytes in
                 RecordSchemas.tag(of: part, bytes, headers: record.headers).flatMap { encrypted[$0] } != nil
             }

@@ -35,3 +35,17 @@ def test_an_order_and_a_privacy_request_are_incomplete_until_a_pseudonym_names_p
     portal.node.myelin("topic", "alter", topic, "--set", "myelin.erasure.subject=key")
     assert finished(officer, request_privacy(officer, "erase", "p-1", reference="T-2"))["isCertified"]
     assert not shop.get(f"topics/{topic}/records")["items"]
+
+
+def test_an_encrypted_field_of_a_topic_without_people_is_a_limit_of_the_certificate(portal: Portal) -> None:
+    shop, officer = Team(portal, "shop"), portal.privacy_officer()
+    topic = shop.topic("payments")
+    schema = {"type": "record", "name": "Payment", "fields": [{"name": "token", "type": "string", "confluent:tags": ["TOKEN"]}]}
+    version = requests.post(
+        f"http://127.0.0.1:{portal.node.registry_port}/subjects/{topic}-value/versions", timeout=PATIENCE,
+        json={"schema": json.dumps(schema), "ruleSet": {"domainRules": [RULE | {"tags": ["TOKEN"]}]}})
+    value = b"\0" + answered(version)["id"].to_bytes(4) + bytes([2 * len(CIPHERTEXT)]) + CIPHERTEXT
+    assert not shop.application("till").write(topic, [{"key": "1", "value": value}])
+    request = request_privacy(officer, "erase", "bob@example.com")
+    assert finished(officer, request)["isCertified"]
+    assert "The encrypted fields" in answered(officer.get(f"privacy-requests/{request}/report"))["text"]

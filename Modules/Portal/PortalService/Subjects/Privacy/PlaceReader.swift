@@ -47,6 +47,8 @@ struct PlaceReader {
             holdsLetters: place.deletedOrigins != nil,
             stamps: SubjectStamps(secret: try await store.read { try $0.derivedLineage.stampSecret() }))
         sieve.showsHits = showsHits
+        // Myelin can never read such a field, so the report names it as a limit unless the topic is about people.
+        sieve.doubtsEncryptedFields = place.reason != .everywhere
     }
 
     func partition(_ index: Int32) -> TopicPartition {

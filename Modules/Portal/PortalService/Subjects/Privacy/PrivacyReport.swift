@@ -85,7 +85,12 @@ package struct PrivacyReport: Sendable {
             remedy: "restore their schemas, or name people in the key or a header, and repeat the request. If a schema "
                 + "rule encrypts the subject's field, write a clear pseudonym there, and trim the earlier records",
             places.filter { $0.unreadCount > 0 }.map {
-                $0.flaw("has records that could not be decoded: \($0.unreadCount)")
+                guard $0.field == nil else {
+                    return $0.flaw("has records that could not be decoded: \($0.unreadCount)")
+                }
+                return $0.flaw(
+                    "has records that are encrypted, or binary without a known schema: \($0.unreadCount)",
+                    remedy: "say in myelin.erasure.subject where its records name a person, and repeat the request")
             })
     }
 
@@ -194,7 +199,9 @@ package struct PrivacyReport: Sendable {
         }
         lines += ["", "Not looked at"]
         lines += places.filter { $0.isOutside && $0.gap != nil }.map { "  The copy \($0.name)." }
-        lines.append("  The sinks, outside mirrors and outside sources of topics that nothing marks as personal.")
+        lines.append(
+            "  The encrypted fields, sinks, outside mirrors and outside sources of topics that nothing marks as personal."
+        )
         lines.append("  Records that were written after a topic was looked at.")
         lines.append("  What applications have stored outside these clusters, backups, and the portal's own accounts.")
         if request.action == .erase { lines.append("  What the certificates of the orders name as their limits.") }
