@@ -98,7 +98,7 @@ def add_webhook(team, url, **more):
 
 
 def test_get_an_email_about_a_request(portal, mail, browser):
-    owner, reader = Team(portal, "shop"), Team(portal, "shipping")
+    owner, reader = (Team(portal, name, portal.account(is_verified=False)) for name in ("shop", "shipping"))
     topic = owner.topic("orders")
     prove(reader)
     sign_in(browser, portal, owner.account)
