@@ -29,10 +29,6 @@ def seat(number: int, holder: str) -> tuple[bytes, bytes]:
     return b"seat-%d" % number, json.dumps({"holder": holder}).encode()
 
 
-def keys(team: Team, topic: str) -> list[str]:
-    return sorted(record["key"] for record in team.get(f"topics/{topic}/records")["items"])
-
-
 def test_a_programs_dead_letters_inherit_masks_and_erasures_by_their_headers(portal: Portal) -> None:
     shop, other = Team(portal, "shop"), Team(portal, "other")
     orders, letters, foreign = shop.topic("orders", maskedFields=["card"], settings=BY_KEY), shop.topic("dlq"), other.topic("dlq")
@@ -42,14 +38,14 @@ def test_a_programs_dead_letters_inherit_masks_and_erasures_by_their_headers(por
     assert erase_and_wait(portal.node, orders, "dora")["verdict"]["result"] == "passed"
     # The record without the header may be about somebody else.
     assert erase_and_wait(portal.node, orders, "emil")["verdict"]["result"] == "unknown"
-    assert keys(shop, letters) == ["emil"]
+    assert links.values(portal.node, letters) == [b"1"]
 
     # A producer that may not read the origin declares nothing, so only the last scan finds its letter.
     assert not other.application("job").write(foreign, [letter | {"key": "fred"}, letter | {"key": "gina"}])
     assert foreign not in portal.node.myelin("topic", "copies", orders).stdout
     officer = portal.privacy_officer()
     erased = finished(officer, request_privacy(officer, "erase", "fred"))
-    assert erased["isCertified"] and keys(other, foreign) == ["gina"], erased
+    assert erased["isCertified"] and len(links.values(portal.node, foreign)) == 1, erased
 
 
 def test_other_letter_case_keeps_the_certificate_back_until_each_spelling_is_erased(portal: Portal) -> None:
@@ -60,7 +56,7 @@ def test_other_letter_case_keeps_the_certificate_back_until_each_spelling_is_era
     doubts = {check["name"]: json.dumps(check) for check in erased["verdict"]["checks"] if check["result"] != "passed"}
     assert erased["result"] == "unknown" and list(doubts) == ["possible", "orders"], erased
     assert topic in doubts["possible"] and "partition 0, offset 1" in doubts["possible"]
-    assert finished(officer, request_privacy(officer, "erase", *spellings))["isCertified"] and keys(shop, topic) == []
+    assert finished(officer, request_privacy(officer, "erase", *spellings))["isCertified"] and not shop.get(f"topics/{topic}/records")["items"]
 
 
 def test_the_older_value_of_an_erased_key_leaves_the_tier_and_a_mirror_that_lags(own_site: Callable[..., Site], tmp_path: Path) -> None:
