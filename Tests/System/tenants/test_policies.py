@@ -18,7 +18,7 @@ from confluent_kafka.admin import (
 
 from harness.certificates import as_admin, as_user
 from harness.releases import RELEASES, unpack
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, until
 
 POLICIES = """
 policies:
@@ -109,7 +109,8 @@ def test_a_producer_cannot_create_what_the_policies_forbid(guarded):
     assert guarded.kcat("-P", "-t", "Made_By_Kcat", input="a\n", check=False).returncode != 0
     # The producer names the broker's error only if it has queued the record before the metadata arrives.
     assert "Broker: Invalid topic" in guarded.kcat("-L", "-t", "Made_By_Kcat").stdout
-    assert "breaks the policy 'names'" in guarded.says("topic:Made_By_Kcat")
+    search = ["audit", "search", "--resource", "topic:Made_By_Kcat", "--output", "json"]
+    until(lambda: "breaks the policy 'names'" in guarded.myelin(*search, check=False).stdout, "the audit log has the reason")
     guarded.kcat("-P", "-t", "made.by-kcat", input="a\n")
     topics = guarded.kcat("-L").stdout
     assert '"made.by-kcat"' in topics and "Made_By_Kcat" not in topics
