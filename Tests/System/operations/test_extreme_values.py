@@ -62,7 +62,7 @@ def known_values(node: Node, ids: dict[str, bytes]) -> list[tuple[str, Any]]:
         (r"^Link(Create|Delete)\.name", "doomed"), (r"^Erasure\w+\.ids?$", "first"), (r"\.reference", "ticket"),
         (r"^DescribeQuorum.*topicName", "__cluster_metadata"), (r"\.method", "GET"), (r"^Registry\.path", "/subjects"),
         (r"\.safeguards$", "acls"), (r"\.serialNumber$", "0A1B"),
-        (r"^ErasureStart\.(digest)?hash", b""), (r"timeoutM", 1000), (r"endOffset|(before|\.)offset$", 1)]
+        (r"^ErasureStart\.(digest|lowercase)?hash", b""), (r"timeoutM", 1000), (r"endOffset|(before|\.)offset$", 1)]
 
 
 def extremes(of: Field, longest: int) -> list[Any]:
