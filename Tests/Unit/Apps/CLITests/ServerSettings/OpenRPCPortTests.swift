@@ -34,7 +34,10 @@ struct OpenRPCPortTests {
     func logins(inCluster: Bool) {
         #expect(isRefused(inCluster: inCluster, Self.logins))
         #expect(isRefused(inCluster: inCluster, ["listeners": "SASL_PLAINTEXT://:9092,PLAINTEXT://127.0.0.1:9093"]))
-        #expect(!isRefused(inCluster: inCluster, ["listeners": "SASL_PLAINTEXT://:9092,PLAINTEXT://:9093"]))
+        let mixed = ["listeners": "SASL_PLAINTEXT://:9092,PLAINTEXT://:9093"]
+        #expect(!isRefused(inCluster: inCluster, mixed, ["authorizer.class.name": ""]))
+        // Any login listener turns on the ACLs of a cluster's broker.
+        #expect(isRefused(inCluster: inCluster, mixed) == inCluster)
         #expect(!isRefused(inCluster: inCluster, Self.logins, ["myelin.rpc.host": "127.0.0.1"]))
     }
 

@@ -81,6 +81,8 @@ struct CatchingUpTests {
         let cluster = HandDrivenCluster(brokerCount: 3)
         let (first, second, third) = (cluster.brokers[0], cluster.brokers[1], cluster.brokers[2])
         let topic = cluster.create(Self.topic, on: [1, 2, 3])
+        // The third broker is to take records alone.
+        cluster.publish([.configSet(.topic(Self.topic), name: "min.insync.replicas", value: "1")])
         try cluster.produce(4, to: Self.topic)
         second.isPaused = true
         cluster.publish([leader(1, of: topic, with: [3])])
