@@ -32,7 +32,7 @@ struct PrivacyJobTests {
 
     @Test("two portals that work on one export count each record once, and it can be downloaded for a week")
     func export() async throws {
-        try await TestPortal.with { portal, root in
+        try await TestPortal.with(running: [.usage]) { portal, root in
             try await fill(portal)
             let wish = PrivacyWish(kind: .export, subjects: ["nobody", "ann"])
             let id = try await portal.service.privacy.open(wish, key: "once", by: root).id
@@ -41,7 +41,7 @@ struct PrivacyJobTests {
                 try await portal.service.privacy.open(
                     PrivacyWish(kind: .export, subjects: ["a", "b"]), key: "once", by: root)
             }
-            try await TestPortal(on: portal.node, in: "other").closing { other in
+            try await TestPortal(on: portal.node, in: "other", running: [.usage]).closing { other in
                 async let first: Void = portal.run(.privacyWork, .privacyDesk)
                 try await other.run(.privacyWork, .privacyDesk)
                 try await first
