@@ -100,14 +100,14 @@ struct SubjectSieveTests {
         #expect([counts(secret: 5), counts(secret: 6), counts(secret: nil)] == [[3, 0], [1, 3], [1, 3]])
     }
 
-    @Test("a captured row that lacks the subject's column, and has the name in another, counts as unread")
+    @Test("a captured row that lacks the subject's column, and has the name in another, is a possible match")
     func renamedColumn() {
         let source = #"{"version":"3","connector":"postgresql","name":"shop","table":"t"}"#
         let records = [#""email":"ann""#, #""contact":"ann""#, #""contact":"bob""#].map {
             record(nil, #"{"before":null,"after":{\#($0)},"source":\#(source),"op":"c","ts_ms":1}"#)
         }
         let progress = sift(batch(records), with: sieve(.field("email")))
-        #expect(progress.hits.map(\.offset.rawValue) == [0] && progress.unreadCount == 1)
+        #expect(progress.hits.map(\.offset.rawValue) == [0] && progress.possibleCount == 1)
     }
 
     @Test("without such a place, a name in any key, header, field or word is possible, and never a hit")
