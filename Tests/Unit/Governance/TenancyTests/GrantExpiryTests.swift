@@ -23,6 +23,10 @@ extension TenancyWorld {
         _ operation: TopicAccess.Operation = .read, on topic: String = "pay.orders", to user: String = "web.shop",
         until end: Int64?
     ) throws {
+        // The world begins with a request for the same access, and a second one would be refused.
+        if user == "web.shop", try request("open")?.state == .open {
+            try act(as: .admin) { try $0.requests.reject("open", reason: nil, by: $1) }
+        }
         _ = try act(as: .platformAdmin) {
             try $0.requests.requestAccess(
                 id: "\(operation)-\(end ?? 0)", to: topic, for: user, operation, in: "production", purpose: "Totals",
