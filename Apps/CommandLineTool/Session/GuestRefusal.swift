@@ -5,9 +5,9 @@ import AdminProtocol
 import ClusterSecurity
 import WireProtocol
 
-extension RPCError {
-    /// Whether a node has refused the tool as a guest from another machine, such as the host of a container.
-    var isRefusalOfGuest: Bool { code == .unauthorized && remedy == Authorizer.adviceToGuests }
+/// Whether a node has refused the tool as a guest from another machine, such as the host of a container.
+func isRefusalOfGuest(_ error: RPCError) -> Bool {
+    error.code == .unauthorized && error.remedy == Authorizer.adviceToGuests
 }
 
 extension NodeAddress {
@@ -22,7 +22,7 @@ extension NodeAddress {
         do throws(RPCError) {
             _ = try await client.accessRules(.with { $0.resourceType = ResourceKind.cluster.word })
         } catch {
-            isGuest = error.isRefusalOfGuest
+            isGuest = isRefusalOfGuest(error)
         }
         await client.close()
         return isGuest

@@ -158,7 +158,7 @@ extension NodeAddress {
     func explained(_ error: RPCError) -> Failure {
         if error.code.endsConnection, error.code != .wrongRole, let misunderstanding { return misunderstanding }
         return switch error.code {
-        case .unauthorized where error.isRefusalOfGuest:
+        case .unauthorized where isRefusalOfGuest(error):
             Failure(error.message, advice: [error.remedy, "As a member of the team, add --portal URL."])
         case .unauthorized where credentials.login == nil && credentials.tls?.certificate == nil:
             Failure(error.message, advice: Self.loginAdvice)

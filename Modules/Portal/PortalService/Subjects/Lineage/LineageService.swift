@@ -69,8 +69,8 @@ package struct LineageService: SubjectService {
     package static let lineageDepthMax = 10
     static let linkCountMax = 1_000
 
-    /// The owner's members see all of it. A tenant with access to the topic sees where the data comes from, and where its
-    /// own applications take it.
+    /// The owner's members see all of it. A tenant with access to the topic sees where the data comes from, and where
+    /// its own applications take it.
     ///
     /// - Parameters:
     ///   - dayCount: The period of the volumes, today included. Edges that were last seen earlier are listed too.
