@@ -3,10 +3,10 @@
 
 import html
 import json
-import time
 import re
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
