@@ -18,6 +18,9 @@ struct ChangedDefault {
         Self("authorizer.class.name", was: "", on: [.clusterNode], now: "clients may do only what ACLs allow"),
         Self("myelin.audit.enable", was: "false", on: [.standalone], now: "the node keeps an audit log"),
         Self(
+            "myelin.store.takeover.grace.ms", was: "3600000", on: [.clusterNode, .standalone],
+            now: "after a reboot of all brokers, deletions in an external object store wait for 'myelin tier claim'"),
+        Self(
             "myelin.sql.sandbox", was: "best-effort", on: [.standalone, .service],
             now: "SQL is refused on a kernel without Landlock"),
         Self(

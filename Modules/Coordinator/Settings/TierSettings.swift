@@ -41,9 +41,10 @@ extension BrokerSetting {
             "Lease of the cluster that owns the object store. Uploads begin this long, and a quarter more, after a "
             + "restart of the whole cluster. A read and a write of a small object must fit into a fifth of it.")
     public static let storeTakeoverGraceMilliseconds = BrokerKey<Int>(
-        "myelin.store.takeover.grace.ms", .int, default: "3600000", .atLeast(0), .milliseconds,
+        "myelin.store.takeover.grace.ms", .int, default: "-1", .atLeast(-1), .milliseconds,
         meaning: "How long a cluster deletes nothing in the object store after it has restarted on machines or volumes "
-            + "that may be clones of the owner's. 'myelin tier claim' ends it.")
+            + "that may be clones of the owner's. -1 waits for 'myelin tier claim'. With any other value, a clone can "
+            + "delete the original's objects.")
     public static let storeInstanceMetadataURL = BrokerKey<String?>(
         "myelin.store.instance.metadata.url", .string, default: nil, .nonEmpty,
         meaning: "URL of the machine's instance metadata service, which is asked for credentials if there are no "

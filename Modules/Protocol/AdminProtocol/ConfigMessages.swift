@@ -168,6 +168,8 @@ extension Admin {
         public var resources: [ConfigResourceAlteration] = []  // field 1
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 2
+        /// Fills `loss`. It needs `validateOnly`.
+        public var countsLosses = false  // field 3
         public init() {}
     }
 
@@ -190,6 +192,8 @@ extension Admin {
         public var resource = ConfigResource()  // field 1
         /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?  // field 2
+        /// The records that the change would destroy; nil if there are none.
+        public var loss: Flaw?  // field 3
         public init() {}
     }
 

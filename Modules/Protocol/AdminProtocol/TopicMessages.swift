@@ -309,11 +309,18 @@ extension Admin {
     }
 
     /// Deletes topics with their records; each succeeds or fails alone.
+    ///
+    /// A tiered topic is uploaded first. If that takes more than a few seconds, the upload goes on, and the topic's
+    /// outcome is an error with `uploadPendingReason`.
     public struct TopicDeleteRequest: Message {
+        public static let uploadPendingReason = "UPLOAD_PENDING"
+
         /// Names; internal topics are refused.
         public var topics: [String] = []  // field 1
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 2
+        /// Deletes a tiered topic although the object store lacks some of its records.
+        public var skipsUpload = false  // field 3
         public init() {}
     }
 

@@ -21,11 +21,25 @@ package struct LogCompactor {
         let wall = shard.expiryTime
         shard.collect(
             { partition in
+                rollIfOverdue(partition, at: wall)
                 guard let status = compactionStatus(of: partition, at: wall), status.isDue else { return nil }
                 return CompactionCandidate(
                     partition: partition.id, topic: partition.topic, isInternal: partition.settings.isInternal,
                     isTiered: !partition.compactsLocally, status: status)
             }, reply: reply)
+    }
+
+    /// Closes the active segment of a quiet partition, so that `max.compaction.lag.ms` holds there too.
+    private func rollIfOverdue(_ partition: Partition, at wall: Timestamp) {
+        guard partition.inspectLog({ $0.compactionNeedsRoll(at: wall) }), partition.compactsLocally,
+            !partition.mirror.awaitsFailback, shard.directory != .full, !shard.isDraining
+        else { return }
+        let disk = shard.disk(toWrite: partition)
+        do throws(LogFault) {
+            try partition.withLog { log throws(LogFault) in try log.roll(on: disk) }
+        } catch { return shard.noteFault(error) }
+        // A pass takes only a segment that is durable in its own file.
+        shard.checkpointer.write(partition) {}
     }
 
     /// Nil when the topic is not compacted, or when another broker compacts its tier.

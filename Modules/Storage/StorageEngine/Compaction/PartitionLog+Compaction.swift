@@ -41,6 +41,14 @@ extension PartitionLog {
             isOverdue: isOverdue, isDue: dirtyByteCount > 0 && (isOverdue || ratio > settings.dirtyRatioMin))
     }
 
+    /// Whether the active segment has a record older than `max.compaction.lag.ms`. No pass reaches that record until
+    /// the segment is closed, and on a quiet topic no append closes it.
+    package func compactionNeedsRoll(at now: Timestamp) -> Bool {
+        guard let settings = configuration.compaction, case .open = state else { return false }
+        let first = segments[segments.count - 1].firstAppend
+        return first != .none && first.advanced(byMilliseconds: settings.lagMillisecondsMax) < now
+    }
+
     private func isOldEnough(
         _ segment: Segment, at now: Timestamp, _ settings: CompactionConfiguration
     ) -> Bool {

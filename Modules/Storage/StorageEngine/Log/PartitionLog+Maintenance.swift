@@ -52,7 +52,13 @@ extension PartitionLog {
     /// Begins a new segment if the decision removes the active one, unless batches are staged for that.
     package mutating func rollIfRemoved(by decision: RetentionDecision, on disk: any Disk) throws(LogFault) {
         try checkInService()
-        guard !hasStaged, decision.segments.contains(segments[segments.count - 1].baseOffset) else { return }
+        if decision.segments.contains(segments[segments.count - 1].baseOffset) { try roll(on: disk) }
+    }
+
+    /// Begins a new segment without an append, unless the active one is empty or batches are staged for it.
+    package mutating func roll(on disk: any Disk) throws(LogFault) {
+        try checkInService()
+        guard !hasStaged, segments[segments.count - 1].baseOffset < logEndOffset else { return }
         do throws(DiskFault) {
             try beginSegment(at: logEndOffset, snapshot: ProducerSnapshot.encode(producers), on: disk)
         } catch { throw fault(error) }

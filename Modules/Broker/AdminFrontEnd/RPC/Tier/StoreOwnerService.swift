@@ -164,16 +164,14 @@ extension RPCError {
         case .inGracePeriod:
             self.init(
                 .refused, "\(refusal)",
-                remedy: "If it is a clone, stop it now. Otherwise wait for myelin.store.takeover.grace.ms, or run: "
-                    + "myelin tier claim")
+                remedy: "If it is a clone, stop it. If it is the original, run: myelin tier claim")
         case .ownerIsAlive:
             self.init(.refused, "\(refusal)", remedy: "Stop that cluster first, or use a myelin.store.url of your own.")
         case .owned(by: .twin):
             self.init(
                 .refused, "\(refusal)",
                 remedy: "That is right for a copy. \(Self.wayToRestore) "
-                    + "If this is the original, stop the other now, because a clone deletes "
-                    + "objects after myelin.store.takeover.grace.ms. Then run: myelin tier claim")
+                    + "If this is the original, stop the other, and run: myelin tier claim")
         case .owned:
             self.init(
                 .refused, "\(refusal)",

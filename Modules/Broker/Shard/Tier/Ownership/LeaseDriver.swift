@@ -140,7 +140,8 @@ final class LeaseDriver {
         case .owner where ownership.graceEnd != nil && store.graceEnd == nil && facts.isKeeper:
             command.graceMilliseconds = 0
         case .waiting where folder == .moved && lease.hasStoodStill && !isSubmitting:
-            command.graceMilliseconds = max(1, Int64(shard.node.settings[.storeTakeoverGraceMilliseconds]))
+            let grace = Int64(shard.node.settings[.storeTakeoverGraceMilliseconds])
+            command.graceMilliseconds = grace < 0 ? .max : max(1, grace)
             shard.logger.warning(
                 "\(StoreRefusal.inGracePeriod); if it is the original, 'myelin tier claim' ends that",
                 limitedBy: "store grace period")
