@@ -30,7 +30,7 @@ struct Controller: ParsableCommand {
                 --set controller.quorum.voters=1@c1:9191,2@c2:9191,3@c3:9191 \\
                 --set controller.quorum.bootstrap.servers=c1:9191,c2:9191,c3:9191
 
-            controller.quorum.voters is read when the folder is new; a controller that is added later goes without it and is \
+            A new cluster begins when all of controller.quorum.voters run on new folders; a controller that is added later goes without it and is \
             made a voter by 'myelin cluster controllers add ID HOST:PORT'. The RPC port is 9191 unless myelin.rpc.port is set.
 
             Settings come from --set, then MYELIN_… variables, a YAML --config, KAFKA_… variables, a properties --config.

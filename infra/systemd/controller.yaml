@@ -9,8 +9,8 @@ myelin.rpc.host: "::"
 # A broker on the same machine has 9644.
 myelin.admin.port: 9645
 
-# The same on all. The voters are for the first start of the cluster only: take the line away when it runs, as
-# docs/guides/deploy.md says. A controller that is added later goes without it.
+# The same on all. The voters matter only at the first start of the cluster, which waits for all of them.
+# A controller that is added later goes without that line.
 controller.quorum.voters: 1@c1.example.org:9191,2@c2.example.org:9191,3@c3.example.org:9191
 controller.quorum.bootstrap.servers: c1.example.org:9191,c2.example.org:9191,c3.example.org:9191
 

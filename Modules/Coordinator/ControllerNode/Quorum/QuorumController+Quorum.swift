@@ -80,6 +80,11 @@ extension QuorumController {
                 + "all nodes, remove their new data folders, and install again with that setting or the restore switch "
                 + "(-e myelin_restore=true, or the chart's value restore)"
         }
+        guard leader != nil || logEndOffset > .zero else {
+            return "no controller is active, and this one has an empty folder: a new cluster begins only when all of "
+                + "controller.quorum.voters run on empty folders; if a majority has lost its disks, run "
+                + "'myelin-controller recover' on one that has not"
+        }
         guard leader != nil else { return "no controller is active: a majority of the voters has to run" }
         guard nextOffset >= core.commit else { return "the metadata is behind that of the active controller" }
         let own = member.voter

@@ -39,6 +39,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
     /// What this controller supports, and its safeguards.
     private var features = Features.supported
     private var bootstrapNext = 0
+    private var firstElection = FirstElection()
     private var senders: [NodeID: RaftSender] = [:]
     private var followers: [ObjectIdentifier: FollowerStream] = [:]
     private var timer: ShardTimer?
@@ -373,7 +374,14 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         }
         senders[peer]?.lastHeard = loop.now
         do throws(DecodeError) {
-            controller.receive(try RaftMessage(decoding: bytes), from: peer, at: time)
+            let message = try RaftMessage(decoding: bytes)
+            if controller.logEndOffset == .zero, message.from.id == peer {
+                for admitted in firstElection.admit(message, among: controller.voters, at: node) {
+                    controller.receive(admitted, from: admitted.from.id, at: time)
+                }
+            } else {
+                controller.receive(message, from: peer, at: time)
+            }
             scheduleTurn()
         } catch {
             log.warning("controller \(peer) sent a message that cannot be decoded: \(error)", limitedBy: "raft-\(peer)")

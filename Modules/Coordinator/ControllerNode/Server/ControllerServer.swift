@@ -206,7 +206,7 @@ public final class ControllerServer: Sendable {
         _ settings: BrokerSettings, _ path: String
     ) async throws {
         let (term, voters, isVoter) = await member.run {
-            ($0.controller.term, $0.controller.voters, $0.controller.isVoter)
+            ($0.controller.term, $0.controller.voters, $0.controller.isVoter && $0.controller.logEndOffset > .zero)
         }
         guard isVoter else { return }
         let others = (voters.voters.map(Controller.ControllerEndpoint.init) + settings.bootstrapEndpoints)

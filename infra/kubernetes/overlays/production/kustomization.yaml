@@ -20,7 +20,7 @@ configMapGenerator:
   - name: myelin-identity
     envs:
       - identity.env
-  # Empty but for the first start.
+  # Only the first start needs it.
   - name: myelin-controller-settings
     behavior: merge
     envs:
