@@ -20,6 +20,8 @@ package struct BrokerServer: Server {
     private let endpoint: AdminEndpoint
     private let registry: BrokerRegistry
     private let observed: ObservedProcess
+    /// Logs why the broker is not ready, from its joining until it is ready for the first time.
+    private let reminder: StartReminder
 
     /// Starts another server in the same process once the broker is serving; returns nil if there is none.
     package typealias CompanionStart = @Sendable (_ rpc: NetworkAddress) async throws -> (any Server)?
@@ -98,7 +100,12 @@ package struct BrokerServer: Server {
                     "registry": "\(registry.url)", "data": "\(dataDirectory)", "disk": "\(node.diskMechanism)",
                     "descriptors": "\(DescriptorLimit.current)",
                 ])
-            return BrokerServer(node: node, rpc: rpc, endpoint: endpoint, registry: registry, observed: observed)
+            let unready = StartReminder(log: log.events) {
+                let reasons = await observed.obstacles().joined(separator: "; ")
+                return reasons.isEmpty ? nil : "the broker has joined its cluster, but is not ready (\(reasons))"
+            }
+            return BrokerServer(
+                node: node, rpc: rpc, endpoint: endpoint, registry: registry, observed: observed, reminder: unready)
         } catch {
             await node.stop()
             throw error
@@ -128,6 +135,7 @@ package struct BrokerServer: Server {
 
     /// Hands over the broker's duties, stops taking work, then closes its logs.
     package func stop() async {
+        reminder.end()
         await observed.companion.withLock { $0 }?.stop()
         await node.leaveCluster()
         await node.finishForwarding(withinMilliseconds: 5_000)

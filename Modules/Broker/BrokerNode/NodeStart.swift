@@ -177,6 +177,11 @@ struct NodeStart: Sendable {
         let path = identity.dataDirectory
         let descriptor = try await shards.run(on: home) { [settings, identity] shard in
             let disk = try Self.disk(path, settings)
+            for loss in settings[.acceptedJournalLosses].compactMap(MetadataLoss.init(name:)) {
+                do { try QuorumRecovery.giveUpMetadata(upTo: loss.seen, on: disk, at: shard.wallClock) } catch {
+                    throw StartFailure.metadataUnreadable("\(error)")
+                }
+            }
             let controller: MetadataController
             do throws(MetadataOpenError) {
                 controller = try MetadataController(

@@ -68,6 +68,7 @@ extension BrokerShard {
     /// Takes newly published metadata. The rules for clients apply at once, and the partitions follow in slices.
     private func apply(_ publication: MetadataPublication) {
         let (wasRegistered, topicsBefore) = (isRegistered, image.catalog)
+        replicas.noteHistory(publication.image.history, endingAt: publication.nextOffset, after: image.history)
         image = publication.image
         imageOffset = publication.nextOffset
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)

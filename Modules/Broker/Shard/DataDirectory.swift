@@ -140,6 +140,15 @@ package struct DataDirectory {
         noteStrays([target])
     }
 
+    /// Reports the folder of a replica that metadata from a recovery lacks, and that was renamed for that reason.
+    func noteKept(_ folder: String) {
+        shard.logger.warning(
+            "the recovered metadata lacks a replica of this broker; its folder was renamed to \(folder)")
+        shard.ask(
+            BrokerShard.controllerShard, { shard, reply in reply(shard.dataDirectory.noteStrays([folder])) },
+            then: { (_: Void) in })
+    }
+
     /// Measures the size of stray folders, one per turn of the loop.
     private func noteStrays(_ folders: ArraySlice<String>) {
         guard let folder = folders.first else { return }

@@ -43,6 +43,9 @@ package final class LocalReplicas {
     /// The pause before the next attempt to open the partitions that failed to open.
     private var openingPause = openingPauseMin
     private var isOpeningSoon = false
+    /// The end of metadata that may lack a replica merely because it has gone back in time. The folders of removed
+    /// replicas are kept until the shard has followed that metadata as a registered broker.
+    private var doubtedEnd: Offset?
 
     init(shard: BrokerShard) { self.shard = shard }
 
@@ -186,6 +189,16 @@ package final class LocalReplicas {
 
     // MARK: Deleting
 
+    /// Notes whether new metadata continues what this shard had. That of a rebuilt quorum may not.
+    func noteHistory(_ new: MetadataHistory, endingAt end: Offset, after old: MetadataHistory) {
+        if !old.isEmpty, new.relation(to: old.position) != .includes { doubtedEnd = end }
+    }
+
+    /// Notes that the replicas reflect metadata that has this broker's registration.
+    func settled(upTo end: Offset) {
+        if let doubtedEnd, doubtedEnd <= end { self.doubtedEnd = nil }
+    }
+
     /// Notes the deletion of a topic. Its replicas are deleted one by one.
     func forget(_ topic: DeletedTopic) {
         shard.metrics.unopened = shard.metrics.unopened.filter { $0.key.topic != topic.id }
@@ -210,8 +223,12 @@ package final class LocalReplicas {
         shard.roles.stopLeading(partition, because: shard.image.partition(id) == nil ? .partitionGone : .notLeader)
         shard.metrics.replicas.departed(partition)
         shard.resources.reviewSoon(partition)
+        let isKept = doubtedEnd != nil
+        let suffix = isKept ? LogDirectory.straySuffix : nil
         do throws(LogFault) {
-            markedDeleted.append(try partition.withLog { log throws(LogFault) in try log.markDeleted(on: shard.disk) })
+            let folder = try partition.withLog { log throws(LogFault) in try log.markDeleted(as: suffix, on: shard.disk)
+            }
+            if isKept { shard.dataDirectory.noteKept(folder) } else { markedDeleted.append(folder) }
         } catch {
             shard.logger.error("\(partition.folder) cannot be deleted: \(error)")
             shard.noteFault(error)

@@ -45,7 +45,9 @@ final class ReplicaUpdates {
         if shard.isRegistered, !wasRegistered {
             work.add(partitions: shard.partitions.values) { [unowned self] in shard.replicas.deleteIfDeparted($0.id) }
         }
+        let registeredEnd = shard.isRegistered ? shard.imageOffset : nil
         work.proceed { [unowned self] in
+            if let registeredEnd { shard.replicas.settled(upTo: registeredEnd) }
             if isReconfiguring { reconfigurationCount -= 1 }
             shard.replicas.removeDeleted()
         }

@@ -31,6 +31,9 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
             "broker \(other) is in region \(region), and a cluster has one region: set myelin.region to that"
         case .residency(let problem): problem.description
         case .lacksSafeguards(let missing): MissingSafeguards(missing).description
+        case .olderMetadata:
+            "the controllers lack metadata that this broker has seen, so their folders are older copies or new: start "
+                + "them on their newest folders, or stop them and run 'myelin-controller recover' on one"
         case .copiedDirectory(let other):
             "the data folder is a copy of broker \(other)'s: start with an empty folder"
         case .clockSkew(let milliseconds, let limit):

@@ -84,6 +84,7 @@ extension MetadataImage {
         if loses(.replicaDefaults), supports(.replicaDefaults) { records += AgreedSettings.fixedInSyncMin(in: self) }
         if loses(.agreedSettings) { records += AgreedSettings.removal(from: self) }
         if loses(.clusterLife), life != ClusterLife() { records.append(.lifeSet(ClusterLife())) }
+        if loses(.historyMarks), !history.isEmpty { records.append(.historySet(MetadataHistory())) }
         if loses(.lakeErasure), !LakeSetting.clusterIDs(in: self).isEmpty {
             records.append(.configRemoved(.brokerDefaults, name: LakeSetting.name))
         }

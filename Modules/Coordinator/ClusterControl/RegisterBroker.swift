@@ -32,6 +32,8 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case residency(ResidencyProblem)
     /// The cluster requires these of its brokers.
     case lacksSafeguards([Safeguard])
+    /// The broker has seen metadata that the controller lacks, because the controller's folder has gone back in time.
+    case olderMetadata
 }
 
 /// Registers a broker, for the first time or after a restart.
@@ -60,6 +62,8 @@ public struct RegisterBroker: ControllerCommand {
     /// The regions of the broker and of its object store; nil where none is set.
     public var region: String?
     public var storeRegion: String?
+    /// The newest metadata that the broker has followed as a member, in this process or an earlier one.
+    public var seen: HistoryPosition?
 
     public init(
         id: NodeID, incarnation: IncarnationID, listeners: [BrokerListener], rack: String? = nil,
@@ -181,6 +185,7 @@ extension RegisterBroker {
         if let cluster, let expected = state.cluster, cluster != expected {
             return .wrongCluster(found: cluster, expected: expected)
         }
+        if let seen, state.image.history.lacks(seen, endingAt: state.nextOffset.rawValue) { return .olderMetadata }
         if let directory, let other = state.image.brokers().first(where: { $0.id != id && $0.directory == directory }) {
             return .copiedDirectory(of: other.id)
         }

@@ -31,9 +31,10 @@ public final class MetadataController: ControllerPort {
     ///   - disk: Rooted at the data folder. It must not be shared, because the controller takes all its completions.
     ///   - entropy: For topic ids and placement.
     ///   - now: The monotonic clock, by which broker sessions are measured.
+    ///   - marksHistory: See `QuorumController`.
     public init(
         opening disk: any Disk, node: NodeID, settings: BrokerSettings, entropy: Entropy, at wallClock: Timestamp,
-        now: Instant = Instant(nanoseconds: 0)
+        now: Instant = Instant(nanoseconds: 0), marksHistory: Bool = true
     ) throws(MetadataOpenError) {
         var entropy = entropy
         let folder: DataFolderIdentity
@@ -46,7 +47,8 @@ public final class MetadataController: ControllerPort {
         var limits = RaftLimits()
         limits.heartbeatIntervalMilliseconds = Int64(settings[.brokerSessionTimeoutMilliseconds]) / 2
         quorum = try QuorumController(
-            opening: disk, member: member, settings: settings, limits: limits, entropy: entropy, port: peers, at: time)
+            opening: disk, member: member, settings: settings, limits: limits, entropy: entropy, port: peers,
+            marksHistory: marksHistory, at: time)
         self.disk = disk
         lastNow = now
         quorum.clock = nil

@@ -134,4 +134,6 @@ public struct MetadataFeature: Sendable {
     public static let replicaDefaults = Self(level: 15)
     /// ACLs that the controller removes at a given time.
     public static let accessExpiry = Self(level: 15)
+    /// Each active controller marks the metadata's history.
+    public static let historyMarks = Self(level: 15)
 }

@@ -2,10 +2,12 @@
 """A cluster that has lost its controller quorum, and one whose folders come back from different times."""
 
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
@@ -129,3 +131,76 @@ def test_a_group_whose_offsets_are_newer_than_the_restored_log_skips_nothing(own
     cluster.myelin(*doctor["findings"][0]["command"].split()[1:], "--yes")
     assert committed("without-epoch") == 10
     assert "2 of 2 brokers compared" in cluster.myelin("doctor", "stranded-groups", "--evidence").stdout
+
+
+def test_brokers_refuse_a_restored_controller_until_its_loss_is_accepted(own_cluster, topic, tmp_path):
+    cluster = own_cluster(brokers=2)
+    cluster.create(topic, replicas=2)
+    folder = cluster.node("controller", 1)["data"]
+    cluster.stop("controller", 1)
+    copy(folder, tmp_path / "backup")
+    cluster.begin("controller", 1)
+    cluster.create("late", replicas=2)
+    produce(cluster, "late", 1)
+    produce(cluster, topic, 10)
+    cluster.stop("broker", 2)
+    cluster.kill("controller", 1)
+    put_back(tmp_path / "backup", folder)
+    cluster.begin("controller", 1)
+    cluster.begin("broker", 2, wait=False)
+    for number in (1, 2):
+        until(lambda: "lack metadata that this broker has seen" in cluster.log("broker", number), "the broker says why")
+
+    # Broker 1 has run all the time, and would save the metadata if the recovery could reach it.
+    cluster.stop("controller", 1)
+    cluster.pause("broker", 1)
+    done = recover(cluster, 1, "--yes", "--accept", "broker:1", "--accept", "broker:2")
+    cluster.resume("broker", 1)
+    assert done.returncode == 0, done
+    cluster.begin("controller", 1)
+    for broker in cluster.nodes("broker"):
+        until(lambda: any(log.stat().st_size for log in Path(broker["data"]).glob("late-0.*.stray/*.log")), "it is kept")
+    until(lambda: cluster.partitions(topic)[0].epoch > 65_000, "the epochs skip ahead")
+    cluster.until_in_sync(topic, 2)
+    assert produce(cluster, topic, 1) == {0: (0, 10)}
+
+
+def test_a_standalone_node_refuses_an_older_metadata_log_until_its_loss_is_accepted(own_node, tmp_path):
+    node = own_node()
+    folder = Path(node.data) / "__cluster_metadata-0"
+    node.myelin("topic", "create", "early")
+    node.stop()
+    copy(folder, tmp_path / "backup")
+    node.start()
+    node.myelin("topic", "create", "late")
+    node.myelin("topic", "produce", "early", input="one\n")
+    node.stop()
+    put_back(tmp_path / "backup", folder)
+    refused = subprocess.run(node.command(), capture_output=True, text=True, timeout=PATIENCE, env=node.environment)
+    assert refused.returncode > 0 and "is older than the rest of the data folder" in refused.stderr, refused
+    node.settings["myelin.journal.accept.loss"] = re.findall(r"accept\.loss=(metadata[\w-]+)", refused.stderr)[-1]
+    node.start()
+    node.myelin("topic", "produce", "early", input="two\n")
+    assert node.myelin("topic", "consume", "early", "--from", "earliest", "--until", "end").stdout.split() == ["one", "two"]
+    assert list(Path(node.data).glob("late-0.*.stray"))
+
+
+@pytest.mark.long
+def test_controllers_with_new_disks_and_the_initial_voters_begin_no_empty_cluster(own_cluster, topic):
+    cluster = own_cluster(controllers=3, brokers=1)
+    cluster.create(topic, replicas=1)
+    for number in (1, 2, 3):
+        cluster.kill("controller", number)
+    for number in (1, 2):
+        shutil.rmtree(cluster.node("controller", number)["data"])
+        cluster.begin("controller", number, wait=False)
+    for number in (1, 2):
+        until(lambda: "this one has an empty folder" in cluster.log("controller", number), "the controller says why it waits")
+        cluster.kill("controller", number)
+    until_quorum_is_missed(cluster, 3)
+    assert recover(cluster, 3, "--yes").returncode == 0
+    cluster.begin("controller", 3)
+    cluster.begin("controller", 1, wait=False)
+    address = cluster.node("controller", 1)["rpc"]
+    until(lambda: cluster.myelin("cluster", "controllers", "add", "1", address, "--yes", check=False).returncode == 0)
+    assert topic in topics(cluster)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Metadata
 internal import Primitives
 
@@ -8,6 +9,8 @@ internal import Primitives
 public enum BrokerAbsence: Hashable, Sendable, CustomStringConvertible {
     /// The broker is not registered, or is fenced.
     case notMember
+    /// The controllers have gone back in time.
+    case olderMetadata
     /// The broker has not yet joined the in-sync sets of this many of its partitions since it started.
     case notInSync(partitionCount: Int)
 
@@ -15,6 +18,7 @@ public enum BrokerAbsence: Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .notMember: "the broker is not a member of the cluster yet"
+        case .olderMetadata: "\(RegisterBrokerRefusal.olderMetadata)"
         case .notInSync(let count): "the broker is not in sync yet with the leaders of \(count) partitions"
         }
     }
@@ -24,7 +28,7 @@ extension Membership {
     /// Why the cluster cannot rely on this broker yet.
     package func absence() -> BrokerAbsence? {
         guard shard.duties?.controller == nil else { return nil }
-        guard shard.isMember else { return .notMember }
+        guard shard.isMember else { return unmatchedPosition == nil ? .notMember : .olderMetadata }
         let awaited = (self.awaited ?? Set(shard.image.partitions(on: shard.node.id))).filter(isOutOfSync)
         self.awaited = awaited
         // A partition without a leader has nothing to catch up with.

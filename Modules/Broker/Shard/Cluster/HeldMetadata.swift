@@ -21,6 +21,7 @@ struct HeldMetadata: Sendable {
     private let snapshot: MetadataSnapshot
     private let isRegistered: Bool
     private let hasController: Bool
+    private let seen: HistoryPosition
 
     /// - Precondition: `shard` is the controller's shard.
     private init(on shard: BrokerShard) {
@@ -28,6 +29,7 @@ struct HeldMetadata: Sendable {
         snapshot = MetadataSnapshot(
             image: shard.image, nextOffset: shard.imageOffset, term: shard.duties?.metadataTerm ?? .zero)
         isRegistered = shard.isRegistered
+        seen = shard.duties?.membership?.unmatchedPosition ?? (isRegistered ? shard.image.history.position : .init())
         hasController =
             shard.duties?.membership?.acknowledgedAt.map { shard.now.milliseconds(since: $0) < 3 * heartbeat } ?? false
     }
@@ -43,6 +45,7 @@ struct HeldMetadata: Sendable {
         var response = Replicas.HeldMetadataResponse()
         (response.term, response.nextOffset) = (held.snapshot.term, held.snapshot.nextOffset)
         (response.isRegistered, response.hasController) = (held.isRegistered, held.hasController)
+        response.seen = held.seen
         guard let position = request.position else { return response }
         let kept = transfer.encoded.withLock { $0?.nextOffset == held.snapshot.nextOffset ? $0?.bytes : nil }
         let bytes = kept ?? held.snapshot.encoded()

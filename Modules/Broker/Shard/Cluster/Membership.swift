@@ -47,6 +47,8 @@ package final class Membership {
     /// Whether a registration is in flight or waiting for a retry. There is never more than one.
     private var isRegistering = false
     private var duplicateSince: Instant?
+    /// How far this broker has seen the metadata, while the controllers refuse it because they lack some of that.
+    private(set) var unmatchedPosition: HistoryPosition?
     /// Whether a controller has answered since this broker began to shut down.
     private var hasHeard = false
     private var isStarted = false
@@ -118,6 +120,7 @@ package final class Membership {
             switch result {
             case .success(.success(let epoch)): registered(epoch)
             case .success(.failure(.duplicateID)): waitForTheOther()
+            case .success(.failure(.olderMetadata)): waitForNewerMetadata(than: registration.seen ?? HistoryPosition())
             case .success(.failure(let refusal)): refuse(Refusal(description: "\(refusal)"))
             case .failure(let failure):
                 shard.logger.warning("the broker is not registered yet: \(failure)", limitedBy: "registration")
@@ -131,7 +134,7 @@ package final class Membership {
     }
 
     private func registered(_ epoch: BrokerEpoch) {
-        (isRegistering, duplicateSince) = (false, nil)
+        (isRegistering, duplicateSince, unmatchedPosition) = (false, nil, nil)
         let isFirst = self.epoch == nil
         self.epoch = epoch
         // If a caller is waiting, this registration only changed the address and is not worth logging.
@@ -167,6 +170,20 @@ package final class Membership {
         shard.logger.warning(
             "another process was broker \(shard.node.id) a moment ago: waiting for its session to end",
             limitedBy: "registration")
+        registerLater()
+    }
+
+    /// A broker of a cluster stays up, so that a recovery of the quorum can ask what it has seen.
+    private func waitForNewerMetadata(than seen: HistoryPosition) {
+        guard shard.duties?.controller == nil else {
+            let description =
+                "the folder \(TopicName.clusterMetadata)-0 is older than the rest of the data folder: put its newest "
+                + "copy back. If that is lost, start with myelin.journal.accept.loss=\(MetadataLoss(upTo: seen).name), "
+                + "which gives up the later changes of topics, settings, users and ACLs"
+            return refuse(Refusal(description: description))
+        }
+        unmatchedPosition = seen
+        shard.logger.error("the broker waits: \(RegisterBrokerRefusal.olderMetadata)", limitedBy: "older metadata")
         registerLater()
     }
 

@@ -60,7 +60,12 @@ struct ReplicaRoles {
         // Either there is no other replica to ask, or all have been asked.
         partition.recovery.mustAskPeers = false
         // The log has records from a later leader, so this broker's metadata is stale.
-        guard partition.log.latestEpoch <= image.leaderEpoch else { return }
+        guard partition.log.latestEpoch <= image.leaderEpoch else {
+            return shard.logger.warning(
+                "\(partition.folder) is not led: its log has leader epoch \(partition.log.latestEpoch), and the metadata "
+                    + "only \(image.leaderEpoch). If this lasts, the controllers' folders are older than this one",
+                limitedBy: "later epoch")
+        }
         // If the other replicas have been removed meanwhile, a late answer of theirs must not change a leader's log.
         shard.catchUpDriver.forget(partition.id)
         // A mirror gets its markers from the source, or writes them when it takes over.

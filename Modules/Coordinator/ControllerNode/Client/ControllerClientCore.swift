@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Consensus
 public import Metadata
 public import Primitives
@@ -126,6 +127,9 @@ public struct ControllerClientCore: Sendable {
     private var lastCall: UInt64 = 0
     private var landed: [Landed] = []
     private var copies = HeartbeatCopies()
+    /// Whether the controller that was heard last has gone back in time. It then gets no request, and this image stays
+    /// as it is, so that a recovery can take it.
+    private var isAheadOfControllers = false
     private var isClosed = false
 
     /// - Parameters:
@@ -298,6 +302,14 @@ public struct ControllerClientCore: Sendable {
                     effects.append(.unfollow)
                     return loseFollowed(at: now)
                 }
+                isAheadOfControllers = departs(fromHistoryIn: attachment)
+                guard !isAheadOfControllers else {
+                    effects.append(
+                        .report("controller \(followed?.place ?? ""): \(RegisterBrokerRefusal.olderMetadata)"))
+                    effects.append(.unfollow)
+                    (leader, followPause) = (nil, limits.pauseMillisecondsMax)
+                    return loseFollowed(at: now)
+                }
                 if item.term >= term, !item.voters.isEmpty { voters = item.voters.filter(\.isReachable) }
                 leaderlessSince = item.leader == nil ? leaderlessSince ?? now : nil
                 learn(item.leader, term: item.term, at: now, &effects)
@@ -308,6 +320,12 @@ public struct ControllerClientCore: Sendable {
             }
         } catch { reject(error, at: now, &effects) }
         answerLanded(&effects)
+    }
+
+    private func departs(fromHistoryIn attachment: SharedBytes) -> Bool {
+        guard !attachment.isEmpty, let image, case .historySet(let theirs)? = try? MetadataRecord(decoding: attachment)
+        else { return false }
+        return image.history.departs(from: theirs)
     }
 
     private mutating func reject(_ error: MetadataOpenError, at now: Instant, _ effects: inout [Effect]) {
@@ -327,7 +345,7 @@ public struct ControllerClientCore: Sendable {
     private mutating func learn(
         _ hint: Controller.ControllerEndpoint?, term: Term, at now: Instant, _ effects: inout [Effect]
     ) {
-        guard term >= self.term else { return }
+        guard term >= self.term, !isAheadOfControllers else { return }
         // A controller that knows no leader for this term does not override one that does.
         guard hint != nil || term > self.term else { return }
         self.term = term
@@ -434,7 +452,7 @@ public struct ControllerClientCore: Sendable {
                 return effects.append(.answer(.failure(SubmitRefusal(refusal)), ticket: called.waiting.ticket))
             }
             forget(called.callee)
-            if let hint = refusal.leader { leader = hint }
+            if let hint = refusal.leader, !isAheadOfControllers { leader = hint }
             var waiting = called.waiting
             if refusal.reason == .unavailable { waiting.refusal = SubmitRefusal(refusal) }
             tryAgain(waiting, at: now)

@@ -17,6 +17,8 @@ public struct MetadataFeed {
     private var snapshot: (position: LogPosition, bytes: SharedBytes, sent: Int)?
     private var toldLeader: NodeID?
     private var toldAt: Instant?
+    /// The token of the newest history mark that a status has carried.
+    private var toldMark: Int64 = 0
 
     /// - Parameter byteCountMax: The size limit of one item. A record batch is never split to meet it.
     public init(from offset: Offset, byteCountMax: Int = 256 << 10) {
@@ -50,18 +52,23 @@ public struct MetadataFeed {
 
     private func isStatusDue(from controller: QuorumController, at now: Instant) -> Bool {
         now >= statusDue || toldLeader != (controller.leader?.id ?? NodeID.none)
+            || toldMark != controller.image.history.position.token
     }
 
     private mutating func status(of controller: QuorumController, at now: Instant) -> Payload {
         toldAt = now
         toldLeader = controller.leader?.id ?? NodeID.none
+        let history = controller.image.history
+        var marks = ByteWriter()
+        if toldMark != history.position.token { MetadataRecord.historySet(history).encode(into: &marks) }
+        toldMark = history.position.token
         return Payload(
             Controller.MetadataItem.with {
                 ($0.kind, $0.term, $0.nextOffset) = (.status, controller.term, controller.nextOffset)
                 $0.leader = controller.leader.map(Controller.ControllerEndpoint.init)
                 $0.clusterID = controller.member.cluster?.text ?? ""
                 $0.voters = controller.voters.voters.map(Controller.ControllerEndpoint.init)
-            })
+            }, attachments: marks.count == 0 ? [] : [marks.shared])
     }
 
     private mutating func piece() -> Payload? {

@@ -223,6 +223,7 @@ extension QuorumController {
         let tasks = upkeep.due(on: image, settings: settings, at: time.now)
         upkeepDeadline = upkeep.nextDeadline(settings: settings)
         self.upkeep = upkeep
+        markHistoryIfDue()
         for task in tasks {
             switch task {
             case .rebalanceLeaders(let command): submit(command) { _ in }

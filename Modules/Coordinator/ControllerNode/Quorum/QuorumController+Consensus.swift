@@ -44,6 +44,12 @@ extension QuorumController {
         upkeep = ControllerUpkeep(start: time.now)
         upkeepDeadline = time.now
         finalizeFeatures()
+        if marksHistory {
+            let mark = MarkHistory(token: Int64(entropy.next() >> 1) | 1)
+            historyMark = mark
+            // A new cluster gets its level from the command before this one.
+            if image.metadataLevel == 0 || mark.isDue(on: image) { submit(mark) { _ in } }
+        }
         tellObservers()
     }
 
@@ -74,6 +80,12 @@ extension QuorumController {
         guard image.metadataLevel == 0 else { return }
         let isStandalone = member.host.isEmpty
         submit(BeginCluster(on: isStandalone ? nil : member.directory)) { _ in }
+    }
+
+    /// Makes up for the mark after the metadata level has risen, or after a full disk has refused it.
+    func markHistoryIfDue() {
+        guard let historyMark, let speculation, historyMark.isDue(on: speculation.image) else { return }
+        submit(historyMark) { _ in }
     }
 
     // MARK: Commits

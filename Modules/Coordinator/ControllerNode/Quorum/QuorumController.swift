@@ -97,6 +97,9 @@ public final class QuorumController {
 
     /// Present while this controller is active.
     var speculation: Speculation?
+    let marksHistory: Bool
+    /// The mark of this controller's latest leadership.
+    var historyMark: MarkHistory?
     var waiting: [WaitingCommand] = []
     var flights: [Flight] = []
     var lastTicket = RaftTicket(0)
@@ -153,9 +156,11 @@ public final class QuorumController {
     ///   - voters: The voter set to use if the folder has none. nil means this member alone; an empty set means that
     ///     this member waits to be added.
     ///   - entropy: For topic ids, placement and election timeouts.
+    ///   - marksHistory: If false, the log has only the records of the caller's commands and of a new cluster.
     public init(
         opening disk: any Disk, member: QuorumMember, voters: VoterSet? = nil, settings: BrokerSettings,
-        limits: RaftLimits = RaftLimits(), entropy: Entropy, port: any QuorumPort, at time: ControllerTime
+        limits: RaftLimits = RaftLimits(), entropy: Entropy, port: any QuorumPort, marksHistory: Bool = true,
+        at time: ControllerTime
     ) throws(MetadataOpenError) {
         var entropy = entropy
         let opened = try QuorumStore.open(
@@ -164,6 +169,7 @@ public final class QuorumController {
         self.settings = settings
         snapshotInterval = (settings[.metadataSnapshotRecords], Int64(settings[.metadataSnapshotBytes]))
         self.port = port
+        self.marksHistory = marksHistory
         self.time = time
         clock = ClusterClock(at: time, limitMilliseconds: Int64(settings[.clockSkewMillisecondsMax]))
         store = opened.store
@@ -351,6 +357,7 @@ public final class QuorumController {
             let level = image.featureLevel(name)
             if level < featureLevels.updateValue(level, forKey: name) ?? level { isSnapshotOverdue = true }
         }
+        if !delta.features.isEmpty { markHistoryIfDue() }
         let publication = MetadataPublication(image: image, delta: delta, nextOffset: nextOffset, term: term)
         for subscriber in subscribers { subscriber(publication) }
     }

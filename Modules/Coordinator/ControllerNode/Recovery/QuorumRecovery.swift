@@ -2,12 +2,12 @@
 
 internal import Consensus
 internal import Foundation
-internal import Metadata
+package import Metadata
 internal import NodeRuntime
-internal import Primitives
+package import Primitives
 internal import RecordBatch
 public import Settings
-internal import StorageEngine
+package import StorageEngine
 public import Transport
 internal import WireProtocol
 
@@ -60,10 +60,13 @@ public final class QuorumRecovery {
             for (address, answer) in await nodes.brokers(at: unasked) {
                 answers["\(address)"] = answer
                 guard case .success(let held) = answer else { continue }
-                (inventory.term, inventory.end) = (max(inventory.term, held.term), max(inventory.end, held.nextOffset))
+                inventory.term = max(inventory.term, held.term)
+                inventory.end = max(inventory.end, held.nextOffset, Offset(held.seenEnd))
                 let position = LogPosition(end: held.nextOffset, term: held.term)
-                let isNewer = isSurvivors ? !survivor.includes(position) : position.end > inventory.newest.nextOffset
-                guard isNewer else { continue }
+                // A folder from a backup has used the same offsets and terms for other records.
+                let isMissing =
+                    !survivor.includes(position) || (held.isRegistered && held.hasSeenMore(than: survivor.snapshot))
+                guard isMissing, isSurvivors || position.end > inventory.newest.nextOffset else { continue }
                 (inventory.newest, inventory.origin) = (
                     try await nodes.snapshot(at: address), "the broker at \(address)"
                 )
@@ -86,13 +89,30 @@ public final class QuorumRecovery {
     public func rebuildDiscardingOtherVoters() throws {
         precondition(plan.obstacles.isEmpty, "a recovery despite \(plan.obstacles)")
         var entropy = Entropy.fromSystem()
-        let (snapshot, directory) = (plan.snapshot(), IncarnationID.random(using: &entropy))
+        let directory = IncarnationID.random(using: &entropy)
         let voter = Voter(id: identity.node, directory: directory, host: own.host, port: UInt16(own.port))
+        try Self.install(plan.snapshot(), voters: VoterSet([voter]), on: disk)
+        try identity.replaceDirectory(with: directory, on: disk)
+    }
+
+    /// Gives up the decisions that the folder of a stopped, only voter lacks, and passes over their numbers.
+    ///
+    /// - Parameter seen: The newest metadata that a broker has seen. A folder that has all of it is left as it is.
+    package static func giveUpMetadata(upTo seen: HistoryPosition, on disk: any Disk, at now: Timestamp) throws {
+        let survivor = try SurvivingLog(on: disk, at: now)
+        let own = survivor.snapshot
+        guard own.image.history.lacks(seen, endingAt: own.nextOffset.rawValue) else { return }
+        var inventory = RecoveryPlan.Inventory(own, origin: "this folder", term: survivor.term)
+        inventory.end = max(inventory.end, Offset(seen.end))
+        try install(
+            RecoveryPlan.snapshot(after: inventory, skipsUnseenNumbers: true), voters: survivor.voters, on: disk)
+    }
+
+    private static func install(_ snapshot: MetadataSnapshot, voters: VoterSet, on disk: any Disk) throws {
         try QuorumStateFile(folder: QuorumStore.folder, disk: disk).write(HardState(term: snapshot.term))
         // The next start finds the log behind the snapshot, and begins it anew.
         try SnapshotStore(folder: QuorumStore.folder, disk: disk)
-            .write(QuorumSnapshot(voters: VoterSet([voter]), metadata: snapshot))
-        try identity.replaceDirectory(with: directory, on: disk)
+            .write(QuorumSnapshot(voters: voters, metadata: snapshot))
     }
 }
 

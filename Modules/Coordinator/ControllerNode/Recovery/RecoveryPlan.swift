@@ -61,8 +61,9 @@ public struct RecoveryPlan: Sendable {
         // A fenced broker leads nothing, and the others would have seen a record that changes that. If all are fenced,
         // as in a backup of a stopped cluster, nobody vouches for them.
         let unfenced = image.brokers().filter { !$0.isFenced }
-        let active = (unfenced.isEmpty ? image.brokers() : unfenced).map(\.id)
-        losses = active.compactMap { Self.loss(of: $0, inventory.brokers[$0]) }
+        let ahead = inventory.brokers.filter { (try? $0.value.get())?.hasSeenMore(than: inventory.newest) == true }.keys
+        let active = Set((unfenced.isEmpty ? image.brokers() : unfenced).map(\.id)).union(ahead).sorted()
+        losses = active.compactMap { Self.loss(of: $0, inventory.brokers[$0], isAhead: ahead.contains($0)) }
         var metadata = Admin.Check("metadata", compared: active.count - losses.count, of: active.count, "brokers")
         metadata.evidence += "; the newest is that of \(inventory.origin), with \(image.topicsByName().count) topics"
         if !losses.isEmpty { metadata = Admin.Check("metadata", unknownBecause: metadata.evidence, flaws: losses) }
@@ -72,11 +73,14 @@ public struct RecoveryPlan: Sendable {
         ])
     }
 
-    private static func loss(of id: NodeID, _ answer: Result<Replicas.HeldMetadataResponse, RPCError>?) -> Admin.Flaw? {
+    private static func loss(of id: NodeID, _ answer: Result<Replicas.HeldMetadataResponse, RPCError>?, isAhead: Bool)
+        -> Admin.Flaw?
+    {
         let cause: String
         switch answer {
-        case .success(let held) where held.isRegistered: return nil
-        case .success: cause = "has been restarted since the loss"
+        case .success(let held) where !held.isRegistered: cause = "has been restarted since the loss"
+        case .success where isAhead: cause = "has followed other controllers than the rest"
+        case .success: return nil
         case .failure(let error): cause = "did not give its metadata (\(error.message))"
         case nil: cause = "has no RPC address"
         }
@@ -89,28 +93,44 @@ public struct RecoveryPlan: Sendable {
     }
 
     /// The first snapshot of the rebuilt quorum. Every node that is left is behind it, and so loads it whole.
-    package func snapshot() -> MetadataSnapshot {
-        let generation = inventory.term.rawValue / Self.termCountPerGeneration + 1
-        return MetadataSnapshot(
-            image: losses.isEmpty ? inventory.newest.image : Self.skippingUnseenNumbers(inventory.newest.image),
-            nextOffset: inventory.end + Self.offsetGap, term: Term(generation * Self.termCountPerGeneration))
-    }
+    package func snapshot() -> MetadataSnapshot { Self.snapshot(after: inventory, skipsUnseenNumbers: !losses.isEmpty) }
 
-    /// A leader epoch that is handed out twice would have two histories, and a producer id two producers.
-    private static func skippingUnseenNumbers(_ image: MetadataImage) -> MetadataImage {
-        let ids = ProducerIDsRecord(
-            broker: image.producerIDs.broker, next: ProducerID(image.producerIDs.next.rawValue + producerIDGap))
-        var skipped = MetadataImage()
-        for var record in image.records() + [.producerIDsAllocated(ids)] {
-            if case .partitionCreated(var partition) = record {
-                partition.leaderEpoch = LeaderEpoch(partition.leaderEpoch.rawValue + epochGap)
-                partition.partitionEpoch = PartitionEpoch(partition.partitionEpoch.rawValue + epochGap)
-                record = .partitionCreated(partition)
-            }
-            do throws(ReplayError) { try skipped.replay(record) } catch {
+    /// It has no history, so no broker takes it for older than what it has seen.
+    static func snapshot(after inventory: Inventory, skipsUnseenNumbers: Bool) -> MetadataSnapshot {
+        let image = inventory.newest.image
+        var rebuilt = MetadataImage()
+        for record in (skipsUnseenNumbers ? recordsSkippingUnseenNumbers(image) : image.records())
+            + [.historySet(MetadataHistory())]
+        {
+            do throws(ReplayError) { try rebuilt.replay(record) } catch {
                 preconditionFailure("an image's own records do not replay: \(error)")
             }
         }
-        return skipped
+        let generation = inventory.term.rawValue / termCountPerGeneration + 1
+        return MetadataSnapshot(
+            image: rebuilt, nextOffset: inventory.end + offsetGap, term: Term(generation * termCountPerGeneration))
+    }
+
+    /// A leader epoch that is handed out twice would have two histories, and a producer id two producers.
+    private static func recordsSkippingUnseenNumbers(_ image: MetadataImage) -> [MetadataRecord] {
+        let ids = ProducerIDsRecord(
+            broker: image.producerIDs.broker, next: ProducerID(image.producerIDs.next.rawValue + producerIDGap))
+        return image.records().map { record in
+            guard case .partitionCreated(var partition) = record else { return record }
+            partition.leaderEpoch = LeaderEpoch(partition.leaderEpoch.rawValue + epochGap)
+            partition.partitionEpoch = PartitionEpoch(partition.partitionEpoch.rawValue + epochGap)
+            return .partitionCreated(partition)
+        } + [.producerIDsAllocated(ids)]
+    }
+}
+
+extension Replicas.HeldMetadataResponse {
+    package var seen: HistoryPosition {
+        get { HistoryPosition(markStart: seenMarkStart, token: seenToken, end: seenEnd) }
+        set { (seenMarkStart, seenToken, seenEnd) = (newValue.markStart, newValue.token, newValue.end) }
+    }
+
+    func hasSeenMore(than snapshot: MetadataSnapshot) -> Bool {
+        snapshot.image.history.lacks(seen, endingAt: snapshot.nextOffset.rawValue)
     }
 }

@@ -132,7 +132,7 @@ public struct MetadataDeltaRecorder: Sendable {
         case .tierRemoved(let folder): folders.insert(folder)
         // Shards compare the few open orders themselves.
         case .erasure: break
-        case .restoreSet, .lifeSet: break
+        case .restoreSet, .lifeSet, .historySet: break
         case .link(.linkSet(let link)): links.insert(link.name)
         case .link(.linkRemoved(let name)): links.insert(name)
         case .link(let record): if let topic = record.topic { mirrors.insert(topic) }

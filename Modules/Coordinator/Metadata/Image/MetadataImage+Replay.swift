@@ -60,7 +60,9 @@ extension MetadataImage {
         case .erasure(let record): erasureCatalog.replay(record)
         case .restoreSet(let new): restore = new
         case .lifeSet(let new): life = new
+        case .historySet(let new): return history = new
         }
+        history.countRecord()
     }
 
     private mutating func create(_ record: TopicRecord) throws(ReplayError) {

@@ -48,6 +48,8 @@ public struct MetadataImage: Equatable, Sendable {
     public internal(set) var restore: ClusterRestore?
     /// What tells the cluster from a lost one with the same id.
     public internal(set) var life = ClusterLife()
+    /// What tells this metadata from that of a controller that was restored from a backup.
+    public internal(set) var history = MetadataHistory()
     /// Partitions of all topics together.
     public internal(set) var partitionCount = 0
 

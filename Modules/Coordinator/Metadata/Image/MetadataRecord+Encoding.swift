@@ -59,6 +59,7 @@ private enum RecordType: UInt32 {
     case accessEntryExpirySet = 56
     case accessEntryExpiriesCleared = 57
     case lifeSet = 60
+    case historySet = 61
 }
 
 extension MetadataRecord {
@@ -135,6 +136,7 @@ extension MetadataRecord {
         case .storeOwnershipSet: .storeOwnershipSet
         case .restoreSet: .restoreSet
         case .lifeSet: .lifeSet
+        case .historySet: .historySet
         case .erasure(.orderSet): .erasureOrderSet
         case .erasure(.progressSet): .erasureProgressSet
         case .erasure(.orderRemoved): .erasureOrderRemoved
@@ -198,6 +200,7 @@ extension MetadataRecord {
         case .erasure(let record): record.write(into: &fields)
         case .restoreSet(let restore): restore?.write(into: &fields)
         case .lifeSet(let life): life.write(into: &fields)
+        case .historySet(let history): history.write(into: &fields)
         case .policySet(let policy): policy.write(into: &fields)
         case .policyRemoved(let name): fields.text(1, name)
         case .storeOwnershipSet(let ownership): ownership.write(into: &fields)
@@ -278,6 +281,7 @@ extension MetadataRecord {
         case .storeOwnershipSet: .storeOwnershipSet(try StoreOwnership(reading: fields))
         case .restoreSet: .restoreSet(fields.has(1) ? try ClusterRestore(reading: fields) : nil)
         case .lifeSet: .lifeSet(try ClusterLife(reading: fields))
+        case .historySet: .historySet(try MetadataHistory(reading: fields))
         case .erasureOrderSet: .erasure(.orderSet(try ErasureOrder(reading: fields)))
         case .erasureProgressSet: .erasure(.progressSet(id: try fields.text(1), try ErasureProgress(reading: fields)))
         case .erasureOrderRemoved: .erasure(.orderRemoved(id: try fields.text(1)))

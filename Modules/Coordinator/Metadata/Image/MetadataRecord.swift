@@ -54,6 +54,8 @@ public enum MetadataRecord: Hashable, Sendable {
     case restoreSet(ClusterRestore?)
     /// What tells the cluster from a lost one with the same id.
     case lifeSet(ClusterLife)
+    /// Replaces the marks by which a broker notices a controller that has gone back in time.
+    case historySet(MetadataHistory)
 }
 
 /// All producer ids below `next` have been allocated.

@@ -129,6 +129,8 @@ extension MetadataImage {
         records += erasures().flatMap(\.records).map { .erasure($0) }
         if let restore { records.append(.restoreSet(restore)) }
         if life != ClusterLife() { records.append(.lifeSet(life)) }
+        // It comes last, because the history would count the records after it.
+        if !history.isEmpty { records.append(.historySet(history)) }
         return records
     }
 

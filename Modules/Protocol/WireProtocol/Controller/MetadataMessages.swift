@@ -40,7 +40,8 @@ extension Controller {
     public enum MetadataItemKind: UInt32, MessageEnum {
         /// Not set, or a kind that only a newer controller knows. The caller skips the item.
         case unspecified = 0
-        /// The active controller and the answering controller's progress; no attachment.
+        /// The active controller and the answering controller's progress. If the metadata's history has a mark that
+        /// this stream has not told, the attachment is the record that sets that history.
         case status = 1
         /// A piece of a snapshot (docs/contributing/formats/metadata.md) in the attachment.
         case snapshotPiece = 2

@@ -43,6 +43,11 @@ extension Replicas {
         /// The size of the image's snapshot, and a part of it from `position` on.
         public var byteCount: Int64 = 0  // field 5
         public var piece = SharedBytes.empty  // field 6
+        /// The position up to which the broker has followed the metadata's history as a member, in this process or
+        /// an earlier one; all 0 if that is unknown.
+        public var seenMarkStart: Int64 = 0  // field 7
+        public var seenToken: Int64 = 0  // field 8
+        public var seenEnd: Int64 = 0  // field 9
         public init() {}
     }
 }

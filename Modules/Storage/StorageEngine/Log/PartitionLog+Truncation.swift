@@ -268,14 +268,14 @@ extension PartitionLog {
         if let file = segment.abortedFile { disk.close(file) }
     }
 
-    /// Closes the files and renames the folder to `<folder>.<topic id>-delete`.
+    /// Closes the files and renames the folder to `<folder>.<topic id>-delete`, or with another suffix.
     ///
     /// - Returns: The new name. Pass it to `submitRemove` only after synchronizing the parent directory, so that a
     ///   crash cannot leave half of the files under the old name.
-    public mutating func markDeleted(on disk: any Disk) throws(LogFault) -> String {
+    public mutating func markDeleted(as suffix: String? = nil, on disk: any Disk) throws(LogFault) -> String {
         if state != .closed { closeFiles(on: disk) }
         state = .closed
-        let name = LogDirectory.setAside(folder, of: partition.topic, as: LogDirectory.deletedSuffix)
+        let name = LogDirectory.setAside(folder, of: partition.topic, as: suffix ?? LogDirectory.deletedSuffix)
         do throws(DiskFault) {
             try disk.rename(folder, to: name)
         } catch { throw .disk(error) }

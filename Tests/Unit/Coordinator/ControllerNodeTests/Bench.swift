@@ -20,7 +20,7 @@ final class Bench {
         self.disk = disk
         controller = try MetadataController(
             opening: disk, node: NodeID(1), settings: BrokerSettings(SettingLayers(flags: settings)),
-            entropy: Entropy(seed: 7), at: now)
+            entropy: Entropy(seed: 7), at: now, marksHistory: false)
         controller.subscribe { [unowned self] in publications.append($0) }
     }
 

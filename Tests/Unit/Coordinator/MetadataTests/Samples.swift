@@ -174,6 +174,7 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("erasure-progress-set", .erasure(.progressSet(id: sampleOrder.id, sampleProgress))),
     ("restore-set", .restoreSet(ClusterRestore(source: "lost", snapshot: "snapshots/lost/7.index", attempt: 5))),
     ("life-set", .lifeSet(ClusterLife(token: "beef", restoredFrom: "lost"))),
+    ("history-set", .historySet(MetadataHistory().marked(with: 7, at: 4).marked(with: 9, at: 6))),
     ("erasure-order-removed", .erasure(.orderRemoved(id: sampleOrder.id))),
     ("tier-removed", .tierRemoved(folder: sampleFolder.id)),
 ]

@@ -142,7 +142,7 @@ extension MetadataRecord {
         case .partitionChanged, .topicRemoved, .configRemoved, .featureLevelSet, .brokerRegistered,
             .brokerFencingChanged, .brokerUnregistered, .brokerShutdownStarted, .brokerDrainingChanged,
             .brokerFitnessChanged, .lossRecorded,
-            .policyRemoved, .tierRemoved, .restoreSet, .lifeSet, .storeOwnershipSet:
+            .policyRemoved, .tierRemoved, .restoreSet, .lifeSet, .historySet, .storeOwnershipSet:
             return []
         }
     }

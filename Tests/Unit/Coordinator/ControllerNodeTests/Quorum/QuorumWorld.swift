@@ -85,7 +85,7 @@ final class QuorumWorld {
         let node = self[id]
         let controller = try QuorumController(
             opening: node.disk, member: node.member, voters: initialVoters[node.id], settings: settings,
-            limits: limits, entropy: entropy.split(), port: node, at: time)
+            limits: limits, entropy: entropy.split(), port: node, marksHistory: false, at: time)
         node.start(controller)
         controller.contactsFound(nodes.map(\.id).filter { $0 != node.id }, at: time)
         controller.turn(at: time)
