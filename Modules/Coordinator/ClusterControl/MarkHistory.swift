@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+public import Metadata
 public import Primitives
 internal import Settings
 
