@@ -46,6 +46,7 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
         if let size = scan.invalidSize { return connection.refuse(size: size) }
         guard connection.isOpen else { return }
         buffer.moveReaderIndex(forwardBy: scan.consumedByteCount)
+        if buffer.readableBytes > Self.prefixByteCount { connection.announce(buffer) }
         connection.noteRead(begunByteCount: buffer.readableBytes, completedSome: scan.consumedByteCount > 0)
         if buffer.readableBytes > 0 {
             receiver.holdPartialFrame(buffer, frameByteCount: scan.nextFrameByteCount)

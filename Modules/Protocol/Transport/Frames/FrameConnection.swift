@@ -51,6 +51,9 @@ public final class FrameConnection: @unchecked Sendable {
     private(set) var isWaitingForMemory = false
     /// The bytes of frames that the handler is still working on.
     private(set) var keptByteCount = 0
+    /// Whose share of the loop's memory its frames take.
+    private(set) var sender: FrameSender
+    private var isAnnounced = false
     private var received: FrameProgress
     /// Whether the ledger's `sockets` have this connection.
     private var isListed = false
@@ -76,6 +79,7 @@ public final class FrameConnection: @unchecked Sendable {
         frameByteCountMin = limits.frameByteCountMin
         frameByteCountMax = limits.frameByteCountMax
         idleMilliseconds = limits.idleMilliseconds
+        sender = loop.frameMemory.unnamed
         activeAt = loop.now
         received = FrameProgress(openedAt: activeAt)
     }
@@ -149,6 +153,21 @@ public final class FrameConnection: @unchecked Sendable {
         outputGrew()
     }
 
+    /// Keeps `object` alive until the kernel has taken all that was written so far, or the connection has closed.
+    public func keepUntilSent(_ object: AnyObject) {
+        loop.preconditionCurrent()
+        guard isOpen, let context else { return }
+        let sent = context.eventLoop.makePromise(of: Void.self)
+        sent.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { _ in withExtendedLifetime(object) {} }
+        if output.readableBytes > 0 {
+            queueOutput(promise: sent)
+        } else {
+            context.write(NIOAny(IOData.byteBuffer(ByteBuffer())), promise: sent)
+        }
+        hasUnflushedQueue = true
+        outputGrew()
+    }
+
     /// Sends what was written so far now, instead of at the end of the round.
     public func flush() {
         isWaitingForFlush = false
@@ -192,11 +211,11 @@ public final class FrameConnection: @unchecked Sendable {
     }
 
     /// Moves the buffered output to the socket's queue and returns the buffer to the loop's pool.
-    private func queueOutput() {
+    private func queueOutput(promise: EventLoopPromise<Void>? = nil) {
         guard let context, output.readableBytes > 0 else { return }
         queuedByteCount += output.readableBytes
         loop.counters.sentByteCount &+= UInt64(output.readableBytes)
-        context.write(NIOAny(IOData.byteBuffer(output)), promise: nil)
+        context.write(NIOAny(IOData.byteBuffer(output)), promise: promise)
         loop.outputBuffers.give(output)
         output = ByteBuffer()
     }
@@ -231,7 +250,7 @@ public final class FrameConnection: @unchecked Sendable {
     /// Accounts for the partial frame that stays in memory after a read.
     func noteRead(begunByteCount: Int, completedSome: Bool) {
         if !isListed, completedSome { list() }
-        loop.counters.heldByteCount += begunByteCount - received.heldByteCount
+        countHeld(begunByteCount - received.heldByteCount)
         received.noteRead(begunByteCount: begunByteCount, completedSome: completedSome, at: loop.coarseNow)
         loop.updateOverdraft(of: self, isComplete: completedSome)
         if begunByteCount <= limits.smallFrameByteCount || loop.hasMemory(for: self) {
@@ -252,9 +271,26 @@ public final class FrameConnection: @unchecked Sendable {
     /// A handler calls this for frames that it keeps while it works on them, and releases them in arrival order.
     public func hold(_ byteCount: Int) {
         keptByteCount += byteCount
-        loop.counters.heldByteCount += byteCount
+        countHeld(byteCount)
         // No other frame was held when the overdraft began, so the first frame released is the one that overdrew.
         if byteCount < 0 { loop.endOverdraft(of: self) }
+    }
+
+    private func countHeld(_ byteCount: Int) {
+        loop.counters.heldByteCount += byteCount
+        sender.heldByteCount += byteCount
+    }
+
+    /// Counts the connection's frames against the share of memory that all connections of this name have in common.
+    public func attribute(to name: String) {
+        loop.preconditionCurrent()
+        guard context != nil, name != sender.name else { return }
+        if isWaitingForMemory { loop.frameMemory.leave(self) }
+        countHeld(-keptByteCount - begunByteCount)
+        loop.frameMemory.part(from: sender)
+        sender = loop.frameMemory.join(name)
+        countHeld(keptByteCount + begunByteCount)
+        if isWaitingForMemory { loop.frameMemory.enter(self) }
     }
 
     /// Whether the partial frame may exceed the loop's memory budget.
@@ -343,6 +379,14 @@ extension FrameConnection {
         return closeReason == nil
     }
 
+    /// Shows the handler the first large partial frame, unless the connection's sender is known.
+    func announce(_ partial: ByteBuffer) {
+        guard partial.readableBytes > limits.smallFrameByteCount, !isAnnounced, sender.name == nil else { return }
+        isAnnounced = true
+        let prefix = FrameChannelHandler.prefixByteCount
+        handler?.receiving(partial.sharedBytes.slice(from: prefix, count: partial.readableBytes - prefix))
+    }
+
     func deliveredAll() {
         if closeReason == nil { handler?.receivedAll() }
         loop.readEnded()
@@ -376,8 +420,9 @@ extension FrameConnection {
         loop.connections.remove(self)
         if isListed { ledger.sockets.remove(id) }
         loop.counters.openCount -= 1
-        loop.counters.heldByteCount -= begunByteCount
+        countHeld(-begunByteCount)
         stopWaitingForMemory()
+        loop.frameMemory.part(from: sender)
         loop.endOverdraft(of: self)
         loop.counters.count(reason)
         handler?.closed(reason)

@@ -15,6 +15,9 @@ public protocol FrameHandler: AnyObject {
     /// the request, else a small frame keeps much memory.
     func received(_ frame: SharedBytes)
 
+    /// The beginning of the first large frame, if the connection is not attributed to a sender yet. Optional.
+    func receiving(_ beginning: SharedBytes)
+
     /// All frames that one read completed have been delivered. Optional; the broker flushes at the end of the round.
     func receivedAll()
 
@@ -29,6 +32,7 @@ public protocol FrameHandler: AnyObject {
 }
 
 extension FrameHandler {
+    public func receiving(_ beginning: SharedBytes) {}
     public func receivedAll() {}
 }
 
@@ -76,9 +80,10 @@ public struct ConnectionLimits: Hashable, Sendable {
     /// The minimum rate of a partial frame in bytes per second, checked once it is `frameGraceMilliseconds` old.
     public var frameRateMin = 1_024
     public var frameGraceMilliseconds: Int64 = 10_000
-    /// One loop's memory budget for partial and unanswered frames. Above it, frames larger than `smallFrameByteCount`
-    /// are read one at a time, whatever their size, and the deadlines of the waiting ones keep running. A peer that
-    /// holds them up by sending less than `smallFrameByteCount` in `frameGraceMilliseconds` is disconnected.
+    /// One loop's memory budget for partial and unanswered frames. Above a sender's share of it, its frames larger than
+    /// `smallFrameByteCount` are read one at a time, whatever their size, and the deadlines of the waiting ones keep
+    /// running. A peer that holds them up by sending less than `smallFrameByteCount` in `frameGraceMilliseconds` is
+    /// disconnected.
     public var heldByteCountMax = 64 << 20
     public var smallFrameByteCount = 64 << 10
     /// Open connections of one listener, and of one address on it. More are closed at once and counted.

@@ -2,19 +2,68 @@
 
 internal import Primitives
 
-/// The connections that wait for a loop's memory for large frames, and the one that may exceed the budget.
+/// The connections of one loop that have one share of its memory for frames in common, such as those of a user.
+final class FrameSender {
+    /// Nil for the connections that no handler has attributed.
+    let name: String?
+    /// The bytes of its partial and unanswered frames.
+    var heldByteCount = 0
+    fileprivate var connectionCount = 0
+    /// Its connections whose `isWaitingForMemory` is true, longest waiting first.
+    fileprivate var waiting: [FrameConnection] = []
+
+    fileprivate init(name: String?) { self.name = name }
+}
+
+/// Who holds a loop's memory for frames, who waits for it, and the one frame that may exceed the budget.
+/// - SeeAlso: docs/contributing/decisions/0021-limits.md
 struct FrameMemory {
-    /// The connections whose `isWaitingForMemory` is true, longest waiting first.
-    private(set) var waiting: [FrameConnection] = []
+    /// A sender may hold this many times the memory that is free. One alone thus leaves a fifth to the others.
+    fileprivate static let shareFactor = 4
+
+    let unnamed = FrameSender(name: nil)
+    private var senders: [String: FrameSender] = [:]
+    /// The senders that have a waiting connection, longest waiting first.
+    fileprivate var waiting: [FrameSender] = []
     var overdraft: Overdraft?
 
-    mutating func enter(_ connection: FrameConnection) { waiting.append(connection) }
+    mutating func join(_ name: String) -> FrameSender {
+        let sender = senders[name] ?? FrameSender(name: name)
+        senders[name] = sender
+        sender.connectionCount += 1
+        return sender
+    }
+
+    mutating func part(from sender: FrameSender) {
+        guard let name = sender.name else { return }
+        sender.connectionCount -= 1
+        if sender.connectionCount == 0 { senders[name] = nil }
+    }
+
+    mutating func enter(_ connection: FrameConnection) {
+        if connection.sender.waiting.isEmpty { waiting.append(connection.sender) }
+        connection.sender.waiting.append(connection)
+    }
 
     mutating func leave(_ connection: FrameConnection) {
-        guard let index = waiting.firstIndex(where: { $0 === connection }) else {
+        let sender = connection.sender
+        guard let index = sender.waiting.firstIndex(where: { $0 === connection }) else {
             preconditionFailure("connection \(connection.id) does not wait for memory")
         }
-        waiting.remove(at: index)
+        sender.waiting.remove(at: index)
+        if sender.waiting.isEmpty { waiting.removeAll { $0 === sender } }
+    }
+
+    /// The bytes that `sender` holds, not counting the overdraft.
+    fileprivate func byteCount(of sender: FrameSender) -> Int {
+        guard let overdraft, overdraft.connection.sender === sender else { return sender.heldByteCount }
+        return sender.heldByteCount - overdraft.byteCount
+    }
+
+    /// The connection that gets the overdraft next: one of the sender that holds least.
+    fileprivate var nextToOverdraw: FrameConnection? {
+        waiting.compactMap { $0.waiting.first(where: \.mayOverdraw) }
+            .min { $0.sender.heldByteCount < $1.sender.heldByteCount }
     }
 }
 
@@ -59,11 +108,20 @@ struct Overdraft {
 extension ShardLoop {
     /// Whether `connection` may continue to read a large frame.
     func hasMemory(for connection: FrameConnection) -> Bool {
-        isOverdrawing(connection) || sharedByteCount <= connection.limits.heldByteCountMax
+        isOverdrawing(connection)
+            || frameMemory.byteCount(of: connection.sender) / FrameMemory.shareFactor
+                <= freeByteCount(of: connection.limits.heldByteCountMax)
     }
 
-    /// The bytes that the loop holds, not counting the overdraft.
-    private var sharedByteCount: Int { counters.heldByteCount - (frameMemory.overdraft?.byteCount ?? 0) }
+    /// What is left of `budget`, not counting the overdraft.
+    ///
+    /// Each connection reads the beginning of a frame before it waits, so one sender with many connections can exceed
+    /// the largest share. That excess is not taken from the others.
+    private func freeByteCount(of budget: Int) -> Int {
+        let shareMax = budget - budget / (FrameMemory.shareFactor + 1)
+        let excess = frameMemory.waiting.reduce(0) { $0 + max(0, frameMemory.byteCount(of: $1) - shareMax) }
+        return budget - max(0, counters.heldByteCount - (frameMemory.overdraft?.byteCount ?? 0) - excess)
+    }
 
     /// Whether the frame that `connection` is receiving holds the overdraft.
     private func isOverdrawing(_ connection: FrameConnection) -> Bool {
@@ -75,22 +133,21 @@ extension ShardLoop {
     ///
     /// Called at the end of a round, because the frames answered in that round have freed their memory.
     func shareOutMemory() {
-        guard let first = frameMemory.waiting.first else { return }
+        guard !frameMemory.waiting.isEmpty, let first = frameMemory.waiting[0].waiting.first else { return }
         if !hasMemory(for: first) { letOneOverdraw() }
-        var expectedByteCount = 0
-        while let next = frameMemory.waiting.first,
-            sharedByteCount + expectedByteCount <= next.limits.heldByteCountMax
-        {
-            // Assume that its next read brings as many bytes again.
-            expectedByteCount += next.begunByteCount
-            next.stopWaitingForMemory()
+        var free = freeByteCount(of: first.limits.heldByteCountMax)
+        for sender in frameMemory.waiting {
+            var held = frameMemory.byteCount(of: sender)
+            while let next = sender.waiting.first, held / FrameMemory.shareFactor <= free {
+                // Assume that its next read brings as many bytes again.
+                (held, free) = (held + next.begunByteCount, free - next.begunByteCount)
+                next.stopWaitingForMemory()
+            }
         }
     }
 
     private func letOneOverdraw() {
-        guard frameMemory.overdraft == nil, let next = frameMemory.waiting.first(where: { $0.mayOverdraw }) else {
-            return
-        }
+        guard frameMemory.overdraft == nil, let next = frameMemory.nextToOverdraw else { return }
         frameMemory.overdraft = Overdraft(of: next, at: coarseNow)
         next.stopWaitingForMemory()
     }
@@ -118,7 +175,7 @@ extension ShardLoop {
     /// waiting for a slow response (because of a slow replica, say) stays connected.
     func reviewOverdraft() {
         guard let overdraft = frameMemory.overdraft, overdraft.isStalled(at: coarseNow),
-            frameMemory.waiting.contains(where: { $0.mayOverdraw })
+            frameMemory.nextToOverdraw != nil
         else { return }
         frameMemory.overdraft = nil
         if !overdraft.isComplete, overdraft.connection.isReading { overdraft.connection.cut(.tooSlow) }

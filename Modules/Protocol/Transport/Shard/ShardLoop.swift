@@ -11,7 +11,7 @@ import Synchronization
 /// The thread of one shard: a pinned event loop, and the only place where the shard's state is touched.
 ///
 /// Work arrives in rounds: frames from a socket, items from the mailbox, a timer, a descriptor that became readable.
-/// When all ready work is done, or enough bytes have arrived, the round ends: the `onRoundEnd` hooks run (the disk
+/// When all ready work is done, or after enough bytes or time, the round ends: the `onRoundEnd` hooks run (the disk
 /// hands over what was submitted), then every connection that was written to is flushed, with one `writev` each.
 public final class ShardLoop: @unchecked Sendable {
     // Proof of @unchecked: `mailbox` is a mutex, the `let`s are immutable; every other stored property is touched
@@ -33,6 +33,8 @@ public final class ShardLoop: @unchecked Sendable {
     private var isRoundEndScheduled = false
     /// The bytes of the complete frames that this round has received.
     var roundByteCount = 0
+    /// When the first read of this round ended.
+    private var roundStart: Instant?
     private var unflushed: [FrameConnection] = []
     /// A spare array that is swapped with `unflushed`, so that a round does not allocate.
     private var flushing: [FrameConnection] = []
@@ -136,10 +138,16 @@ public final class ShardLoop: @unchecked Sendable {
     /// A round ends early once it has received this much, so that the bytes are written while the processor's cache
     /// still has them.
     static let roundByteCountMax = 192 << 10
+    /// It also ends after this time, so that small requests that cost much do not hold back the answers before them.
+    static let roundMillisecondsMax: Int64 = 5
 
     /// Called when a socket has delivered all frames of one read.
     func readEnded() {
-        if roundByteCount >= Self.roundByteCountMax { endRound() } else { roundHasWork() }
+        guard roundByteCount < Self.roundByteCountMax else { return endRound() }
+        let now = now
+        let start = roundStart ?? now
+        roundStart = start
+        if now.milliseconds(since: start) >= Self.roundMillisecondsMax { endRound() } else { roundHasWork() }
     }
 
     func flushAtRoundEnd(_ connection: FrameConnection) {
@@ -149,7 +157,7 @@ public final class ShardLoop: @unchecked Sendable {
 
     private func endRound() {
         counters.roundCount += 1
-        (roundByteCount, isRoundEndScheduled) = (0, true)
+        (roundByteCount, roundStart, isRoundEndScheduled) = (0, nil, true)
         for hook in roundEndHooks { hook() }
         // The flush below sends what the hooks wrote, so their writes need no round of their own.
         isRoundEndScheduled = false

@@ -72,6 +72,36 @@ struct FrameMemoryTests {
         }
     }
 
+    @Test("a sender whose frames fill the memory does not hold up another sender")
+    func shares() async throws {
+        var limits = self.limits
+        limits.heldByteCountMax = 20_000
+        // No frame is cut to make room.
+        limits.frameGraceMilliseconds = 600_000
+        limits.frameMilliseconds = 600_000
+        let naming: HandlerMaker = { connection, journal in
+            ScriptedHandler(connection, journal) { connection, frame in
+                if frame.count < 10 { connection.attribute(to: "sender \(frame.count)") }
+                connection.write(TestClient.prefix(frame.count))
+                connection.write(frame)
+            }
+        }
+        try await withListener(limits: limits, handler: naming) { listener, group, journal in
+            let clients = try (0..<31).map { _ in try TestClient(port: listener.address.port) }
+            for (place, client) in clients.enumerated() {
+                await client.sendFrame(pattern(place == 0 ? 8 : 9))
+                #expect(await client.receiveFrame() == pattern(place == 0 ? 8 : 9))
+            }
+            for slow in clients.dropFirst() { await begin(pattern(20_000), on: slow) }
+            #expect(await holds(30 * begunByteCount, group))
+            await begin(pattern(3_000), on: clients[0])
+            #expect(await holds(31 * begunByteCount, group))
+            await end(pattern(3_000), on: clients[0])
+            #expect(await clients[0].receiveFrame() == pattern(3_000))
+            #expect(journal.now.closed.isEmpty)
+        }
+    }
+
     @Test("frames that need more memory than there is come one at a time, each when the one before is answered")
     func turns() async throws {
         let working: HandlerMaker = { connection, journal in
