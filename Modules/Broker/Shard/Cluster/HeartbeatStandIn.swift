@@ -44,6 +44,7 @@ package struct HeartbeatStandIn {
             heartbeat.symptoms?.faults.removeAll { $0 == .cutOffFromController }
             heartbeat.symptoms?.peers = []
             heartbeat.symptoms?.droppedFollowers = nil
+            heartbeat.symptoms?.loopDelayMilliseconds = lateMilliseconds
             return lateMilliseconds < DiskHealth.stallMilliseconds ? heartbeat : nil
         }
         guard let symptoms = last.symptoms else { return nil }

@@ -17,6 +17,8 @@ final class FitnessMonitor {
     private let disk: DiskProbe
     let peers: PeerProbes
     private var work = WorkSurvey(combining: [])
+    private var delay = LoopDelay()
+    private var nextTick = Instant.distantFuture
     private var isSurveying = false
     private var isStarted = false
 
@@ -38,6 +40,7 @@ final class FitnessMonitor {
         guard isEnabled else { return nil }
         var symptoms = Symptoms(diskMilliseconds: diskMilliseconds, peers: peers.report)
         if !work.droppedFollowers.isEmpty { symptoms.droppedFollowers = work.droppedFollowers.sorted() }
+        symptoms.loopDelayMilliseconds = delay.milliseconds(at: shard.now)
         if let fault = health.fault ?? disk.fault { symptoms.faults.append(fault) }
         if health.fault == .diskFrozen {
             symptoms.diskMilliseconds = max(symptoms.diskMilliseconds, DiskHealth.stallMilliseconds)
@@ -69,9 +72,15 @@ final class FitnessMonitor {
 
     private func tick() {
         guard !shard.isDraining else { return }
-        shard.schedule(afterMilliseconds: Self.probeMilliseconds) { [weak self] in self?.tick() }
-        guard isEnabled else { return setIsolated(false) }
-        setIsolated(lacksController && peers.suggestsFence)
+        nextTick = shard.now.advanced(byMilliseconds: Self.probeMilliseconds)
+        shard.schedule(at: nextTick) { [weak self] in self?.tick() }
+        guard isEnabled else {
+            delay = LoopDelay()
+            return setIsolated(false)
+        }
+        // A busy broker misses answers that have arrived, so silence does not tell it that it is cut off.
+        let trustsSilence = shard.isIsolated || delay.milliseconds(at: shard.now) == nil
+        setIsolated(lacksController && (peers.sayFenced || trustsSilence && peers.areSilent))
         // The requests that wait for a blocked shard would get no answer, and so no word of the new leaders.
         if health.fault == .diskFrozen, !shard.isMember { shard.duties?.clientNetwork?.disconnectClients() }
         peers.run(silentFollowers: work.silentFollowers)
@@ -83,8 +92,9 @@ final class FitnessMonitor {
         guard !isSurveying else { return }
         isSurveying = true
         shard.askAll({ shard, reply in reply(WorkSurvey(checking: shard)) }) { [weak self] (shards: [WorkSurvey]) in
-            self?.isSurveying = false
-            self?.work = WorkSurvey(combining: shards)
+            guard let self else { return }
+            (isSurveying, work) = (false, WorkSurvey(combining: shards))
+            delay.answered(at: shard.now, nextDue: nextTick)
         }
     }
 

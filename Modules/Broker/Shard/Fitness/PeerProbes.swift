@@ -51,10 +51,11 @@ package final class PeerProbes {
         }
     }
 
-    /// Whether the other brokers may have taken over this one's partitions: one of them says so, or all are silent.
-    var suggestsFence: Bool {
-        results.values.contains(where: \.saysFenced) || results.count >= 2 && !results.values.contains(where: \.answers)
-    }
+    /// Whether one of the other brokers says that they have taken over this one's partitions.
+    var sayFenced: Bool { results.values.contains(where: \.saysFenced) }
+
+    /// Whether none of them answers, so that they may have done so.
+    var areSilent: Bool { results.count >= 2 && !results.values.contains(where: \.answers) }
 
     /// Probes a broker that has not answered another call, so that the controller learns of a broken path to it.
     func suspect(_ broker: NodeID) {

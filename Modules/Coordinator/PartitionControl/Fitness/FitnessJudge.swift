@@ -69,22 +69,35 @@ package struct FitnessJudge {
 
     private func suspects(_ reason: Unfitness.Reason, by symptoms: Symptoms) -> Bool {
         switch reason {
-        case .diskFull, .diskFailed, .outOfDescriptors, .cutOffFromController, .wrongClock, .unresponsive:
-            symptoms.faults.contains(reason)
+        case .diskFull, .diskFailed, .outOfDescriptors, .wrongClock, .unresponsive: symptoms.faults.contains(reason)
+        // A busy broker misses answers that have arrived.
+        case .cutOffFromController:
+            symptoms.faults.contains(reason) && (!symptoms.isBusy || image.fault(of: broker.id) == reason)
         case .diskFrozen: symptoms.faults.contains(reason) && isSlowerThanOthers(symptoms)
         case .diskSlow: isSlow(symptoms) && isSlowerThanOthers(symptoms)
         // A thread that waits for the disk answers no probe, although the network works.
         case _ where symptoms.faults.contains(.diskFrozen): false
+        // Nor does a busy one answer in time. That is no evidence for a fault, and none for the end of a known one.
+        case .cutOffFromBrokers where symptoms.isBusy: image.fault(of: broker.id) == reason
+        case .cutOffFromClients where symptoms.isBusy:
+            symptoms.faults.contains(reason) || image.fault(of: broker.id) == reason
         case .cutOffFromBrokers:
-            mostFail(symptoms.peers.filter { image.isActive($0.broker) }, \.answers) || mostFail(testimonies, \.answers)
-                || yieldsToLostPeer(symptoms) || failsToReplicate(symptoms)
+            mostFail(telling(symptoms).filter { image.isActive($0.broker) }, \.answers)
+                || mostFail(testimonies, \.answers) || yieldsToLostPeer(symptoms) || failsToReplicate(symptoms)
         case .cutOffFromClients: symptoms.faults.contains(reason) || mostFail(testimonies, \.acceptsClients)
         }
     }
 
     /// The results of the other brokers' probes of this one.
     private var testimonies: [Symptoms.Peer] {
-        others.values.compactMap { $0.symptoms.peers.first { $0.broker == broker.id } }
+        others.values.compactMap { telling($0.symptoms).first { $0.broker == broker.id } }
+    }
+
+    /// A broker's probes, without the failed ones that a delay at either end explains.
+    private func telling(_ report: Symptoms) -> [Symptoms.Peer] {
+        report.peers.filter { probe in
+            probe.answers && probe.acceptsClients || !report.isBusy && others[probe.broker]?.symptoms.isBusy != true
+        }
     }
 
     /// One failed probe does not show which of its two ends is at fault.
@@ -97,19 +110,20 @@ package struct FitnessJudge {
     /// the other.
     private func yieldsToLostPeer(_ symptoms: Symptoms) -> Bool {
         guard others.count >= 2 else { return false }
-        let reports = reports(with: symptoms).mapValues { $0.peers.filter { !$0.answers }.map(\.broker) }
+        let reports = reports(with: symptoms).mapValues { telling($0).filter { !$0.answers }.map(\.broker) }
         return BrokenPaths(reports, on: image).blames(broker.id)
     }
 
     /// Whether this broker has dropped two silent followers, or two leaders have dropped it. That shows a fault which
-    /// lets probes pass. A drop does not count if a disk, or another broker's fault or failed probes explain it.
+    /// lets probes pass. A drop does not count if a disk, a delay, or another broker's fault or failed probes
+    /// explain it.
     private func failsToReplicate(_ symptoms: Symptoms) -> Bool {
         let reports = reports(with: symptoms)
         guard reports.values.contains(where: { $0.droppedFollowers != nil }) else { return false }
         let probes = Dictionary(grouping: reports.values.flatMap(\.peers), by: \.broker)
         let sound = reports.filter { id, report in
             let isCutOff = mostFail(probes[id] ?? [], \.answers)
-            return !isSlow(report) && !report.faults.contains(where: \.delaysReplication)
+            return !isSlow(report) && !report.isBusy && !report.faults.contains(where: \.delaysReplication)
                 && (id == broker.id || !isCutOff && image.fault(of: id)?.delaysReplication != true)
         }
         let paths = BrokenPaths(sound.mapValues { ($0.droppedFollowers ?? []).filter { sound[$0] != nil } }, on: image)

@@ -28,16 +28,23 @@ public struct Symptoms: Hashable, Sendable, Codable {
     /// The followers that the broker has dropped from an in-sync set, and that have not answered it since. nil if there
     /// are none, and from an earlier version.
     public var droppedFollowers: [NodeID]?
+    /// The longest that work has lately waited for one of the broker's shards. nil if that is too short to make a probe
+    /// fail, and from an earlier version.
+    public var loopDelayMilliseconds: Int64?
 
     public init(
         faults: [Unfitness.Reason] = [], diskMilliseconds: Int64 = 0, peers: [Peer] = [],
-        droppedFollowers: [NodeID]? = nil
+        droppedFollowers: [NodeID]? = nil, loopDelayMilliseconds: Int64? = nil
     ) {
         self.faults = faults
         self.diskMilliseconds = diskMilliseconds
         self.peers = peers
         self.droppedFollowers = droppedFollowers
+        self.loopDelayMilliseconds = loopDelayMilliseconds
     }
+
+    /// Whether the broker's own delay explains why it answers late, and why it misses the answers of others.
+    var isBusy: Bool { loopDelayMilliseconds != nil }
 }
 
 /// What the active controller remembers of a broker's fitness from one heartbeat to the next.

@@ -180,6 +180,33 @@ struct FitnessTests {
         #expect(ward.stages == [.demoted, nil, nil])
     }
 
+    @Test("a busy broker is not blamed for probes, drops or heartbeats, and a delay does not end a known fault")
+    func busy() throws {
+        var ward = try Ward()
+        ward.cut(1, from: 2, 3)
+        ward.symptoms[1]?.faults = [.cutOffFromController]
+        ward.symptoms[1]?.loopDelayMilliseconds = 2_000
+        let failed = Symptoms.Peer(NodeID(1), answers: false, acceptsClients: false)
+        for id: Int32 in [2, 3] { ward.symptoms[id] = Symptoms(peers: [failed], droppedFollowers: [NodeID(1)]) }
+        try ward.pass(seconds: 20)
+        #expect(ward.stages == [nil, nil, nil] && ward.fenced == [])
+        ward.cut(1, from: 2, 3)
+        try ward.pass(seconds: 3)
+        #expect(ward.first == Unfitness(.cutOffFromBrokers, .demoted))
+        ward.symptoms[1]?.loopDelayMilliseconds = 2_000
+        try ward.pass(seconds: 20)
+        #expect(ward.stages == [.demoted, nil, nil])
+    }
+
+    @Test("the failed probes of busy brokers do not count against a third")
+    func busyWitnesses() throws {
+        var ward = try Ward()
+        let failed = Symptoms.Peer(NodeID(1), answers: false)
+        for id: Int32 in [2, 3] { ward.symptoms[id] = Symptoms(peers: [failed], loopDelayMilliseconds: 2_000) }
+        try ward.pass(seconds: 20)
+        #expect(ward.stages == [nil, nil, nil])
+    }
+
     @Test("a leader is not blamed for followers whose disks are slow")
     func explainedDrops() throws {
         var ward = try Ward()
