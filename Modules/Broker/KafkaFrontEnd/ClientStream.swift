@@ -16,6 +16,8 @@ package protocol ClientStream: AnyObject {
     func write(_ bytes: [UInt8])
     func write(_ bytes: SharedBytes)
     func writeFile(_ lease: DescriptorLease, position: Int64, count: Int)
+    /// Keeps `object` alive until all that was written so far is sent, or the stream has ended.
+    func keepUntilSent(_ object: AnyObject)
     func pauseReading()
     /// Accounts for the bytes of unanswered requests. A negative count releases them.
     func hold(_ byteCount: Int)

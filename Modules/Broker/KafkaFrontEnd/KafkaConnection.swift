@@ -16,6 +16,7 @@ package final class KafkaConnection: FrameHandler {
         /// The size of the request.
         let byteCount: Int
         var answer: Answer?
+        var charge: ResponseCharge?
         /// Whether `StoreRequests` accounts for the request, in place of the stream.
         var isSetAside = false
     }
@@ -35,6 +36,21 @@ package final class KafkaConnection: FrameHandler {
             case .bytes(let bytes): bytes.count
             case .records(let bytes, let cuts, _): cuts.reduce(bytes.count) { $0 + $1.byteCount }
             }
+        }
+
+        /// Charges the memory and the descriptors that it holds until it is sent. Nil if it is small.
+        fileprivate func charge(to connection: KafkaConnection) -> ResponseCharge? {
+            var (byteCount, descriptorCount) = (byteCount, 0)
+            guard byteCount > ResponseBudget.smallByteCount else { return nil }
+            if case .records(_, _, let records) = self {
+                for case .file(let file) in records {
+                    byteCount -= file.byteCount
+                    descriptorCount += 1
+                }
+            }
+            let charge = ResponseCharge(to: connection.account)
+            charge.set(byteCount: byteCount, descriptorCount: descriptorCount)
+            return charge
         }
 
         /// A compact copy for queueing, which does not keep the shard's large encoding buffer alive.
@@ -91,6 +107,8 @@ package final class KafkaConnection: FrameHandler {
     private(set) lazy var logEndChecks = LogEndChecks()
     /// The client's identity, as far as it has been authenticated.
     package private(set) var client = ClientIdentity(host: "", listener: "")
+    /// The account that the client's responses are charged to; nil before its first request.
+    private var knownAccount: ResponseAccount?
     var login: Login
     private var loginTimer: TimerID?
 
@@ -145,6 +163,7 @@ package final class KafkaConnection: FrameHandler {
         guard !kafka.refusesClients else { return reject(.restoring) }
         guard !shard.isIsolated || listener == nil else { return reject(.isolated) }
         guard mutedUntil == nil else { return heldBack.append(frame) }
+        if knownAccount == nil { receiving(frame) }
         slots.append(Slot(byteCount: frame.count))
         unansweredByteCount += frame.count
         stream?.hold(frame.count)
@@ -158,6 +177,23 @@ package final class KafkaConnection: FrameHandler {
         if slots.count >= Self.unansweredCountMax || unansweredByteCount >= shard.limits.connectionRequestByteCountMax {
             pause()
         }
+    }
+
+    /// Finds out whose budgets the connection uses, by its login or the client id of this request.
+    package func receiving(_ beginning: SharedBytes) {
+        var reader = ByteReader(beginning)
+        joinBudgets(clientID: (try? RequestHeader(decoding: &reader, headerVersion: 1))?.clientID)
+    }
+
+    var account: ResponseAccount { knownAccount ?? joinBudgets(clientID: nil) }
+
+    @discardableResult
+    private func joinBudgets(clientID: String?) -> ResponseAccount {
+        let name = client.budgetName(clientID: clientID)
+        let account = shard.node.responses.account(of: name)
+        knownAccount = account
+        (stream as? FrameConnection)?.attribute(to: name)
+        return account
     }
 
     package func writabilityChanged(_ isWritable: Bool) {
@@ -232,6 +268,7 @@ package final class KafkaConnection: FrameHandler {
         selectGroups()
         if let loginTimer { shard.cancel(loginTimer) }
         (loginTimer, rates) = (nil, nil)
+        joinBudgets(clientID: nil)
         forgetRoutes()
         kafka.loggedInConnections[ObjectIdentifier(self)] = self
         (stream as? FrameConnection)?.trust()
@@ -336,12 +373,17 @@ package final class KafkaConnection: FrameHandler {
         guard let stream, slot >= firstSlot else { return }
         let place = Int(slot - firstSlot)
         precondition(place < slots.count, "slot \(slot) of \(firstSlot)+\(slots.count)")
-        guard place == 0 else { return slots[place].answer = answer.waiting }
+        let charge = answer.charge(to: self)
+        guard place == 0 else {
+            slots[place].charge = charge
+            return slots[place].answer = answer.waiting
+        }
         removeFirstSlot(stream)
-        send(answer, on: stream)
+        send(answer, charge, on: stream)
         while let next = slots.first?.answer {
+            let charge = slots[0].charge
             removeFirstSlot(stream)
-            send(next, on: stream)
+            send(next, charge, on: stream)
         }
         if isDraining, slots.isEmpty { return stream.close() }
         takeTurns()
@@ -363,12 +405,13 @@ package final class KafkaConnection: FrameHandler {
         if slot.isSetAside { kafka.storeRequests.release(slot.byteCount) } else { stream.hold(-slot.byteCount) }
     }
 
-    private func send(_ answer: Answer, on stream: any ClientStream) {
+    private func send(_ answer: Answer, _ charge: ResponseCharge?, on stream: any ClientStream) {
         switch answer {
         case .none: break
         case .bytes(let bytes): stream.write(bytes)
         case .records(let bytes, let cuts, let records): send(bytes, cuts, records, on: stream)
         }
+        if let charge { stream.keepUntilSent(charge) }
     }
 
     private func send(_ bytes: [UInt8], _ cuts: [RecordsCut], _ records: [FetchedRecords], on stream: any ClientStream)

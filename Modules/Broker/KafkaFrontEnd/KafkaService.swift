@@ -39,6 +39,8 @@ package final class KafkaService: ShardFrontEnd {
     let trimming: Trimming
     package internal(set) var metrics = RequestMetrics()
     var encoder = ResponseEncoder()
+    let metadataCache: MetadataCache
+    let metadataQueue: MetadataQueue
     var routedRequests = RoutedRequests()
     var storeRequests: StoreRequests
     /// Incremented whenever anything changes that a `ProduceRoute` or `TopicRoutes` remembers.
@@ -90,6 +92,7 @@ package final class KafkaService: ShardFrontEnd {
         sessions = FetchSessions(limits: limits, entropy: shard.entropy.split())
         quotaWindows = QuotaWindows(shard.node.settings)
         storeRequests = StoreRequests(of: shard.node)
+        (metadataCache, metadataQueue) = (MetadataCache(shard: shard), MetadataQueue(shard: shard))
         shard.frontEnd = self
     }
 
@@ -135,6 +138,7 @@ package final class KafkaService: ShardFrontEnd {
     package func metadataChanged(_ changes: ClientRuleChanges) {
         routeGeneration += 1
         storeRequests.forgetTopics()
+        metadataCache.clear()
         refusesClients = shard.image.isRestoring
         if changes.hasMetricsSubscriptions { clientSubscriptions = shard.image.clientMetrics() }
         if changes.hasSecurity {
@@ -165,6 +169,7 @@ package final class KafkaService: ShardFrontEnd {
 
     package func abandon() {
         routedRequests = RoutedRequests()
+        metadataQueue.abandon()
         (loggedInConnections, mutedConnections) = ([:], [:])
     }
 }

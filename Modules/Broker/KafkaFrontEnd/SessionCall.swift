@@ -35,6 +35,9 @@ package final class SessionCall: ClientStream, @unchecked Sendable {
     private let connection: KafkaConnection
     private var output: Deque<Piece> = []
     package private(set) var pendingOutputByteCount = 0
+    private var sentByteCount = 0
+    /// What is kept until `sentByteCount` has reached its `end`.
+    private var kept: Deque<(end: Int, object: AnyObject)> = []
     private var isAboveHighWatermark = false
     /// The requests that arrived while the connection was paused.
     private var held: Deque<(request: SharedBytes, cost: Int)> = []
@@ -101,6 +104,10 @@ package final class SessionCall: ClientStream, @unchecked Sendable {
         append(.file(lease, position: position, count: count), byteCount: count)
     }
 
+    package func keepUntilSent(_ object: AnyObject) {
+        if !isOver, pendingOutputByteCount > 0 { kept.append((sentByteCount + pendingOutputByteCount, object)) }
+    }
+
     package func close() {
         isClosing = true
         scheduleSend()
@@ -139,6 +146,8 @@ package final class SessionCall: ClientStream, @unchecked Sendable {
             stallTimer?.cancel()
             guard error == nil else { return end(.peerClosed) }
             pendingOutputByteCount -= byteCount
+            sentByteCount += byteCount
+            while let first = kept.first, first.end <= sentByteCount { kept.removeFirst() }
             if isAboveHighWatermark, pendingOutputByteCount < Self.outputLowWatermark {
                 isAboveHighWatermark = false
                 connection.writabilityChanged(true)
@@ -185,6 +194,7 @@ package final class SessionCall: ClientStream, @unchecked Sendable {
         isOver = true
         stallTimer?.cancel()
         output = []
+        kept = []
         held = []
         connection.closed(reason)
     }

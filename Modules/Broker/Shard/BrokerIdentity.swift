@@ -32,6 +32,8 @@ package struct BrokerIdentity: Sendable {
     var descriptorCountMax = Int.max
     /// The usage of the tenants that have quotas. All shards share this table.
     package let tenants = TenantTable()
+    /// What the unsent responses of all shards hold.
+    package let responses: ResponseBudget
     /// The schema registry of this process, once it has started.
     package let registry = SchemaRegistrySlot()
     /// Where tiered topics keep their records. Nil in a broker of a cluster that has no `myelin.store.url`.
@@ -56,6 +58,8 @@ package struct BrokerIdentity: Sendable {
         (self.hasAdvertisedListeners, self.settings, self.startedAt) = (hasAdvertisedListeners, settings, startedAt)
         self.stoppedInOrder = stoppedInOrder
         self.descriptorCountMax = descriptorCountMax
+        responses = ResponseBudget(
+            byteCountMax: settings[.responseBufferBytes], descriptorCountMax: descriptorCountMax / 8)
         self.store = store
         self.clock = clock
         self.isStandalone = isStandalone

@@ -68,8 +68,10 @@ extension BrokerShard {
                 tierReader.leave(at: target.fetchOffset, of: partition.id)
             }
         }
-        // A consumer that waits has read to the end of most of its partitions.
-        if target.fetchOffset == read.highWatermark, partition.inspectLog({ $0.isReadable(at: target.fetchOffset) }) {
+        // A consumer that waits has read to the end of most of its partitions, and a full response takes no more.
+        if target.fetchOffset == read.highWatermark || byteCountMax == 0 && !minOneBatch,
+            partition.inspectLog({ $0.isReadable(at: target.fetchOffset) })
+        {
             return reply(.success(read))
         }
         guard !erasureHold.withholds(partition.id.topic) else { return reply(.failure(.offsetNotAvailable)) }

@@ -7,8 +7,9 @@ extension BrokerSettings {
     /// The buffers whose defaults follow the memory.
     package static let buffers: [BrokerKey<Int>] = [
         .queuedRequestBytesMax, .cleanerMapBytesMax, .tierReadBufferBytes, .tierUploadBufferBytes, .relayBufferBytes,
+        .responseBufferBytes,
     ]
-    /// The buffers' full defaults take half of this, which leaves the rest to connections and the page cache.
+    /// The buffers' full defaults take five eighths of this, which leaves the rest to connections and the page cache.
     private static let ampleMebibytes = 2_048
     /// Besides its share of the buffers, each shard may hold one large request and one piece for the object store.
     private static let shardMebibytesMin = 256

@@ -7,6 +7,7 @@ let networkSettings: [BrokerSetting] = [
     .connectionRateMax, .firstRequestMilliseconds, .requestReceiveMilliseconds, .requestReceiveRateMin,
     .connectionRequestBytesMax, .quotaWindowCount, .quotaWindowSeconds, .controllerQuotaWindowCount,
     .controllerQuotaWindowSeconds, .telemetryBytesMax, .connectionsIdleMilliseconds, .fetchBytesMax, .fetchSessionSlots,
+    .responseBufferBytes,
 ]
 
 extension BrokerSetting {
@@ -34,8 +35,12 @@ extension BrokerSetting {
         meaning: "Largest request that is accepted. A connection that sends a larger one is closed.")
     public static let queuedRequestBytesMax = BrokerKey<Int>(
         "queued.max.request.bytes", .long, default: "134217728", .betweenOr(1_048_576, .max, special: -1), .bytes,
-        meaning: "Bytes of requests held in memory at once, divided evenly among the shards. Past that each shard "
-            + "reads large requests one at a time. -1: no limit. \(smallMemoryNote)")
+        meaning: "Bytes of requests held in memory at once, divided evenly among the shards. A user's large requests "
+            + "are read one at a time while it exceeds its share. -1: no limit. \(smallMemoryNote)")
+    public static let responseBufferBytes = BrokerKey<Int>(
+        "myelin.response.buffer.bytes", .long, default: "268435456", .atLeast(1_048_576), .bytes,
+        meaning: "Bytes of responses held in memory until clients read them. A user's fetches shrink as it fills its "
+            + "share, and then wait. \(smallMemoryNote)")
     public static let connectionsMax = BrokerKey<Int>(
         "max.connections", .int, default: "2147483647", .atLeast(0), .count, scope: .clusterWide,
         needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],

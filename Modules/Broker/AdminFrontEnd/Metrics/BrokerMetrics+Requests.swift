@@ -80,6 +80,18 @@ extension BrokerMetrics {
             help: "Bytes of requests that have begun or are not answered (queued.max.request.bytes)."
         ).reading(each: \.shards) { $0.transport.heldByteCount },
         Metric(
+            "myelin_response_held_bytes", .gauge, .bytes,
+            help: "Bytes of responses in memory that clients have not read (myelin.response.buffer.bytes)."
+        ).reading(each: \.shards) { $0.responses?.heldByteCount ?? 0 },
+        Metric(
+            "myelin_response_held_descriptors", .gauge,
+            help: "File descriptors of responses that clients have not read. They may take an eighth of the limit."
+        ).reading(each: \.shards) { $0.responses?.heldDescriptorCount ?? 0 },
+        Metric(
+            "myelin_response_waits_total", .counter,
+            help: "Times that a fetch waited because its user had filled its share of myelin.response.buffer.bytes."
+        ).reading(each: \.shards) { $0.roomWaitCount },
+        Metric(
             "myelin_frames_rejected_total", .counter, .one, ["reason"],
             help:
                 "Frames refused and their connections closed: bad size, unknown API or version, undecodable, not logged in."

@@ -40,6 +40,9 @@ struct ShardNumbers: Sendable {
     let tenants: [TenantNumbers]
     let links: LinkNumbers
     let producers: ProducerBudget.Numbers
+    /// The broker's budget. Only the controller's shard reports it.
+    let responses: ResponseBudget?
+    let roomWaitCount: UInt64
     var partitions: [PartitionNumbers] = []
     var groups: [GroupNumbers] = []
     var transactions: [TransactionNumbers] = []
@@ -108,6 +111,8 @@ extension ShardNumbers {
                 CleanerNumbers(counts: $0.counts, uncleanable: $0.schedule.uncleanable)
             },
             tenants: TenantNumbers.all(on: shard), links: LinkNumbers(shard),
-            producers: shard.resources.producers.numbers)
+            producers: shard.resources.producers.numbers,
+            responses: shard.index == BrokerShard.controllerShard ? shard.node.responses : nil,
+            roomWaitCount: shard.resources.roomQueue.waitCount)
     }
 }

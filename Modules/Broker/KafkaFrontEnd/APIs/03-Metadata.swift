@@ -14,15 +14,33 @@ struct MetadataHandler {
     private static let creationMilliseconds: Int64 = 1_000
 
     let shard: BrokerShard
+    /// Present for a request that describes many partitions.
+    var cache: MetadataCache?
     private var kafka: KafkaService { .of(shard) }
 
     func handle(_ request: MetadataRequest, _ context: RequestContext) {
         // Version 0 asks for all topics with an empty list, later versions with null.
-        guard let named = request.topics, context.version > 0 || !named.isEmpty else {
-            let visible = shard.image.topicsByName().filter {
+        let named = context.version == 0 && request.topics?.isEmpty == true ? nil : request.topics
+        let partitionCount =
+            named?.reduce(0) { $0 + (find($1.withoutEmptyName)?.partitions.count ?? 0) } ?? shard.image.partitionCount
+        guard partitionCount >= MetadataQueue.partitionCountMin else { return serve(named, request, context) }
+        let cached = MetadataHandler(shard: shard, cache: kafka.metadataCache)
+        kafka.metadataQueue.add(context) { cached.serve(named, request, context) }
+    }
+
+    private func find(_ topic: MetadataRequest.MetadataRequestTopic) -> TopicImage? {
+        topic.name.map { shard.image.topic(named: $0) } ?? shard.image.topic(topic.topicID)
+    }
+
+    /// - Parameter named: Nil for all topics.
+    private func serve(
+        _ named: [MetadataRequest.MetadataRequestTopic]?, _ request: MetadataRequest, _ context: RequestContext
+    ) {
+        guard let named else {
+            let visible = (cache?.topicsByName ?? shard.image.topicsByName()).filter {
                 shard.allows(context.connection.client, .describe, .topic, $0.name)
             }
-            return answerMetadata(visible.map { describe($0, context) }, request, context)
+            return answerMetadata(visible.map { encode($0, request, context) }, request, context)
         }
         let wanted = named.map(\.withoutEmptyName).uniqued(on: \.reference)
         let mayCreate =
@@ -96,10 +114,9 @@ struct MetadataHandler {
         _ wanted: [MetadataRequest.MetadataRequestTopic], but refused: Set<TopicReference>, _ request: MetadataRequest,
         _ context: RequestContext, afterCreation: Bool = false, waitNanoseconds: Int64 = 0
     ) {
-        let topics = wanted.map { topic -> MetadataResponse.MetadataResponseTopic in
+        let topics = wanted.map { topic -> EncodedTopic in
             let isRefused = refused.contains(topic.reference)
-            let found = topic.name.map { shard.image.topic(named: $0) } ?? shard.image.topic(topic.topicID)
-            if let found, !isRefused { return describe(found, context) }
+            if !isRefused, let found = find(topic) { return encode(found, request, context) }
             var unknown = MetadataResponse.MetadataResponseTopic()
             unknown.name = topic.name
             unknown.topicID = topic.topicID
@@ -108,7 +125,7 @@ struct MetadataHandler {
             let code = isForbidden ? .invalidTopicException : unknownCode(topic.name)
             unknown.errorCode = (isRefused && topic.name != nil ? .topicAuthorizationFailed : code).rawValue
             if context.version < 12, topic.name == nil { unknown.name = "" }
-            return unknown
+            return EncodedTopic(unknown, version: context.version)
         }
         answerMetadata(topics, request, context, waitNanoseconds: waitNanoseconds)
     }
@@ -120,34 +137,43 @@ struct MetadataHandler {
     }
 
     private func answerMetadata(
-        _ topics: [MetadataResponse.MetadataResponseTopic], _ request: MetadataRequest, _ context: RequestContext,
+        _ topics: [EncodedTopic], _ request: MetadataRequest, _ context: RequestContext,
         waitNanoseconds: Int64 = 0
     ) {
         var response = MetadataResponse()
         response.clusterID = shard.node.clusterID
         response.controllerID = shard.node.id.rawValue
         response.brokers = context.connection.knownBrokers().map { MetadataResponse.MetadataResponseBroker($0) }
-        response.topics = topics
-        if context.version >= 8 {
-            if request.includeTopicAuthorizedOperations {
-                for (index, topic) in response.topics.enumerated() where topic.errorCode == 0 {
-                    response.topics[index].topicAuthorizedOperations = shard.authorizedOperations(
-                        of: context.connection.client, on: .topic, topic.name ?? "")
-                }
-            }
-            if context.version <= 10, request.includeClusterAuthorizedOperations {
-                response.clusterAuthorizedOperations = shard.authorizedClusterOperations(of: context.connection.client)
-            }
+        if (8...10).contains(context.version), request.includeClusterAuthorizedOperations {
+            response.clusterAuthorizedOperations = shard.authorizedClusterOperations(of: context.connection.client)
         }
-        context.respond(response, waitNanoseconds: waitNanoseconds, for: .controllerMutationRate)
+        var encoded = EncodedMetadata()
+        (encoded.rest, encoded.topics) = (response, topics)
+        context.respond(encoded, waitNanoseconds: waitNanoseconds, for: .controllerMutationRate)
     }
 
-    private func describe(_ topic: TopicImage, _ context: RequestContext) -> MetadataResponse.MetadataResponseTopic {
+    private func encode(_ topic: TopicImage, _ request: MetadataRequest, _ context: RequestContext) -> EncodedTopic {
+        let entrances = context.entrances.flatMap { $0.serve(topic.name) ? $0 : nil }
+        func encodeAnew() -> EncodedTopic {
+            var described = describe(topic, through: entrances, context)
+            if request.includeTopicAuthorizedOperations {
+                described.topicAuthorizedOperations = shard.authorizedOperations(
+                    of: context.connection.client, on: .topic, topic.name)
+            }
+            return EncodedTopic(described, version: context.version)
+        }
+        // Entrances and rights differ from client to client.
+        guard let cache, entrances == nil, !request.includeTopicAuthorizedOperations else { return encodeAnew() }
+        return cache.topic(topic.id, version: context.version, encode: encodeAnew)
+    }
+
+    private func describe(_ topic: TopicImage, through entrances: Entrances?, _ context: RequestContext)
+        -> MetadataResponse.MetadataResponseTopic
+    {
         var described = MetadataResponse.MetadataResponseTopic()
         described.name = topic.name
         described.topicID = topic.id
         described.isInternal = InternalTopic.isInternal(topic.name)
-        let entrances = context.entrances.flatMap { $0.serve(topic.name) ? $0 : nil }
         described.partitions = topic.partitions.enumerated().map { index, partition in
             var entry = MetadataResponse.MetadataResponsePartition()
             entry.partitionIndex = Int32(index)

@@ -14,6 +14,9 @@ final class FetchPart {
     /// What the current fetch has from the watch; nil while an order is unanswered.
     private(set) var found: (byteCount: Int, isFinal: Bool)?
 
+    /// What the records of the current fetch hold of the `ResponseBudget`, until the response takes their place.
+    var charge: ResponseCharge?
+
     private unowned let shard: BrokerShard
     private let owner: Int
     private let demand = FetchDemand()
@@ -84,7 +87,7 @@ final class FetchPart {
     }
 
     /// If the owner is this shard, the poll may get the report before this returns.
-    func sendOrder() {
+    func sendOrder(for connection: KafkaConnection) {
         guard let (number, terms) = order else { return }
         let changes = unsent.map { slot -> (slot: Int, change: FetchOrder.Change) in
             defer { (slots[slot].isUnsent, slots[slot].isNew) = (false, false) }
@@ -92,14 +95,14 @@ final class FetchPart {
             return (slot, slots[slot].isNew ? .added(wanted) : .updated(wanted))
         }
         unsent.removeAll(keepingCapacity: true)
-        let (order, watch) = (FetchOrder(number: number, terms, changes: changes), watch ?? makeWatch())
+        let (order, watch) = (FetchOrder(number: number, terms, changes: changes), watch ?? makeWatch(for: connection))
         self.watch = watch
         shard.tell(owner) { watch.value(on: $0).take(order, on: $0) }
     }
 
-    private func makeWatch() -> LoopConfined<FetchWatch> {
+    private func makeWatch(for connection: KafkaConnection) -> LoopConfined<FetchWatch> {
         let (home, part) = (shard.index, LoopConfined(self, home: shard.index))
-        let watch = FetchWatch(demand: demand) { report, owner in
+        let watch = FetchWatch(demand: demand, account: connection.account) { report, owner in
             owner.tell(home) { part.value(on: $0).receive(report) }
         }
         return LoopConfined(watch, home: owner)
@@ -126,7 +129,7 @@ final class FetchPart {
             if self.poll == nil { demand.pause(after: report.number) }
             return
         }
-        (lastReport, found) = (report.number, (report.byteCount, report.isFinal))
+        (lastReport, found, charge) = (report.number, (report.byteCount, report.isFinal), report.charge)
         poll.decide()
     }
 

@@ -183,6 +183,7 @@ package final class FetchSession {
             case .failure: unresolved.append(partition)
             }
         }
+        for part in parts { part?.charge = nil }
         isBusy = false
         if mustDetach { detach() }
     }

@@ -70,7 +70,7 @@ final class LongPoll {
             if part.found == nil { ordered.append(part) }
         }
         guard !ordered.isEmpty else { return decide() }
-        for part in ordered { part.sendOrder() }
+        for part in ordered { part.sendOrder(for: context.connection) }
     }
 
     /// Answers the fetch if all parts have reported and there is enough.

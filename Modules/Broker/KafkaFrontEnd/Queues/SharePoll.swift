@@ -45,7 +45,10 @@ final class SharePoll {
         (self.shard, self.context, self.session) = (shard, context, session)
         securityGeneration = KafkaService.of(shard).securityGeneration
         let wantsRecords = !request.isRenewAck && request.maxBytes > 0
-        responseByteCountMax = context.fetchByteCountMax(asked: request.maxBytes, on: shard)
+        // A member does not wait for room, because its request also carries acknowledgements.
+        responseByteCountMax = min(
+            context.fetchByteCountMax(asked: request.maxBytes, on: shard),
+            max(ResponseBudget.smallByteCount, context.connection.account.room()))
         terms = ShareWatch.Terms(
             group: session.name.group, session: session.state.id, client: context.connection.client,
             appetite: Appetite(

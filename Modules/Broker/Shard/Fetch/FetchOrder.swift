@@ -64,6 +64,8 @@ package struct FetchReport: Sendable {
     package let order: Int
     package let outcomes: [(slot: Int, outcome: Outcome)]
     package let byteCount: Int
+    /// What the records hold of the `ResponseBudget`; nil if they are few.
+    package let charge: ResponseCharge?
     /// Whether the response must be sent without waiting for more. The watch then assumes that the client moves past
     /// these records. Otherwise the next report has them again.
     package let isFinal: Bool

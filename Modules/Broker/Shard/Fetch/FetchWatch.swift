@@ -57,9 +57,12 @@ package final class FetchWatch {
     private var outcomes: [(slot: Int, outcome: FetchReport.Outcome)] = []
     private var byteCount = 0
     private var awaitsDevice = false
+    private var allowance: FetchAllowance
+    /// Whether the shard's `RoomQueue` has this watch.
+    private var waitsForRoom = false
 
-    package init(demand: FetchDemand, report: @escaping (FetchReport, BrokerShard) -> Void) {
-        (self.demand, self.report) = (demand, report)
+    package init(demand: FetchDemand, account: ResponseAccount, report: @escaping (FetchReport, BrokerShard) -> Void) {
+        (self.demand, self.report, allowance) = (demand, report, FetchAllowance(of: account))
     }
 
     package func take(_ order: FetchOrder, on shard: BrokerShard) {
@@ -72,6 +75,10 @@ package final class FetchWatch {
     package func end() {
         for entry in entries { entry?.unwatch() }
         current?.shard.fetchWatches[ObjectIdentifier(self)] = nil
+        if exchange(&waitsForRoom, with: false) {
+            current?.shard.resources.roomQueue.remove(self, of: allowance.account)
+        }
+        (outcomes, _) = ([], allowance.end())
         (state, current, report, entries, due, advanced, reading) = (.ended, nil, nil, [], [], [], [])
     }
 
@@ -140,11 +147,19 @@ package final class FetchWatch {
         read()
     }
 
+    /// Reads at once if a fetch waits, so that the `RoomQueue` sees what room is left for the next watch.
+    func takeTurn() {
+        (waitsForRoom, allowance.hasTurn) = (false, true)
+        wake()
+        endRound()
+    }
+
     // MARK: Reading
 
     private func read() {
         guard let (shard, _, terms) = current else { return }
         (state, byteCount) = (.reading(isWoken: false), 0)
+        allowance.begin()
         swap(&reading, &due)
         if reading.count > 1 { reading.sort { $0.wanted.rank < $1.wanted.rank } }
         for entry in reading { entry.isDue = false }
@@ -152,12 +167,14 @@ package final class FetchWatch {
         shard.charging(terms.rate) { readOn() }
     }
 
-    /// Reads the partitions in order until `byteCountMax` is used up. The remaining ones report only their offsets.
+    /// Reads the partitions in order until `byteCountMax` or the allowance is used up. The remaining ones report only
+    /// their offsets.
     private func readOn() {
         guard let (shard, _, terms) = current else { return }
         let found = { [self] (outcome: FetchReport.Outcome) in
             guard case .reading = state else { return }
             byteCount += outcome.recordByteCount
+            allowance.add(outcome, hasBacklog: isCutShort(outcome))
             outcomes.append((reading[outcomes.count].slot, outcome))
             if awaitsDevice { readOn() }
         }
@@ -165,16 +182,27 @@ package final class FetchWatch {
         while outcomes.count < reading.count {
             let (place, entry) = (outcomes.count, reading[outcomes.count])
             if let partition = watchedPartition(of: entry, on: shard) {
-                let room = min(entry.wanted.target.byteCountMax, max(0, terms.byteCountMax - byteCount))
+                let asked = min(entry.wanted.target.byteCountMax, max(0, terms.byteCountMax - byteCount))
+                var reader = terms.reader
+                if !allowance.account.hasDescriptor { (reader.needsBytes, reader.takesFiles) = (true, false) }
                 shard.read(
-                    partition, entry.wanted.target, for: terms.reader, byteCountMax: room, minOneBatch: byteCount == 0,
-                    reply: found)
+                    partition, entry.wanted.target, for: reader,
+                    byteCountMax: min(asked, allowance.room(after: byteCount)),
+                    minOneBatch: byteCount == 0 && allowance.isAdmitted, reply: found)
             } else {
                 found(.failure(shard.absence(of: entry.wanted)))
             }
-            guard outcomes.count > place else { return awaitsDevice = true }
+            guard outcomes.count > place else {
+                allowance.awaitDevice()
+                return awaitsDevice = true
+            }
         }
         conclude()
+    }
+
+    /// Whether the partition that is being read has more records than `outcome`.
+    private func isCutShort(_ outcome: FetchReport.Outcome) -> Bool {
+        current.map { reading[outcomes.count].hasBacklog(after: outcome, for: $0.terms.reader) } ?? false
     }
 
     /// The watcher is added before the read, because the partition can move while the device is read.
@@ -217,8 +245,11 @@ package final class FetchWatch {
         reading.removeAll(keepingCapacity: true)
         reportCount += 1
         let next = FetchReport(
-            number: reportCount, order: order, outcomes: outcomes, byteCount: byteCount, isFinal: isFinal,
-            isCaughtUp: due.isEmpty)
+            number: reportCount, order: order, outcomes: outcomes, byteCount: byteCount, charge: allowance.end(),
+            isFinal: isFinal, isCaughtUp: due.isEmpty)
+        if allowance.wasRefused, !exchange(&waitsForRoom, with: true) {
+            shard.resources.roomQueue.add(self, of: allowance.account)
+        }
         demand.follow(next)
         state = .idle
         if isWoken { wake() }

@@ -11,6 +11,7 @@ package final class ShardResources {
     let buffers: WriteBuffers
     let tails: TailBudget
     let descriptors: DescriptorBudget
+    package let roomQueue: RoomQueue
     /// The partitions that the next review looks at.
     private var changed: [Partition] = []
 
@@ -24,6 +25,7 @@ package final class ShardResources {
         buffers = WriteBuffers(shard: shard, secrets: secrets)
         tails = TailBudget(shard: shard)
         descriptors = DescriptorBudget(shard: shard)
+        roomQueue = RoomQueue(shard: shard)
     }
 
     func opened(_ partition: Partition) {

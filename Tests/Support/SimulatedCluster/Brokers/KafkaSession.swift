@@ -168,6 +168,7 @@ final class SimulatedClientStream: ClientStream {
 
     func pauseReading() { isPaused = true }
     func hold(_ byteCount: Int) {}
+    func keepUntilSent(_ object: AnyObject) {}
 
     func resumeReading() {
         isPaused = false

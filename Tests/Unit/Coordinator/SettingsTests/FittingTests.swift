@@ -14,7 +14,7 @@ struct FittingTests {
         let settings = BrokerSettings().fitted(processorCount: processorCount, memoryByteCount: mebibytes << 20)
         #expect(settings[.numNetworkThreads] == shardCount)
         #expect(settings[.queuedRequestBytesMax] == requestMebibytes << 20)
-        #expect(BrokerSettings.buffers.map { settings[$0] }.reduce(0, +) <= max(5 << 20, (mebibytes << 20) / 2))
+        #expect(BrokerSettings.buffers.map { settings[$0] }.reduce(0, +) <= max(6 << 20, (mebibytes << 20) / 8 * 5))
     }
 
     @Test("given values win, and the others are shown as defaults")

@@ -194,6 +194,9 @@ private final class FollowerEnd: PushStream {
 
 /// A client that takes whatever comes.
 final class HandDrivenClient: ClientStream {
+    /// While this is false, the responses still count as unsent.
+    var reads = true { didSet { if reads { unread = [] } } }
+    private var unread: [AnyObject] = []
     private(set) var output: [UInt8] = []
     private(set) var isClosed = false
     /// The other end.
@@ -211,6 +214,7 @@ final class HandDrivenClient: ClientStream {
     func writeFile(_ lease: DescriptorLease, position: Int64, count: Int) {
         preconditionFailure("the simulated disk has no descriptors")
     }
+    func keepUntilSent(_ object: AnyObject) { if !reads { unread.append(object) } }
     func pauseReading() {}
     func hold(_ byteCount: Int) {}
     func resumeReading() {}

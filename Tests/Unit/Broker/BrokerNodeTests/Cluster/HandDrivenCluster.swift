@@ -127,9 +127,10 @@ final class HandDrivenCluster {
 
     /// Puts a request to a broker over a connection of its own, and waits for nothing.
     func send<Request: ProtocolRequest>(
-        _ request: Request, version: Int16, to id: Int32, by identity: ClientIdentity? = nil
+        _ request: Request, version: Int16, to id: Int32, by identity: ClientIdentity? = nil, reads: Bool = true
     ) -> HandDrivenClient {
         let client = HandDrivenClient()
+        client.reads = reads
         let connection = KafkaConnection(shard: broker(NodeID(id)).shard)
         client.connection = connection
         connection.opened(on: client, by: identity)
