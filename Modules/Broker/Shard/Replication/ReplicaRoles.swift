@@ -3,6 +3,7 @@
 internal import ClusterControl
 internal import Groups
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Replication
 internal import StorageEngine
