@@ -45,7 +45,7 @@ jobs:
           - simulator-liveness simulator-storm simulator-scheduler
           - simulator-tables partitions
           - simulator-derived
-          - simulator-zones simulator-sweep
+          - simulator-zones simulator-sweep simulator-mistakes
           - derived-kills flink
           - mutants
           - fuzz

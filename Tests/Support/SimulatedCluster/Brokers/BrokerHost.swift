@@ -40,6 +40,8 @@ protocol BrokerHost: ControllerHost {
     func runTimers(of shard: BrokerShard)
     /// Starts the admin services of a broker, in a scene that has them.
     func services(of broker: SimulatedBroker) -> BrokerServices?
+    /// Where a broker's process logs.
+    func log(of process: SimulatedProcess) -> EventLog
 }
 
 extension BrokerHost {

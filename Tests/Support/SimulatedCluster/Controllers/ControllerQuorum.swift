@@ -30,6 +30,8 @@ final class ControllerQuorum {
     private(set) var directories: [IncarnationID] = []
     private var controllers: [NodeID: SimulatedController] = [:]
     let cluster: ClusterID
+    /// Set in a scene in which a controller may refuse its folder.
+    var folderRefused: ((Machine, MetadataOpenError) -> Void)?
 
     /// - Parameters:
     ///   - firstID: Nodes of two clusters share one network, so their ids must differ.
@@ -63,6 +65,7 @@ final class ControllerQuorum {
                 machine.diskCompleted = { controller.turn() }
                 controller.begin()
             } catch {
+                if let folderRefused { return folderRefused(machine, error) }
                 switch error {
                 case .disk(let fault), .log(.disk(let fault)): host?.failed(process, fault)
                 default: world.fail("the folder of a controller opens", "\(process.address): \(error)")

@@ -9,6 +9,7 @@ extension SwarmOptions.Scene {
         case .recovery, .erasure, .tables, .derived, .sweep, .scheduler:
             preconditionFailure("this scene has a module of its own, and the caller of a run makes it")
         case .liveness, .storm: LivenessScene(world: world, network: network)
+        case .mistakes: MistakesScene(world: world, network: network)
         case .links: LinksScene(world: world, network: network)
         }
     }

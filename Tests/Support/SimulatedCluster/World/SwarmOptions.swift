@@ -38,9 +38,13 @@ package struct SwarmOptions: Sendable {
         case sweep
         /// Whole workers that divide several derived topics by their leases, on the brokers of `derived`.
         case scheduler
+        /// Brokers and controllers whose operator removes a folder or a file, or puts an older copy back.
+        case mistakes
 
         /// Whether an operator's story drives it, in place of a nemesis.
-        package var hasOperator: Bool { [.recovery, .erasure, .tables, .derived, .sweep, .scheduler].contains(self) }
+        package var hasOperator: Bool {
+            [.recovery, .erasure, .tables, .derived, .sweep, .scheduler, .mistakes].contains(self)
+        }
 
         /// Whether a `LivenessStory` follows the ordinary faults.
         var hasLivenessStory: Bool { self == .liveness || self == .storm }
@@ -127,6 +131,7 @@ package struct SwarmOptions: Sendable {
             let own: [Fault] = [.kill, .pause, .loss, .clog, .powerCut, .partition, .wallClockJump]
             faults = Set(own.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded)
         }
+        if self.scene == .mistakes { (voterCount, brokerCount, workloads, faults) = (work.pick([1, 1, 3]), 3, [], []) }
         if self.scene == .sweep {
             brokerCount = 3
             let own: [Fault] = [.kill, .storeOutage, .storeSlowness]
