@@ -59,4 +59,6 @@ public enum AppendAnswer: Hashable, Sendable {
     case notHere
     /// The follower's disk failed or the batches were invalid; nothing was appended.
     case failed
+    /// The follower refuses an order, because it would drop committed records from this offset on.
+    case conflict(from: Offset)
 }

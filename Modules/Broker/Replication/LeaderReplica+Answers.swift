@@ -18,11 +18,19 @@ extension LeaderReplica {
         case .fenced(let current):
             guard current > leaderEpoch else { return }
             newerEpoch = max(newerEpoch ?? current, current)
-        case .notHere, .failed:
+        case .notHere, .failed, .conflict:
             followers[index].refusesSince = followers[index].refusesSince ?? now
             followers[index].clearFlights()
             followers[index].phase = .resting(until: now.advanced(byMilliseconds: settings.retryMilliseconds))
         }
+    }
+
+    /// Whether this leader should give way to a follower that has committed records from `offset` on, which this log
+    /// lacks. It does not if it may have committed other records there, because either choice would then lose some.
+    ///
+    /// - Parameter isEligible: Whether the metadata says that the follower has every committed record.
+    public func yields(toRecordsFrom offset: Offset, ofEligible isEligible: Bool) -> Bool {
+        highWatermark <= offset && (isEligible || epochStart <= offset)
     }
 
     private mutating func accept(_ index: Int, logEnd end: Offset, durableEnd: Offset, at now: Instant) {

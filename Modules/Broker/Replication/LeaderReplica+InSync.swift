@@ -76,7 +76,7 @@ extension LeaderReplica {
 
     private func brokerEpoch(of replica: NodeID) -> Int64 { followers.first { $0.node == replica }?.brokerEpoch ?? -1 }
 
-    private func isLagging(_ follower: FollowerProgress, at now: Instant) -> Bool {
+    func isLagging(_ follower: FollowerProgress, at now: Instant) -> Bool {
         guard assignment.inSync.contains(follower.node) else { return false }
         let hasRefused = follower.refusesSince.map { isOverdue(follower, since: $0, at: now) } ?? false
         return hasRefused || reached(follower) < logEnd && isOverdue(follower, since: follower.lastCaughtUp, at: now)

@@ -113,13 +113,18 @@ extension LeaderReplica {
         guard newer.partitionEpoch >= assignment.partitionEpoch else { return false }
         if newer.partitionEpoch > assignment.partitionEpoch { proposal = nil }
         let hasSkipped = newer.partitionEpoch > assignment.partitionEpoch.next
+        // A member that leaves for no reason that this leader knows has withdrawn, because its records are gone.
+        let hasLostMember = followers.contains { follower in
+            assignment.inSync.contains(follower.node) && !newer.inSync.contains(follower.node)
+                && !newer.ineligible.contains(follower.node) && !isLagging(follower, at: now)
+        }
         for index in followers.indices where !assignment.inSync.contains(followers[index].node) {
             // A new member gets the full lag time before it can be removed.
             if newer.inSync.contains(followers[index].node) { followers[index].lastCaughtUp = now }
         }
         assignment = newer
         adoptReplicas(at: now)
-        if hasSkipped { compareOutsiders() }
+        if hasSkipped || hasLostMember { compareOutsiders() }
         advanceHighWatermark()
         return true
     }

@@ -15,6 +15,7 @@ extension BrokerShard {
     /// Reports a fault of a log. A full disk or a failed log affects every shard.
     package func noteFault(_ fault: LogFault) {
         if case .disk(let fault) = fault, !fault.isOutOfSpace {
+            missingFiles.note(fault)
             return logger.error(
                 "\(fault.operation) of \(fault.target) failed with error \(fault.errno)", limitedBy: "disk fault")
         }
@@ -26,6 +27,7 @@ extension BrokerShard {
     func noted(_ refusal: ReadRefusal, of partition: Partition) -> ReadRefusal {
         guard case .disk(let fault) = refusal, !fault.isTemporary else { return refusal }
         metrics.reads.failureCount += 1
+        missingFiles.note(fault)
         partition.damage.failedReads = FailedReads(fault, at: now, after: partition.damage.failedReads)
         logger.error(
             "a read of partition \(partition.folder) failed with error \(fault.errno) in \(fault.target)",

@@ -79,6 +79,8 @@ package final class BrokerShard {
     package private(set) lazy var checkpointer = Checkpointer(shard: self)
     private(set) lazy var lossReports = LossReports(shard: self)
     package private(set) lazy var repairer = Repairer(shard: self)
+    private(set) lazy var withdrawals = Withdrawals(shard: self)
+    package private(set) lazy var missingFiles = MissingFiles(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
     package private(set) lazy var forwarder = Forwarder(shard: self)
     package private(set) lazy var forwardReceiver = ForwardReceiver(shard: self)

@@ -181,6 +181,19 @@ package final class LocalReplicas {
         }
     }
 
+    /// Replaces an open replica with what recovery finds in its folder.
+    func reopen(_ old: Partition) {
+        shard.partitions[old.id] = nil
+        shard.roles.follow(old, in: old.leaderEpoch)
+        shard.metrics.replicas.departed(old)
+        shard.resources.reviewSoon(old)
+        old.withLog { $0.abandon(on: shard.disk) }
+        guard let new = open(old.id, topic: old.topic, old.settings, hasPast: true) else { return }
+        new.follow(in: old.leaderEpoch)
+        new.recovery.mustAskPeers = old.recovery.mustAskPeers
+        update(old.id, hasPast: true)
+    }
+
     /// Whether cleanly closed logs can be trusted to hold everything that this broker acknowledged.
     var followsOrderlyStop: Bool {
         shard.node.stoppedInOrder
@@ -219,6 +232,7 @@ package final class LocalReplicas {
 
     /// Deletes a replica that is no longer assigned to this broker, including its records.
     func deleteReplica(_ id: PartitionID) {
+        shard.withdrawals.forget(id)
         guard let partition = shard.partitions.removeValue(forKey: id) else { return }
         shard.roles.stopLeading(partition, because: shard.image.partition(id) == nil ? .partitionGone : .notLeader)
         shard.metrics.replicas.departed(partition)

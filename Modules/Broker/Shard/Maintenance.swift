@@ -23,6 +23,7 @@ package struct Maintenance {
     /// Starts the periodic tasks: retention, checkpoints and the expiry of producers.
     func start() {
         shard.schedule(afterMilliseconds: shard.limits.retentionCheckMilliseconds) {
+            shard.missingFiles.checkAll()
             maintainSoon(shard.partitions.keys)
             for driver in shard.groups.inOrder { driver.forgetDeletedTopics() }
             shard.replicas.openLeftOut()

@@ -3,6 +3,7 @@
 internal import KafkaProtocol
 internal import Metadata
 internal import Metering
+internal import NodeRuntime
 package import Primitives
 internal import RecordBatch
 internal import Replication
@@ -445,16 +446,30 @@ extension Partition {
     /// Truncates or resets the log of a follower with `drop`, and brings the replica's state in line with what is left.
     /// A reset that fails can have emptied the log, so the state also follows a failure that has moved the log end.
     ///
-    /// - Parameter mayBeAcknowledged: Whether the dropped records must be recovered before this replica leads.
+    /// - Parameters:
+    ///   - reason: Ends the line that is logged if any record is dropped.
+    ///   - mayBeAcknowledged: Whether the dropped records must be recovered before this replica leads.
     func discard(
-        mayBeAcknowledged: Bool = false, _ drop: (inout PartitionLog) throws(LogFault) -> Void
+        because reason: String, _ logger: EventLog, mayBeAcknowledged: Bool = false,
+        _ drop: (inout PartitionLog) throws(LogFault) -> Void
     ) throws(LogFault) {
         assert(!isLeader, "\(folder) discards records while it leads in \(leaderEpoch)")
-        let before = log.logEndOffset
+        let (start, before) = (log.logStartOffset, log.logEndOffset)
         let outcome = Result { () throws(LogFault) in try withLog(drop) }
         let end = log.logEndOffset
         if case .failure(let fault) = outcome, end == before { throw fault }
+        let first = end == log.logStartOffset ? start : end
+        if first < before {
+            if first < highWatermark {
+                logger.warning(
+                    "\(folder): truncated offsets \(first) to \(before - 1), because \(reason). Those below "
+                        + "\(highWatermark) were committed")
+            } else {
+                logger.notice("\(folder): truncated offsets \(first) to \(before - 1), because \(reason)")
+            }
+        }
         role.withFollower { $0.discarded(logEnd: end) }
+        damage.conflict = nil
         highWatermark = min(highWatermark, end)
         recovery.discarded(mayBeAcknowledged: mayBeAcknowledged)
         copyGuard = CopyGuard()

@@ -21,7 +21,8 @@ public struct InSyncProposal: Hashable, Sendable, Codable {
     public var leaderEpoch: LeaderEpoch
     /// The partition epoch that the proposal is based on.
     public var partitionEpoch: PartitionEpoch
-    /// The proposed members, including the leader. With none, the leader resigns because it lacks committed records.
+    /// The proposed members, including the leader. With none, the asking replica withdraws because it lacks
+    /// committed records: it is no longer the leader, in sync or eligible. A follower may ask for that too.
     public var inSyncReplicas: [Member]
 
     public init(
@@ -75,7 +76,7 @@ public enum AlterPartitionsRefusal: Error, Hashable, Sendable, Codable {
 public struct AlterPartitions: ControllerCommand {
     public static var name: String { "AlterPartitions" }
 
-    /// The leader that asks.
+    /// The leader that asks, or a replica that withdraws.
     public var broker: NodeID
     public var epoch: BrokerEpoch
     public var proposals: [InSyncProposal]
@@ -125,7 +126,8 @@ public struct AlterPartitions: ControllerCommand {
         guard proposal.leaderEpoch == partition.leaderEpoch else {
             throw .fencedLeaderEpoch(current: partition.leaderEpoch)
         }
-        guard partition.leader == broker else { throw .notLeader(current: partition.leader) }
+        let withdraws = proposal.inSyncReplicas.isEmpty && partition.replicas.contains(broker)
+        guard partition.leader == broker || withdraws else { throw .notLeader(current: partition.leader) }
         guard proposal.partitionEpoch == partition.partitionEpoch else {
             throw .stalePartitionEpoch(current: partition.partitionEpoch)
         }

@@ -126,6 +126,8 @@ public struct MetadataFeature: Sendable {
 
     /// An order keeps the keys that it has erased in compacted topics, and its subjects in lower case.
     public static let erasedKeys = Self(level: 15)
+    /// A replica that does not lead can leave the in-sync set and the eligible replicas on its own request.
+    public static let replicaWithdrawal = Self(level: 15)
     /// The headers of produced dead letters make their topic a copy.
     public static let headerOrigins = Self(level: 15)
     /// Derived topics name people by stamps, which erasures open with the cluster's secret.

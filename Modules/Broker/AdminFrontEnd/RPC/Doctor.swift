@@ -82,6 +82,9 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         }
     }
 
+    /// Whether each broker is asked. Only an elected broker knows that a partition still waits for it to lead.
+    var asksEveryBroker: Bool { !isOfCluster || self == .offlinePartitions }
+
     /// Whether the check depends on the active controller's decisions, which are stale if there is none.
     var needsController: Bool {
         switch self {
@@ -131,6 +134,8 @@ struct Doctor {
     let facts: DoctorFacts
     /// Whether partitions with a replica on a fenced broker are reported only in that broker's finding.
     var countsByBroker = false
+    /// Whether only this broker's own part of each check is wanted.
+    var isLocalOnly = false
 
     func isKnown(_ check: DoctorCheck) -> Bool { obstacle(to: check) == nil }
 
@@ -141,10 +146,10 @@ struct Doctor {
         switch check {
         case .logDirectory: logDirectory()
         case .metadataLog: metadataLog()
-        case .offlinePartitions: offlinePartitions()
+        case .offlinePartitions: (isLocalOnly ? [] : offlinePartitions()) + waitingPartitions()
         case .underReplicatedPartitions: underReplicatedPartitions()
         case .unopenedPartitions: unopenedPartitions()
-        case .damagedPartitions: damagedPartitions()
+        case .damagedPartitions: conflictingReplicas() + damagedPartitions()
         case .failedReads: failedReads()
         case .readBack: readBack()
         case .scrub: scrub()

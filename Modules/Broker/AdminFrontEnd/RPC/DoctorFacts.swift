@@ -32,6 +32,10 @@ struct ShardFacts: Sendable {
     let heldTombstones: [(partition: String, follower: NodeID)]
     /// The partitions whose reads keep failing.
     let failedReads: [(partition: String, reads: FailedReads)]
+    /// The replicas that keep committed records which their leader lacks.
+    let conflicts: [(partition: PartitionID, conflict: LogConflict)]
+    /// The partitions that this broker is elected to lead, and that wait for other replicas first.
+    let waiting: [PartitionID]
     /// The size of the removed segments that are still on disk.
     let removedByteCount: Int64
     let syncs: RecentSyncs.Counts
@@ -56,6 +60,10 @@ struct ShardFacts: Sendable {
             guard let reads = partition.damage.failedReads, reads.isPersistent(at: now) else { return nil }
             return ("\(partition.topic)-\(partition.id.index)", reads)
         }
+        conflicts = shard.partitions.values.compactMap { partition in partition.conflict.map { (partition.id, $0) } }
+        waiting = shard.partitions.values.filter { partition in
+            shard.image.partition(partition.id).map(partition.waitsToLead) == true && !partition.tier.awaitsStore
+        }.map(\.id)
         producers = shard.resources.producers.numbers
         removedByteCount = shard.maintenance.removedByteCount
         syncs = shard.metrics.syncs.recent.counts(at: now)

@@ -46,7 +46,7 @@ struct DoctorService: RPCSubject {
     private func diagnosis(
         by checks: [DoctorCheck], countsByBroker: Bool, localOnly: Bool, withinMilliseconds milliseconds: Int64
     ) async -> Diagnosis {
-        let own = checks.filter { !$0.isOfCluster }
+        let own = checks.filter(\.asksEveryBroker)
         async let others =
             localOnly ? [:] : examinations(by: own, in: await node.image(), withinMilliseconds: milliseconds)
         async let tier = checks.contains(where: \.isOfTier) ? tierFacts() : nil
@@ -67,8 +67,8 @@ struct DoctorService: RPCSubject {
         facts.hasPortal =
             node.identity.isStandalone || facts.tables != nil
             || portals.contains { !$0.isLakeWorker && $0.error == nil }
-        let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
-        let wanted = checks.filter { !($0.isOfCluster && localOnly) }
+        let doctor = Doctor(facts: facts, countsByBroker: countsByBroker, isLocalOnly: localOnly)
+        let wanted = localOnly ? own : checks
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
     }
 
@@ -78,7 +78,7 @@ struct DoctorService: RPCSubject {
         guard !checks.isEmpty else { return [:] }
         // Send no names to mean all checks, because an older broker would refuse a name that it does not know.
         let mayWrite = checks.contains(.readBack)
-        let isEvery = checks == DoctorCheck.all(mayWrite: mayWrite).filter { !$0.isOfCluster }
+        let isEvery = checks == DoctorCheck.all(mayWrite: mayWrite).filter(\.asksEveryBroker)
         let names = isEvery ? [] : checks.map(\.rawValue)
         return await node.peers.askEach(
             image.peers(of: node.identity.id), in: image, Admin.doctor, withinMilliseconds: milliseconds

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metadata
+internal import NodeRuntime
 package import Primitives
 internal import Replication
 internal import StorageEngine
@@ -71,10 +72,11 @@ extension Partition {
         try withLog { log throws(LogFault) in try log.lowerCompactionBounds(to: limit, on: disk) }
     }
 
-    func emptyForNewCopy(of source: CopyGuard.Source, on disk: any Disk) throws(LogFault) {
+    func emptyForNewCopy(of source: CopyGuard.Source, on disk: any Disk, _ logger: EventLog) throws(LogFault) {
         try markUnfinished(copyOf: source, on: disk)
         let start = newCopyStart
-        try discard(mayBeAcknowledged: true) { log throws(LogFault) in
+        try discard(because: "the compacted log is copied again", logger, mayBeAcknowledged: true) {
+            log throws(LogFault) in
             try log.resetDiscarding(to: start, after: LogHistory(), on: disk)
         }
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+package import Metadata
 package import Primitives
 internal import Replication
 package import StorageEngine
@@ -77,7 +77,7 @@ package struct FollowerLag: Sendable {
 extension PartitionStatus {
     package init(of partition: Partition, on shard: BrokerShard) {
         guard let image = shard.image.partition(partition.id) else { return }
-        isOffline = image.isOffline
+        isOffline = image.isOffline || partition.waitsToLead(by: image)
         guard let leadership = partition.leadership else { return }
         let inSyncMin = image.inSyncMin(configured: partition.settings.inSyncReplicasMin)
         isLed = true
@@ -97,5 +97,12 @@ extension PartitionStatus {
                 follower: view.node, recordCount: max(0, view.lag),
                 nanoseconds: view.lag > 0 ? max(0, now.nanoseconds - since.nanoseconds) : 0)
         }
+    }
+}
+
+extension Partition {
+    /// Whether this replica is elected and does not serve yet, for example because it waits for other replicas.
+    package func waitsToLead(by image: PartitionImage) -> Bool {
+        image.leader == node && image.leaderEpoch == leaderEpoch && !isLeader
     }
 }

@@ -73,7 +73,7 @@ extension ReplicaRoles {
         if let cut = shard.image.mirrorPartition(partition.id).cut, partition.defies(cut) {
             let end = partition.log.logEndOffset
             do throws(LogFault) {
-                try partition.discard { log throws(LogFault) in
+                try partition.discard(because: "a failback has ordered it", shard.logger) { log throws(LogFault) in
                     try log.lowerCompactionBounds(to: cut.offset, on: shard.blockingDisk)
                     guard cut.offset > log.logStartOffset else {
                         return try log.resetDiscarding(to: cut.offset, on: shard.blockingDisk)

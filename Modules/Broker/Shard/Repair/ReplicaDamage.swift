@@ -11,6 +11,10 @@ package struct ReplicaDamage {
     /// The epoch whose leader has compacted the damaged range differently. Only a fresh copy of that leader's log can
     /// repair this replica.
     var unmendableIn: LeaderEpoch?
+    /// The last truncation that this replica has refused.
+    var conflict: LogConflict?
+    /// Where the next search for missing segments begins.
+    var nextSegmentToFind = Offset.zero
     package internal(set) var failedReads: FailedReads?
     /// The batches that the `ServedBatchCheck` verifies next.
     var lastServed: ServedBatches?

@@ -89,7 +89,8 @@ extension ReplicaRoles {
         do throws(LogFault) {
             var history = LogHistory(producers: producers, lastEpoch: pointer.lastEpoch)
             history.keepsTransactions = pointer.start < pointer.end
-            try partition.discard { log throws(LogFault) in
+            try partition.discard(because: "the log restarts at the end of the remote log", shard.logger) {
+                log throws(LogFault) in
                 try log.resetDiscarding(to: pointer.end, after: history, on: shard.blockingDisk)
             }
         } catch {

@@ -191,6 +191,7 @@ extension Replicas.PartitionAnswer {
             epoch = current
         case .notHere: outcome = .notHere
         case .failed: outcome = .failed
+        case .conflict(let offset): (outcome, logEndOffset) = (.conflict, offset)
         }
     }
 }
@@ -215,6 +216,7 @@ extension ReplicaAnswer {
                     durableEnd: answer.durableEndOffset, lastEpoch: answer.epoch))
         case .fenced: self.answer = .fenced(current: answer.epoch)
         case .notHere: self.answer = .notHere
+        case .conflict: self.answer = .conflict(from: answer.logEndOffset)
         case .failed, .unspecified: self.answer = .failed
         }
     }

@@ -59,7 +59,7 @@ extension BrokerShard {
         let reply = replicator.answering(append, in: partition, reply)
         do throws(LogFault) {
             try cutUnprovable(partition)
-            try giveUpUnmendable(partition, in: epoch)
+            try giveUpUnmendable(partition, after: append.header)
             // Only an undamaged log counts as in sync, so appends are refused. Comparisons are still answered: if the
             // damage lies in a divergent part of the log, truncation removes it.
             if partition.damage.isDoubtful, !partition.log.damages.isEmpty, append.header.order == .append {
@@ -70,8 +70,8 @@ extension BrokerShard {
             let wasMatched = partition.isMatched
             let logStart = partition.log.logStartOffset
             let leadersStart = try partition.replicate(
-                append, at: wallClock, on: blockingDisk,
-                mayDiscard: { lossReports.mayDiscard($0, of: partition, in: epoch) },
+                append, at: wallClock, on: blockingDisk, logger: logger,
+                refusal: { TruncationGuard(shard: self).refusal(of: $0, after: append.header, in: partition) },
                 mayEmpty: { mayCopyAgain(partition, in: epoch) }, reply: reply)
             replicator.metrics.receivedByteCount += UInt64(append.batches.count)
             if !wasMatched, partition.isMatched { lossReports.becomeDue() }
@@ -117,15 +117,18 @@ extension BrokerShard {
     }
 
     /// Empties a log that no other replica can repair, so that it is copied again. If this replica is in sync or
-    /// eligible to lead, the decision is left to an operator.
-    private func giveUpUnmendable(_ partition: Partition, in epoch: LeaderEpoch) throws(LogFault) {
-        guard partition.damage.unmendableIn == epoch, !partition.log.damages.isEmpty,
+    /// eligible to lead, the decision is left to an operator. So it is if the leader lacks committed records.
+    private func giveUpUnmendable(_ partition: Partition, after header: AppendHeader) throws(LogFault) {
+        let epoch = header.leaderEpoch
+        guard partition.damage.unmendableIn == epoch, !partition.log.damages.isEmpty, partition.conflict == nil,
+            partition.recovery.leadersEnd(header) >= partition.highWatermark,
             let known = image.partition(partition.id), known.leaderEpoch == epoch,
             !known.inSyncReplicas.contains(node.id), !known.eligibleLeaderReplicas.contains(node.id)
         else { return }
         let start = partition.log.logStartOffset
         guard lossReports.mayDiscard(.restart(at: start), of: partition, in: epoch) else { return }
-        try partition.discard(mayBeAcknowledged: true) { log throws(LogFault) in
+        try partition.discard(because: "they cannot be repaired", logger, mayBeAcknowledged: true) {
+            log throws(LogFault) in
             try log.resetDiscarding(to: start, on: blockingDisk)
         }
         partition.damage.clear()
@@ -155,10 +158,10 @@ extension BrokerShard {
         }
         guard let hole = holes.map(\.offsets.lowerBound).min() else { return }
         let cut = max(hole, log.logStartOffset)
-        try partition.discard(mayBeAcknowledged: true) { log throws(LogFault) in
+        try partition.discard(because: "they begin with damage, and are copied again", logger, mayBeAcknowledged: true)
+        { log throws(LogFault) in
             try log.truncateDiscarding(from: cut, on: blockingDisk)
         }
         if partition.log.damages.isEmpty { partition.damage.isDoubtful = false }
-        logger.notice("\(partition.folder): cut back to \(cut), as another replica has what follows")
     }
 }

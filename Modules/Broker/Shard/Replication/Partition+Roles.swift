@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metadata
+internal import NodeRuntime
 public import Primitives
 internal import RecordBatch
 public import Replication
@@ -29,19 +30,20 @@ extension Partition {
     /// Applies an append from the current leader. `reply` is called when it is durable here, or refused.
     ///
     /// - Parameters:
-    ///   - mayDiscard: Whether the log may be truncated as decided. If not, the leader tries again later.
+    ///   - refusal: The answer if the log may not be truncated as decided. The leader then tries again later.
     ///   - mayEmpty: Whether a log that the leader cannot continue, because of compaction, may be emptied.
     /// - Returns: The leader's log start, if the caller has to move this log's start there.
     func replicate(
-        _ append: ReceivedAppend, at wall: Timestamp, on disk: any Disk, mayDiscard: (FollowerDecision) -> Bool,
-        mayEmpty: () -> Bool, reply: @escaping (AppendAnswer) -> Void
+        _ append: ReceivedAppend, at wall: Timestamp, on disk: any Disk, logger: EventLog,
+        refusal: (FollowerDecision) -> AppendAnswer?, mayEmpty: () -> Bool, reply: @escaping (AppendAnswer) -> Void
     ) throws(LogFault) -> Offset? {
         let (header, batches) = (append.header, append.batches)
         let source = sourceBounds(append.compaction, of: batches, highWatermark: header.highWatermark)
             .map { CopyGuard.Source($0, in: header.leaderEpoch) }
         tier.isKnownToLeader = append.compaction?.isTiered ?? false
         recovery.noteComparison(header)
-        let decision = try carryOut(header, producers: append.producers, from: source, on: disk, mayDiscard, mayEmpty)
+        let decision = try carryOut(
+            header, producers: append.producers, from: source, on: disk, logger, refusal, mayEmpty)
         switch decision {
         case .answer(let answer):
             reply(answer)
@@ -94,7 +96,7 @@ extension Partition {
     /// Performs the truncations that must precede an append, and returns the decision that follows them.
     private func carryOut(
         _ header: AppendHeader, producers: SharedBytes?, from source: CopyGuard.Source?, on disk: any Disk,
-        _ mayDiscard: (FollowerDecision) -> Bool, _ mayEmpty: () -> Bool
+        _ logger: EventLog, _ refusal: (FollowerDecision) -> AppendAnswer?, _ mayEmpty: () -> Bool
     ) throws(LogFault) -> FollowerDecision {
         while true {
             let decision = decide(header)
@@ -103,14 +105,18 @@ extension Partition {
             case .append:
                 guard let source, !mayContinue(from: source) else { return decision }
                 guard mayEmpty() else { return .answer(.failed) }
-                try emptyForNewCopy(of: source, on: disk)
+                try emptyForNewCopy(of: source, on: disk, logger)
             case .cut(let offset):
-                guard mayDiscard(decision) else { return .answer(.failed) }
-                try discard { log throws(LogFault) in try log.truncateDiscarding(from: offset, on: disk) }
+                if let answer = refusal(decision) { return .answer(answer) }
+                try discard(because: "the leader of epoch \(header.leaderEpoch) lacks them", logger) {
+                    log throws(LogFault) in try log.truncateDiscarding(from: offset, on: disk)
+                }
             case .restart(let offset):
-                guard mayDiscard(decision) else { return .answer(.failed) }
+                if let answer = refusal(decision) { return .answer(answer) }
                 let history = producers.map { LogHistory(producers: $0) }
-                try discard { log throws(LogFault) in try log.resetDiscarding(to: offset, after: history, on: disk) }
+                try discard(because: "the log restarts at the leader's start, \(offset)", logger) {
+                    log throws(LogFault) in try log.resetDiscarding(to: offset, after: history, on: disk)
+                }
                 if let source { copyGuard.beginCopy(of: source) }
             }
         }

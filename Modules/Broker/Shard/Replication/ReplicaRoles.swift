@@ -21,7 +21,7 @@ struct ReplicaRoles {
         // A leader's frame may have brought a later epoch than the metadata has so far.
         guard image.leaderEpoch >= partition.leaderEpoch else { return }
         if shard.isRegistered, maybeBeginCut(partition, in: image.leaderEpoch) { return }
-        if image.leader == shard.node.id, shard.isRegistered {
+        if !shard.withdrawals.bars(partition), image.leader == shard.node.id, shard.isRegistered {
             if partition.isLeader, partition.leaderEpoch == image.leaderEpoch {
                 reassign(partition, image)
             } else {

@@ -365,6 +365,10 @@ package final class Replicator {
         for answer in reply.answers {
             guard let partition = broker.followed[answer.partition] else { continue }
             partition.acknowledged(answer, by: broker.id, at: now)
+            if case .conflict(let offset) = answer.answer {
+                TruncationGuard(shard: shard).refused(
+                    by: broker.id, from: offset, of: partition, in: answer.leaderEpoch)
+            }
             if partition.leadership?.hasNext(for: broker.id) == true { becomeDue(partition, at: broker) }
             consider(partition)
         }

@@ -138,5 +138,7 @@ extension Replicas {
         case fenced = 3
         case notHere = 4
         case failed = 5
+        /// The follower keeps committed records that the leader lacks. `logEndOffset` is the first of them.
+        case conflict = 6
     }
 }

@@ -47,6 +47,8 @@ public struct DiskFault: Error, Hashable, Sendable {
 
     /// Whether reads in flight have used up their budget (`EAGAIN`). The caller can retry later.
     package var isTemporary: Bool { errno == 11 }
+    /// The file or its folder does not exist (`ENOENT`).
+    package var isAbsent: Bool { errno == 2 }
     /// The device failed (EIO).
     package var isUnreadable: Bool { errno == 5 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
+package import Primitives
 
 extension PartitionLog {
     /// The error for a reader that found something other than the expected batch at `position`.
@@ -62,5 +62,67 @@ extension LogDamage {
         segment == other.segment && position <= other.position
             && position + byteCount >= other.position + other.byteCount
             && offsets.lowerBound <= other.offsets.lowerBound && offsets.upperBound >= other.offsets.upperBound
+    }
+}
+
+// MARK: Missing files
+
+// Somebody may delete a log's files while it is open. The log would not notice for as long as it has a descriptor or
+// nobody reads it.
+
+extension PartitionLog {
+    /// Whether the file of the active segment is gone, alone or with the folder. The log must then be opened again.
+    package func lacksActiveFile(on disk: any Disk) -> Bool {
+        state == .open && isGone(segments[segments.count - 1], on: disk)
+    }
+
+    /// Records closed segments whose files are gone as damage, just as recovery would.
+    ///
+    /// - Returns: The `start` for the next call, which is 0 after the last segment.
+    package mutating func noteMissingSegments(
+        from start: Offset, countMax: Int, at now: Timestamp, on disk: any Disk
+    ) -> Offset {
+        guard state == .open else { return .zero }
+        let rest = segments.indices.dropLast().drop { segments[$0].baseOffset < start }
+        let next = rest.dropFirst(countMax).first.map { segments[$0].baseOffset } ?? .zero
+        for number in rest.prefix(countMax).reversed() {
+            let segment = segments[number]
+            guard segment.isDurable, segment.nextOffset > max(logStartOffset, segment.baseOffset),
+                isGone(segment, on: disk)
+            else { continue }
+            forgetMissingSegment(number, at: now, on: disk)
+        }
+        return next
+    }
+
+    /// Closes the files without writing anything, so that recovery can find out what is left of them.
+    package mutating func abandon(on disk: any Disk) {
+        if state != .closed { closeFiles(on: disk) }
+        state = .closed
+    }
+
+    /// `exists` is also false when the disk fails or denies access, which proves nothing.
+    private func isGone(_ segment: Segment, on disk: any Disk) -> Bool {
+        let path = path(segment, LogFiles.log)
+        guard !disk.exists(path) else { return false }
+        do throws(DiskFault) { disk.close(try disk.open(path, .read)) } catch { return error.isAbsent }
+        return false
+    }
+
+    private mutating func forgetMissingSegment(_ number: Int, at now: Timestamp, on disk: any Disk) {
+        closeIndexFiles(ofSegment: number, on: disk)
+        closeAbortedFile(ofSegment: number, on: disk)
+        let segment = segments.remove(at: number)
+        // Readers may still use the descriptor, so it is closed like that of a segment that retention has removed.
+        if let file = segment.file {
+            let path = path(segment, LogFiles.log) + LogFiles.deleted
+            removedFiles.append(RemovedFile(path: path, since: now, file: file))
+        }
+        loadedIndexes.removeAll { $0 == segment.baseOffset }
+        revision += 1
+        note(
+            LogDamage(
+                segment: segment.baseOffset, position: 0, byteCount: segment.byteCount,
+                offsets: segment.baseOffset..<segment.nextOffset, evidence: .missing))
     }
 }

@@ -273,8 +273,7 @@ extension PartitionLog {
     /// - Returns: The new name. Pass it to `submitRemove` only after synchronizing the parent directory, so that a
     ///   crash cannot leave half of the files under the old name.
     public mutating func markDeleted(as suffix: String? = nil, on disk: any Disk) throws(LogFault) -> String {
-        if state != .closed { closeFiles(on: disk) }
-        state = .closed
+        abandon(on: disk)
         let name = LogDirectory.setAside(folder, of: partition.topic, as: suffix ?? LogDirectory.deletedSuffix)
         do throws(DiskFault) {
             try disk.rename(folder, to: name)

@@ -66,6 +66,22 @@ struct ElectionTests {
         #expect(try deciding.run(ElectLeaders(.unclean, partitions: nil))[0].loss?.electedLeader == NodeID(1))
     }
 
+    @Test("a follower that withdraws is neither in sync nor eligible, and a broker without a replica cannot")
+    func withdrawal() throws {
+        var deciding = try Deciding(brokers: [(1, nil), (2, nil), (3, nil)])
+        let partition = try deciding.partition([1, 2], inSyncMin: 2)
+        let proposal = InSyncProposal(
+            partition: partition, leaderEpoch: .zero, partitionEpoch: .zero, inSyncReplicas: [])
+        func withdraw(_ id: Int32) throws -> Result<PartitionState, InSyncRefusal> {
+            let command = AlterPartitions(broker: NodeID(id), epoch: deciding.epoch(of: id), proposals: [proposal])
+            return try deciding.run(command).get()[0]
+        }
+        #expect(try withdraw(3) == .failure(.notLeader(current: NodeID(1))))
+        #expect(try withdraw(2).get().inSyncReplicas == [NodeID(1)])
+        #expect(deciding[partition].eligibleLeaderReplicas == [] && deciding[partition].leaderEpoch == .zero)
+        #expect(try withdraw(2) == .failure(.stalePartitionEpoch(current: PartitionEpoch(1))))
+    }
+
     @Test("no more in-sync replicas are asked for than the partition has replicas")
     func cappedMin() throws {
         var deciding = try Deciding(brokers: [(1, nil), (2, nil)])

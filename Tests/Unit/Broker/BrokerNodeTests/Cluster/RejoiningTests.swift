@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterControl
-import ControllerNode
 import Metadata
 import Primitives
 import Shard
@@ -82,20 +80,6 @@ struct RejoiningTests {
     /// Makes the broker the leader and the only replica in sync.
     private func alone(_ broker: HandDrivenBroker) -> MetadataRecord {
         .partitionChanged(PartitionChangeRecord(id: id, leader: broker.id, inSyncReplicas: [broker.id]))
-    }
-}
-
-/// Notes which brokers are proposed for an in-sync set, and answers nothing.
-private final class ListeningController: ControllerPort {
-    private(set) var proposed: Set<NodeID> = []
-
-    func subscribe(_ body: @escaping (MetadataPublication) -> Void) {}
-
-    func submit<Command: ControllerCommand>(
-        _ command: Command, reply: @escaping (Result<Command.Outcome, SubmitRefusal>) -> Void
-    ) {
-        guard let command = command as? AlterPartitions else { return }
-        proposed.formUnion(command.proposals.flatMap(\.inSyncReplicas).map(\.broker))
     }
 }
 
