@@ -2,7 +2,6 @@
 
 internal import ClusterControl
 internal import ControllerNode
-internal import DequeModule
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives
@@ -24,9 +23,6 @@ final class CatchUpDriver {
     private final class Round {
         let partition: Partition
         var catchUp: CatchUpPlan
-        /// Peers that have been asked and have not answered.
-        var asked: Set<NodeID> = []
-        var retry: TimerID?
         /// When the round began to wait for the repair of damage that a peer may be able to mend.
         var mendingSince: Instant?
 
@@ -36,14 +32,9 @@ final class CatchUpDriver {
         }
     }
 
-    /// The most requests in flight to one peer. A connection allows 256 calls, and other work needs some of them.
-    private static let questionCountMax = 128
-
     private unowned let shard: BrokerShard
     private var rounds: [PartitionID: Round] = [:]
-    private var questionCounts: [NodeID: Int] = [:]
-    /// The rounds that wait to ask a peer because it has `questionCountMax` requests in flight.
-    private var queues: [NodeID: Deque<Round>] = [:]
+    private var peers: [NodeID: PeerLogEnds] = [:]
 
     init(shard: BrokerShard) { self.shard = shard }
 
@@ -56,18 +47,22 @@ final class CatchUpDriver {
             CatchUpPlan(
                 peers: (image?.replicas ?? []).filter { $0 != shard.node.id },
                 members: (image?.inSyncReplicas ?? []) + (image?.eligibleLeaderReplicas ?? []), at: shard.now))
+        forget(partition.id)
         rounds[partition.id] = round
         proceed(round)
     }
 
     /// Stops catching up, because another leader was elected or the partition is gone.
-    func forget(_ id: PartitionID) { rounds[id] = nil }
+    func forget(_ id: PartitionID) {
+        guard rounds.removeValue(forKey: id) != nil else { return }
+        for peer in peers.values { peer.forget(id) }
+    }
 
     private func isUnderWay(_ round: Round) -> Bool {
         let id = round.partition.id
         guard rounds[id] === round else { return false }
         if shard.partitions[id] === round.partition, !shard.isDraining { return true }
-        rounds[id] = nil
+        forget(id)
         return false
     }
 
@@ -79,13 +74,7 @@ final class CatchUpDriver {
         let own = ReplicaLogEnd(latestEpoch: log.latestEpoch, logEnd: log.writtenOffset)
         let neededEnd = shard.image.partition(round.partition.id).flatMap(round.partition.neededEnd)
         switch round.catchUp.step(own: own, hasDamage: !log.damages.isEmpty, neededEnd: neededEnd, at: shard.now) {
-        case .ask(let silent):
-            for peer in silent where round.asked.insert(peer).inserted { askEnd(round, of: peer) }
-            guard round.retry == nil else { return }
-            round.retry = shard.schedule(afterMilliseconds: Self.retryMilliseconds) { [weak self, weak round] in
-                round?.retry = nil
-                if let self, let round { proceed(round) }
-            }
+        case .ask(let silent): for peer in silent { askEnd(round, of: peer) }
         case .copy(let peer, let end): copyRecords(round, from: peer, upTo: end)
         case .lead: lead(round)
         case .resign: resign(round.partition)
@@ -93,31 +82,12 @@ final class CatchUpDriver {
     }
 
     private func askEnd(_ round: Round, of peer: NodeID) {
-        guard questionCounts[peer, default: 0] < Self.questionCountMax else {
-            queues[peer, default: []].append(round)
-            return
-        }
-        questionCounts[peer, default: 0] += 1
-        let end = round.partition.log.writtenOffset
-        shard.repairer.fetchLog(
-            of: round.partition.id, from: peer, end..<end + 1, byteCountMax: 1,
-            withinMilliseconds: Self.answerMilliseconds
-        ) { [weak self, weak round] answer in
-            self?.askNext(of: peer)
+        let ends = peers[peer] ?? PeerLogEnds(of: peer, on: shard)
+        peers[peer] = ends
+        ends.ask(round.partition.id, until: round.catchUp.deadline(for: peer)) { [weak self, weak round] end in
             guard let self, let round, isUnderWay(round) else { return }
-            round.asked.remove(peer)
-            guard case .success(let answer) = answer, answer.response.outcome != .notHere,
-                answer.response.outcome != .unspecified
-            else { return }
-            round.catchUp.told(ReplicaLogEnd(answer.response), by: peer)
+            if let end { round.catchUp.told(end, by: peer) }
             proceed(round)
-        }
-    }
-
-    private func askNext(of peer: NodeID) {
-        questionCounts[peer, default: 0] -= 1
-        while let next = queues[peer]?.popFirst() {
-            if isUnderWay(next) { return askEnd(next, of: peer) }
         }
     }
 
@@ -191,7 +161,8 @@ final class CatchUpDriver {
         ask(round, peer, start..<end, byteCountMax: Self.pieceByteCountMax) { [self] answer in
             round.partition.recovery.emptiedEpoch = round.partition.leaderEpoch
             do throws(LogFault) {
-                try round.partition.discard { log throws(LogFault) in
+                try round.partition.discard(because: "the log of broker \(peer) replaces this one", shard.logger) {
+                    log throws(LogFault) in
                     try log.resetDiscarding(to: start, after: history, on: shard.blockingDisk)
                 }
                 try round.partition.limitNewCopy(to: end, on: shard.blockingDisk)
@@ -300,7 +271,7 @@ final class CatchUpDriver {
         let partition = round.partition
         // Check the plan again after the pause, since a peer that answers meanwhile may have more records.
         guard !awaitsMending(round) else { return later(round) { [self] in proceed(round) } }
-        rounds[partition.id] = nil
+        forget(partition.id)
         partition.recovery.mustAskPeers = false
         guard let image = shard.image.partition(partition.id) else { return }
         shard.roles.assign(image, to: partition)
@@ -308,7 +279,7 @@ final class CatchUpDriver {
 
     /// Asks the controller to elect another replica, or none. If this one stays elected, it asks its peers again.
     private func resign(_ partition: Partition) {
-        rounds[partition.id] = nil
+        forget(partition.id)
         guard let image = shard.image.partition(partition.id), let broker = shard.image.broker(shard.node.id) else {
             return
         }

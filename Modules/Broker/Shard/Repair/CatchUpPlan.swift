@@ -34,6 +34,8 @@ package struct CatchUpPlan: Sendable {
     private var lossCounts: [NodeID: Int] = [:]
     /// Whether a copy has finished, which has replaced this log's unprovable records with a peer's.
     private var hasTaken = false
+    /// Whether this log cannot lead as it is, and no peer has offered the rest.
+    private var needsAnyPeer = false
     /// The peer that records are being copied from.
     package private(set) var source: NodeID?
 
@@ -49,13 +51,8 @@ package struct CatchUpPlan: Sendable {
     package mutating func step(own: ReplicaLogEnd, hasDamage: Bool, neededEnd: Offset? = nil, at now: Instant) -> Step {
         precondition(source == nil, "a step while records of \(source ?? .none) are taken")
         let offers = ends.filter { !finished.contains($0.key) && $0.value.logEnd >= neededEnd ?? .zero }
-        let needsAnyPeer = neededEnd != nil && offers.isEmpty
-        let silent = peers.filter { peer in
-            guard ends[peer] == nil, !finished.contains(peer) else { return false }
-            let isMember = members.contains(peer)
-            let timeout = isMember || needsAnyPeer ? Self.memberTimeoutMilliseconds : Self.otherTimeoutMilliseconds
-            return now < since.advanced(byMilliseconds: timeout)
-        }
+        needsAnyPeer = neededEnd != nil && offers.isEmpty
+        let silent = peers.filter { ends[$0] == nil && !finished.contains($0) && now < deadline(for: $0) }
         guard silent.isEmpty else { return .ask(silent) }
         // Among equal logs, prefer the peer that has failed least: its disk may fail only on the needed piece.
         let best = peers.compactMap { peer in offers[peer].map { (peer, $0) } }
@@ -66,6 +63,12 @@ package struct CatchUpPlan: Sendable {
         }
         source = peer
         return .copy(peer, upTo: end.logEnd)
+    }
+
+    /// When the wait for a silent peer ends, as of the last step.
+    package func deadline(for peer: NodeID) -> Instant {
+        let isNeeded = members.contains(peer) || needsAnyPeer
+        return since.advanced(byMilliseconds: isNeeded ? Self.memberTimeoutMilliseconds : Self.otherTimeoutMilliseconds)
     }
 
     /// Whether some peer's log extends beyond `offset`, so that it may have the damaged records before it.

@@ -14,8 +14,31 @@ extension Repairer {
             { shard, partition, request, reply in shard.repairer.serve(request, of: partition, reply: reply) }
         ) { (answers: [ReplicaAnswerBytes]) in
             guard let answer = answers.first else { preconditionFailure("one question has no answer") }
-            reply(answer)
+            self.addEnds(of: request.others, to: answer, reply: reply)
         }
+    }
+
+    private func addEnds(
+        of others: [Replicas.OtherLog], to answer: ReplicaAnswerBytes, reply: @escaping (ReplicaAnswerBytes) -> Void
+    ) {
+        shard.askPartitions(
+            others.map { (id: PartitionID(topic: $0.topicID, index: $0.partitionIndex), item: ()) },
+            { shard, partition, _, reply in
+                var end = Replicas.OtherLogEnd()
+                if let partition, shard.repairer.serves(partition) {
+                    (end.logEndOffset, end.latestEpoch) = partition.inspectLog { ($0.writtenOffset, $0.latestEpoch) }
+                }
+                reply(end)
+            }
+        ) { (ends: [Replicas.OtherLogEnd]) in
+            var response = answer.response
+            response.others = ends
+            reply(ReplicaAnswerBytes(response, answer.batches))
+        }
+    }
+
+    private func serves(_ partition: Partition) -> Bool {
+        !shard.isDraining && partition.inspectLog { $0.state == .open }
     }
 
     /// Most bytes in one answer, a first batch that is larger excepted.
@@ -30,7 +53,7 @@ extension Repairer {
     ) {
         var response = Replicas.FetchLogResponse()
         response.outcome = .notHere
-        guard let partition, !shard.isDraining, case .open = partition.log.state else {
+        guard let partition, serves(partition) else {
             return reply(ReplicaAnswerBytes(response, .empty))
         }
         response.logStartOffset = partition.log.logStartOffset

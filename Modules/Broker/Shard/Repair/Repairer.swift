@@ -260,7 +260,8 @@ package final class Repairer {
     /// log.
     func fetchLog(
         of id: PartitionID, from peer: NodeID, _ offsets: Range<Offset>, byteCountMax: Int32,
-        withinMilliseconds milliseconds: Int64, done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void
+        andEndsOf others: [PartitionID] = [], withinMilliseconds milliseconds: Int64,
+        done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void
     ) {
         guard let reader, let rpc = shard.image.broker(peer)?.rpc else {
             shard.schedule(afterMilliseconds: 0) {
@@ -272,6 +273,7 @@ package final class Repairer {
             ($0.topicID, $0.partitionIndex) = (id.topic, id.index)
             ($0.startOffset, $0.endOffset) = (offsets.lowerBound, offsets.upperBound)
             $0.byteCountMax = byteCountMax
+            $0.others = others.map { id in .with { ($0.topicID, $0.partitionIndex) = (id.topic, id.index) } }
         }
         reader.fetchLog(
             of: peer, host: rpc.host, port: Int(rpc.port), request, withinMilliseconds: milliseconds, done: done)

@@ -13,6 +13,21 @@ extension Replicas {
         public var endOffset = Offset(0)  // field 4
         /// The size limit of the response. The first batch is returned whole even if it is larger.
         public var byteCountMax: Int32 = 0  // field 5
+        /// Further partitions, of which the caller only wants to know where their logs end.
+        public var others: [OtherLog] = []  // field 6
+        public init() {}
+    }
+
+    public struct OtherLog: Message {
+        public var topicID = TopicID.zero  // field 1 as topicId
+        public var partitionIndex = PartitionIndex(0)  // field 2
+        public init() {}
+    }
+
+    public struct OtherLogEnd: Message {
+        /// Nil if the broker has no open log of the partition.
+        public var logEndOffset: Offset?  // field 1
+        public var latestEpoch = LeaderEpoch(0)  // field 2
         public init() {}
     }
 
@@ -35,6 +50,8 @@ extension Replicas {
         /// If the start offset lies before the log of a tiered partition: the snapshot of the producers before the log.
         public var producers: SharedBytes?  // field 8
         public var compaction: CompactionState?  // field 9
+        /// In the order asked. Version 0.6.0 leaves it empty.
+        public var others: [OtherLogEnd] = []  // field 10
         public init() {}
     }
 
