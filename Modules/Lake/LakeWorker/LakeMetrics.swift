@@ -124,9 +124,6 @@ struct LakeCounters: Sendable {
         var failedRoundCount = 0
     }
 
-    /// Further derived topics are counted together, because the counters of deleted ones stay.
-    private static let derivedCountMax = 10_000
-
     var recordCount = 0
     var readByteCount = 0
     var commitCount = 0
@@ -140,8 +137,7 @@ struct LakeCounters: Sendable {
         set { derived[key(of: topic)] = newValue }
     }
 
-    private func key(of topic: DerivedTopic) -> [String] {
-        let key = [topic.environment, topic.topic]
-        return derived[key] != nil || derived.count < Self.derivedCountMax ? key : ["other", "other"]
-    }
+    mutating func forget(_ topic: DerivedTopic) { derived[key(of: topic)] = nil }
+
+    private func key(of topic: DerivedTopic) -> [String] { [topic.environment, topic.topic] }
 }

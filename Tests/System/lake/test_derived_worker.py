@@ -86,6 +86,13 @@ def test_deleted_input_is_reported_and_new_partitions_are_read(portal: Portal, s
     assert copy.rows(3) == numbered(0, 3, 4)
 
 
+def test_its_metrics_go_with_it(portal: Portal, shop: Team) -> None:
+    _, copy = copy_of_one_record(shop)
+    until(lambda: metric(portal.node, "records_total", copy.topic))
+    assert shop.account.call("DELETE", copy.path).status_code == 204
+    until(lambda: not any(series.startswith("myelin_derived") and f'"{copy.topic}"' in series for series in samples(portal.node)))
+
+
 def test_lost_offsets_stop_it_instead_of_repeating_the_output(portal: Portal, shop: Team, admin: AdminClient) -> None:
     orders, copy = copy_of_one_record(shop)
     pause(portal, copy)

@@ -114,6 +114,7 @@ package actor DerivedWorker {
                 wake(derived)
             }
             for id in slots.keys where view.desiredState[id] == nil { slots[id]?.wokenAt = tools.now }
+            for derived in before.desiredState.values { forgetCountersIfDeleted(of: derived) }
         }
         dispatch()
         if view.desiredState.isEmpty {
@@ -146,6 +147,10 @@ package actor DerivedWorker {
         }
         slots[derived.id]?.derived = derived
         slots[derived.id]?.wokenAt = tools.now
+    }
+
+    private func forgetCountersIfDeleted(of derived: DerivedTopic) {
+        if view.desiredState[derived.id] == nil { tools.counters.withLock { $0.forget(derived) } }
     }
 
     private func isWanted(_ id: String) -> Bool { view.desiredState[id]?.phase == .ready && workers.contains(tools.id) }
@@ -216,6 +221,8 @@ package actor DerivedWorker {
         } else {
             await slot.rounds.close()
             if !isWanted(id) { slots[id] = nil }
+            // Its last round may have counted after the deletion.
+            forgetCountersIfDeleted(of: slot.derived)
             finish(id, with: nil)
         }
     }
