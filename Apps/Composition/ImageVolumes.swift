@@ -4,8 +4,10 @@ import Foundation
 import NodeRuntime
 import Settings
 
-/// Finds what a Compose file for one of Kafka's images has mounted into Myelin's.
-enum ImageVolumes {
+/// Finds what a Compose file for one of Kafka's images has mounted into Myelin's, and keeps data inside a volume.
+package enum ImageVolumes {
+    /// Only the image sets it.
+    private static let imageVariable = "MYELIN_IMAGE_LOG_DIRS"
     /// Where those images keep their data, each with the highest folder at which a volume is meant for it.
     private static let dataFolders = [
         ("/var/lib/kafka/data", "/var/lib/kafka"), ("/bitnami/kafka/data", "/bitnami"), ("/kafka/kafka-logs", "/kafka"),
@@ -19,12 +21,31 @@ enum ImageVolumes {
 
     /// Reads the settings together with what is mounted. Outside the image, such files belong to an installed Kafka.
     static func configuration(of input: SettingsInput) throws -> Configuration {
-        guard input.role != .service, input.environment["MYELIN_IMAGE_LOG_DIRS"] != nil else {
+        guard input.role != .service, input.environment[imageVariable] != nil else {
             return try Configuration(input)
         }
         var configuration = try withMountedProperties(input)
-        try chooseDataFolder(in: &configuration)
+        try chooseDataFolder(in: &configuration, for: input.role)
         return configuration
+    }
+
+    /// Refuses to begin a data folder in the container's own files, which go when the container is replaced.
+    ///
+    /// Call it at the start and not for `--check`, which may run in a container without the node's volumes.
+    /// - Parameter alternative: Another remedy than a volume.
+    package static func requireVolume(for folder: String, orElse alternative: String? = nil) throws {
+        guard let own = ProcessInfo.processInfo.environment[imageVariable], try isNewOutsideVolumes(folder) else {
+            return
+        }
+        throw UsageError(
+            "the data folder \(folder) is in no volume, so its records would be lost with the container: "
+                + "keep it in a volume, such as one at \(own)" + (alternative.map { ", or \($0)" } ?? ""))
+    }
+
+    /// Data that is outside the volumes already was put into a derived image on purpose.
+    private static func isNewOutsideVolumes(_ folder: String) throws -> Bool {
+        let path = URL(fileURLWithPath: folder).resolvingSymlinksInPath().path
+        return try !FolderProbe.isMyelins(path) && !mountPoints().isEmpty && mounted([(path, "/")]).isEmpty
     }
 
     /// A mounted `server.properties` counts under the same rule as Kafka's variables: see `UpgradeRule`.
@@ -49,26 +70,27 @@ enum ImageVolumes {
                 role: input.role, flags: input.flags, environment: input.environment, path: file, read: input.read))
     }
 
-    /// Points `log.dirs` at existing data, or else at a volume. A folder that Myelin's own settings name stays.
-    private static func chooseDataFolder(in configuration: inout Configuration) throws {
+    /// Points `log.dirs` at existing data, or else at a volume. A folder that Myelin's own settings name stays, unless
+    /// a standalone node's variable or file names a new one outside all volumes.
+    private static func chooseDataFolder(in configuration: inout Configuration, for role: SettingsInput.Role) throws {
         guard let own = configuration.imageDefault("log.dirs"), let named = try configuration.settings().dataDirectory
         else { return }
         let isKafkas = ["log.dirs", "log.dir"].contains(where: configuration.isInKafkasForm)
-        guard isKafkas || configuration.isImageDefault("log.dirs") else { return }
+        let isAstray =
+            try role == .standalone && configuration.origin(of: "log.dirs") != nil && isNewOutsideVolumes(named)
+        guard isKafkas || isAstray || configuration.isImageDefault("log.dirs") else { return }
         let volumes = try mounted((isKafkas ? [(named, "/")] : []) + dataFolders)
         let used = Set([own, named] + volumes).filter(FolderProbe.isMyelins).sorted()
         guard Set(used.map(FolderProbe.identity)).count < 2 else {
             throw UsageError("\(used.joined(separator: " and ")) hold different data: choose one with MYELIN_LOG_DIRS")
         }
-        // A user that the Compose file names may be unable to write the image's own volume.
-        let unmounted = configuration.dialect == nil || FolderProbe.isWritable(own) ? own : dataFolders[0].0
         // Kafka would not have needed a volume other than that of its log.dirs.
         let volume = volumes.first { !isKafkas || $0 == named || FolderProbe.isWritable($0) }
-        let folder = used.first ?? volume ?? unmounted
+        let folder = used.first ?? volume ?? own
         if used.isEmpty {
             try ([named] + volumes + wurstmeistersFolders).forEach(FolderProbe.refuseKafkasData)
         }
-        guard folder == own || FolderProbe.isWritable(folder) else {
+        guard folder == own && configuration.dialect == nil || FolderProbe.isWritable(folder) else {
             throw UsageError(
                 "user \(getuid()) cannot write the data folder \(folder): mount a named volume, give the mounted "
                     + "folder to that user with chown, or set the service's 'user' to the folder's owner")
@@ -76,9 +98,7 @@ enum ImageVolumes {
         if let volume = volumes.first, !volumes.contains(folder) {
             configuration.remark(
                 "the node's data is in \(folder), and the volume of \(volume) is not used", isWarning: true)
-        } else if folder != own, volumes.isEmpty {
-            configuration.remark("\(folder) is in no volume, so its data is lost with the container", isWarning: true)
-        } else if folder != named, isKafkas {
+        } else if folder != named, named != own {
             configuration.remark("the data is in \(folder) instead of \(named)")
         }
         configuration.replace("log.dirs", with: folder)
@@ -91,12 +111,17 @@ enum ImageVolumes {
 
     /// The folders that lie in a volume which is mounted at or below their `top`.
     private static func mounted(_ folders: [(path: String, top: String)]) throws -> [String] {
-        // The fifth field is the mount point: proc_pid_mountinfo(5).
-        let table = try FileHandle(forReadingAtPath: "/proc/self/mountinfo")?.readToEnd() ?? Data()
-        let points = String(decoding: table, as: UTF8.self).split(separator: "\n")
-            .compactMap { $0.split(separator: " ").dropFirst(4).first?.replacingOccurrences(of: "\\040", with: " ") }
+        let points = try mountPoints()
         return folders.filter { folder in
             points.contains { $0.hasPrefix(folder.top) && (folder.path + "/").hasPrefix($0 + "/") }
         }.map(\.path)
+    }
+
+    /// Empty where the kernel does not tell.
+    private static func mountPoints() throws -> [String] {
+        // The fifth field is the mount point: proc_pid_mountinfo(5).
+        let table = try FileHandle(forReadingAtPath: "/proc/self/mountinfo")?.readToEnd() ?? Data()
+        return String(decoding: table, as: UTF8.self).split(separator: "\n")
+            .compactMap { $0.split(separator: " ").dropFirst(4).first?.replacingOccurrences(of: "\\040", with: " ") }
     }
 }

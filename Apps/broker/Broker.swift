@@ -42,6 +42,7 @@ struct Broker: AsyncParsableCommand {
         }
         guard !check.isGiven else { return try Preflight(ofBroker: settings).report() }
         let folder = try settings.requiredDataDirectory()
+        try ImageVolumes.requireVolume(for: folder)
         try await BrokerServer.run(settings: settings, dataDirectory: folder, log: ProcessLog(settings))
     }
 }

@@ -63,6 +63,7 @@ struct Run: AsyncParsableCommand {
         }
         if let fault = settings.portFault { throw UsageError(fault) }
         let folder = try settings.requiredDataDirectory()
+        try ImageVolumes.requireVolume(for: folder)
         let log = ProcessLog(settings)
         let security = try NodeSecurity(settings, role: .controller, log: log.events)
         if let fault = settings.hostFault { log.logger.warning("\(fault)") }

@@ -35,8 +35,12 @@ struct Standalone: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Folder for all data. Without it a temporary one is used and removed at exit.", valueName: "dir"))
+            "Folder for all data (default: ~/.local/share/myelin/standalone, or below XDG_DATA_HOME).", valueName: "dir"
+        ))
     var data: String?
+
+    @Flag(help: "Start without data, and delete all data when the node stops, as a test does.")
+    var temporary = false
 
     @Option(help: ArgumentHelp("Port for Kafka clients (default: 9092; 0: any free one).", valueName: "port"))
     var kafkaPort: UInt16?
@@ -76,7 +80,8 @@ struct Standalone: AsyncParsableCommand {
     @OptionGroup var check: CheckOption
 
     func run() async throws {
-        var configuration = try configuration()
+        let temporaryPath = temporary ? DataFolder.temporaryPath() : nil
+        var configuration = try configuration(temporaryPath: temporaryPath)
         let standIn = try KafkaStandIn(adapting: &configuration)
         let topics = try InitialTopics(&configuration)
         let declaration = try declared.read()
@@ -85,7 +90,7 @@ struct Standalone: AsyncParsableCommand {
         }
         try AccessDefaults.apply(to: &configuration, hasPortal: !noPortal, isDeclared: declaration != nil)
         guard !check.isGiven else { return try runChecks(configuration.settings()) }
-        let folder = try DataFolder(try configuration.settings().dataDirectory)
+        let folder = try DataFolder(try configuration.settings().dataDirectory, temporary: temporaryPath)
         defer { folder.removeIfTemporary() }
         var logins = LoginPorts(from: loginPort, in: folder.path, beside: try configuration.settings())
         if standIn?.isProtected != true || declaration != nil {
@@ -168,12 +173,17 @@ struct Standalone: AsyncParsableCommand {
         }
     }
 
-    private func configuration() throws -> Configuration {
+    private func configuration(temporaryPath: String?) throws -> Configuration {
+        if temporary, try data ?? options.flags()["log.dirs"] != nil {
+            throw UsageError(
+                "--temporary and a data folder are both given, but a folder that you name is never deleted")
+        }
         if kafkaPort != nil, try options.flags()["listeners"] != nil {
             throw UsageError("--kafka-port and --set listeners are both given: name the port in listeners")
         }
         var configuration = try options.configuration(with: [
-            "log.dirs": data, "myelin.rpc.port": rpcPort?.description, "myelin.admin.port": adminPort?.description,
+            "log.dirs": temporaryPath ?? data, "myelin.rpc.port": rpcPort?.description,
+            "myelin.admin.port": adminPort?.description,
             "myelin.registry.port": registryPort?.description, "myelin.portal.port": portalPort?.description,
         ])
         if kafkaPort != nil, configuration.isInKafkasForm("listeners") {

@@ -27,13 +27,14 @@ RUN infra/local/build myelin-standalone myelin-broker myelin-controller myelin-p
 
 FROM debian:bookworm-slim
 # The packages are not pinned, so security updates come in with every build.
-# The data folder belongs to group 0 too, which an arbitrary user id has.
+# Every user may write the data folder, so that the user whom a Compose file names keeps the data in its volume. The
+# node hides its files from other users.
 # hadolint ignore=DL3008,SC2046
 RUN --mount=type=bind,source=infra/ci,target=/mnt apt-get update \
     && apt-get install -y --no-install-recommends $(/mnt/system-packages image) \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --home-dir /var/lib/myelin --shell /usr/sbin/nologin myelin \
-    && install -d -o myelin -g root -m 0770 /var/lib/myelin \
+    && install -d -o myelin -g root -m 0777 /var/lib/myelin \
     && install -d -o myelin -g root -m 0775 /keys
 COPY --from=build /image /
 USER 10001:10001

@@ -51,7 +51,8 @@ def test_every_node_is_secure_and_passes_its_check(made):
 def test_check_names_only_the_changed_defaults_that_a_node_takes(made: Folder) -> None:
     assert "min.insync.replicas" in changed_defaults(made.check("controller").stdout)
     given = ["myelin.rpc.tls=required", "myelin.admin.tls=true", "min.insync.replicas=2"]
-    assert changed_defaults(made.check("controller", *given).stdout) == {"authorizer.class.name", "default.replication.factor"}
+    assert changed_defaults(made.check("controller", *given).stdout) == {
+        "authorizer.class.name", "default.replication.factor", "myelin.store.takeover.grace.ms"}
 
 
 def test_a_lake_worker_gets_only_what_it_shares_with_the_portals(made):

@@ -150,6 +150,7 @@ def test_listeners_may_have_the_ports_of_other_services(image: Start) -> None:
     }, user="1000:1000") as kafka:
         assert kafka.starts(), kafka.log()
         assert served_addresses(kafka) == [f"kafka:{port}" for port in ports]
+        assert (volume(kafka.folder, "anonymous") / "meta.properties").exists(), "any user's data is in the image's volume"
         assert kafka.health().returncode == 0
 
 
@@ -224,6 +225,16 @@ def test_kafkas_data_is_refused_untouched(image: Start, tmp_path: Path, target: 
 def test_a_volume_that_cannot_be_written_is_refused(image: Start) -> None:
     with image(COMBINED, volumes={"/var/lib/kafka/data": "./data"}) as kafka:
         assert not kafka.starts() and "user 10001 cannot write" in kafka.log()
+
+
+@pytest.mark.long
+def test_no_data_begins_outside_a_volume(image: Start, tmp_path: Path) -> None:
+    with image({}, command="myelin-standalone --no-portal --data /tmp/data") as kafka:
+        assert not kafka.starts() and "/tmp/data is in no volume" in kafka.log()
+    with image({}, command="myelin-standalone --no-portal --temporary") as kafka:
+        assert kafka.starts() and not list(volume(tmp_path, "anonymous").iterdir()), kafka.log()
+    with image({"MYELIN_LOG_DIRS": "/tmp/data"}, command="myelin-standalone --no-portal") as kafka:
+        assert kafka.starts() and (volume(tmp_path, "anonymous") / "meta.properties").exists(), kafka.log()
 
 
 STEPS = "/etc/confluent/docker"

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs myelin-standalone to its end, as a script does."""
 
+import os
 import subprocess
 
 from harness.node import BINARIES, clean_environment
@@ -12,7 +13,8 @@ PROGRAM = str(BINARIES / "myelin-standalone")
 def run(*arguments, environment=None, wrapper=()):
     return subprocess.run(
         [*wrapper, PROGRAM, *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE,
-        env=clean_environment(environment))
+        # A node without --data then fails, and does not write into the home folder of whoever runs the tests.
+        env=clean_environment({"XDG_DATA_HOME": os.devnull, **(environment or {})}))
 
 
 def assert_refused(result, *words):

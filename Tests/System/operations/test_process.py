@@ -36,7 +36,7 @@ def ports():
 def test_help_and_version():
     helped = run("--help")
     assert helped.returncode == 0 and helped.stderr == ""
-    for flag in ("--data", "--kafka-port", "--rpc-port", "--admin-port", "--config", "--set"):
+    for flag in ("--data", "--temporary", "--kafka-port", "--rpc-port", "--admin-port", "--config", "--set"):
         assert flag in helped.stdout
     version = run("--version")
     assert version.returncode == 0 and version.stderr == ""
@@ -92,18 +92,28 @@ def test_an_orderly_stop_does_not_wait_for_clients_that_wait(node, own_node, top
         assert select.select([elsewhere.socket], [], [], 0)[0] == []
 
 
-def test_without_a_data_folder_a_temporary_one_is_used_and_removed(tmp_path):
-    node = Node(environment={"TMPDIR": str(tmp_path)})
+def without_data_folder(home, *arguments):
+    node = Node(arguments=arguments, environment={"TMPDIR": str(home), "HOME": str(home), "XDG_DATA_HOME": ""})
     command = [part for part in node.command() if part not in ("--data", str(node.data))]
     node.command = lambda: command
-    node.start()
-    try:
+    return closing(node)
+
+
+def test_without_a_data_folder_the_data_is_kept_in_the_home_folder(tmp_path):
+    with without_data_folder(tmp_path) as node:
+        node.start().myelin("topic", "create", "kept")
+        assert "kept" in node.restart().myelin("topic", "list").stdout
+        assert (tmp_path / ".local/share/myelin/standalone/meta.properties").exists()
+
+
+def test_a_temporary_node_removes_its_data_and_never_a_named_folder(tmp_path):
+    with without_data_folder(tmp_path, "--temporary") as node:
+        node.start()
         (folder,) = tmp_path.iterdir()
         assert (folder / "meta.properties").exists()
         assert node.stop() == 0
         assert list(tmp_path.iterdir()) == []
-    finally:
-        node.close()
+    assert_refused(run("--temporary", "--data", tmp_path, *ports()), "--temporary", "never deleted")
 
 
 def test_the_login_port_that_a_node_chose_stays_after_a_restart(own_node):

@@ -324,7 +324,7 @@ def official_image(run: StageRun, _: Night) -> None:
     """A newcomer's two commands, where nothing is installed but the packages of the official Swift image."""
     root = ".build/roots/bookworm"
     inside = [SWIFT_ROOT, "run", root]
-    if run.check(SWIFT_ROOT, "create", root) and run.check("infra/ci/try-run", *inside, "make", "run"):
+    if run.check(SWIFT_ROOT, "create", root) and run.check("infra/ci/try-run", *inside, "make", "run", "ARGS=--temporary"):
         run.script(*inside, "make", "test")
 
 
