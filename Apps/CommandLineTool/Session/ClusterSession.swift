@@ -35,8 +35,13 @@ protocol ClusterSession: Sendable {
     func summarizeTopics(_ names: [String]) async throws -> [Admin.TopicSummary]
     func describeTopics(_ names: [String]) async throws -> [Admin.TopicDescription]
     func createTopics(_ topics: [Admin.NewTopic], validateOnly: Bool) async throws -> [Admin.TopicOutcome]
-    func alterTopics(_ alterations: [Admin.TopicAlteration], validateOnly: Bool) async throws -> [Admin.TopicOutcome]
-    func deleteTopics(_ names: [String], validateOnly: Bool) async throws -> [Admin.TopicOutcome]
+    /// The records that a change would destroy, or why it would be refused.
+    func loss(by alteration: Admin.TopicAlteration) async throws -> Result<Admin.Flaw?, RPCError>
+    /// - Parameter loss: The name of the loss of records that the user has accepted.
+    func alterTopics(
+        _ alterations: [Admin.TopicAlteration], accepting loss: String?, validateOnly: Bool
+    ) async throws -> [Admin.TopicOutcome]
+    func deleteTopics(_ names: [String], validateOnly: Bool, skipsUpload: Bool) async throws -> [Admin.TopicOutcome]
 
     func listGroups(states: [String], types: [String]) async throws -> Admin.GroupListResponse
     func describeGroups(_ ids: [String]) async throws -> [Admin.GroupDescription]
@@ -79,12 +84,39 @@ extension NodeSession: ClusterSession {
         try await client.createTopics(topics, validateOnly: validateOnly)
     }
 
-    func alterTopics(_ alterations: [Admin.TopicAlteration], validateOnly: Bool) async throws -> [Admin.TopicOutcome] {
+    func loss(by alteration: Admin.TopicAlteration) async -> Result<Admin.Flaw?, RPCError> {
+        await loss(ofAltering: .topic(alteration.name), alteration.configs)
+    }
+
+    func loss(
+        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration]
+    ) async -> Result<Admin.Flaw?, RPCError> {
+        do throws(RPCError) {
+            return .success(try await client.loss(ofAltering: resource, alterations))
+        } catch { return .failure(error) }
+    }
+
+    func alterTopics(
+        _ alterations: [Admin.TopicAlteration], accepting loss: String?, validateOnly: Bool
+    ) async throws -> [Admin.TopicOutcome] {
         try await client.alterTopics(alterations, validateOnly: validateOnly)
     }
 
-    func deleteTopics(_ names: [String], validateOnly: Bool) async throws -> [Admin.TopicOutcome] {
-        try await client.deleteTopics(names, validateOnly: validateOnly)
+    /// Asks again for the topics that are still being uploaded. The deadline outlasts the wait for a store's lease.
+    func deleteTopics(_ names: [String], validateOnly: Bool, skipsUpload: Bool) async throws -> [Admin.TopicOutcome] {
+        let deadline = ContinuousClock.now + .seconds(30)
+        var outcomes = try await client.deleteTopics(names, validateOnly: validateOnly, skipsUpload: skipsUpload)
+        while ContinuousClock.now < deadline {
+            let pending = outcomes.indices.filter {
+                outcomes[$0].error?.reason == Admin.TopicDeleteRequest.uploadPendingReason
+                    && outcomes[$0].error?.isRetryable == true
+            }
+            guard !pending.isEmpty else { break }
+            try await Task.sleep(for: .milliseconds(500))
+            let later = try await client.deleteTopics(pending.map { outcomes[$0].name })
+            for (place, outcome) in zip(pending, later) { outcomes[place] = outcome }
+        }
+        return outcomes
     }
 
     func listGroups(states: [String], types: [String]) async throws -> Admin.GroupListResponse {

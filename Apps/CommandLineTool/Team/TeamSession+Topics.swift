@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminClient
 import AdminProtocol
 import PortalAPI
 import Primitives
@@ -57,15 +58,26 @@ extension TeamSession {
         }
     }
 
-    func alterTopics(_ alterations: [Admin.TopicAlteration], validateOnly: Bool) async throws -> [Admin.TopicOutcome] {
+    func loss(by alteration: Admin.TopicAlteration) async throws -> Result<Admin.Flaw?, RPCError> {
+        guard alteration.configs.contains(where: \.mayDestroyRecords) else { return .success(nil) }
+        do {
+            let check = try await portal.ask(
+                call(TopicEndpoints.checkEdit, alteration.name, body: try TopicChange(alteration)))
+            return .success(check.recordsLost.map { Admin.Flaw($0.name, $0.problem) })
+        } catch let error as RPCError { return .failure(error) }
+    }
+
+    func alterTopics(
+        _ alterations: [Admin.TopicAlteration], accepting loss: String?, validateOnly: Bool
+    ) async throws -> [Admin.TopicOutcome] {
         try await each(of: alterations) {
-            try await alter($0, validateOnly: validateOnly)
+            try await alter($0, accepting: loss, validateOnly: validateOnly)
         } failed: {
             .init($0.name, $1)
         }
     }
 
-    func deleteTopics(_ names: [String], validateOnly: Bool) async throws -> [Admin.TopicOutcome] {
+    func deleteTopics(_ names: [String], validateOnly: Bool, skipsUpload: Bool) async throws -> [Admin.TopicOutcome] {
         try await each(of: names) { name in
             let outcome = Admin.TopicOutcome(name, try await liveTopic(name).live)
             if !validateOnly { _ = try await portal.attempt(call(TopicEndpoints.deleteTopic, name)) }
@@ -125,12 +137,12 @@ extension TeamSession {
             remedy: tenants.first.map { "Write \($0).\(name)" } ?? "Create a team first: myelin tenant create NAME")
     }
 
-    private func alter(_ alteration: Admin.TopicAlteration, validateOnly: Bool) async throws -> Admin.TopicOutcome {
-        let name = alteration.name
-        var change = try TopicChange(alteration.configs.map { ($0.name, $0.operation == .delete ? nil : $0.value) })
-        change.partitions = alteration.partitionCount
+    private func alter(_ alteration: Admin.TopicAlteration, accepting loss: String?, validateOnly: Bool) async throws
+        -> Admin.TopicOutcome
+    {
+        let (name, change) = (alteration.name, try TopicChange(alteration))
         guard validateOnly else {
-            _ = try await portal.attempt(call(TopicEndpoints.editTopic, name, body: change))
+            _ = try await portal.attempt(call(TopicEndpoints.editTopic, name, body: change).accepting(loss))
             return Admin.TopicOutcome(name, try await liveTopic(name).live)
         }
         try Self.require(await portal.ask(call(TopicEndpoints.checkEdit, name, body: change)))
@@ -154,7 +166,17 @@ extension TeamSession {
     }
 }
 
+extension PortalCall<TopicItem> {
+    /// An edit of a topic that accepts the loss of records of this name, unless that is nil.
+    func accepting(_ loss: String?) -> Self { adding(Parameter.acceptedLoss.name, loss) }
+}
+
 extension TopicChange {
+    fileprivate init(_ alteration: Admin.TopicAlteration) throws {
+        try self.init(alteration.configs.map { ($0.name, $0.operation == .delete ? nil : $0.value) })
+        partitions = alteration.partitionCount
+    }
+
     /// - Parameter settings: A nil value removes the override.
     fileprivate init(_ settings: [(name: String, value: String?)]) throws {
         self.init()

@@ -14,6 +14,17 @@ extension Admin.ConfigResource {
     public static func group(_ id: String) -> Self { .with { ($0.type, $0.name) = (.group, id) } }
 }
 
+extension Admin.ConfigAlteration {
+    /// Whether it concerns a setting of topics, or a broker's default for one, that decides which records stay.
+    package var mayDestroyRecords: Bool {
+        let endings = [
+            "retention.ms", "retention.minutes", "retention.hours", "retention.bytes", "cleanup.policy",
+            "min.compaction.lag.ms", "remote.storage.enable",
+        ]
+        return endings.contains(where: name.hasSuffix)
+    }
+}
+
 extension AdminClient {
     /// The configs that a kind of resource supports, sorted by name, with their defaults and documentation.
     public func configs(of type: Admin.ConfigResourceType) async throws(RPCError) -> [Admin.ConfigEntry] {
@@ -44,6 +55,31 @@ extension AdminClient {
     ) async throws(RPCError) -> [Admin.ConfigOutcome] {
         try await call(Admin.configAlter, .with { ($0.resources, $0.validateOnly) = (resources, validateOnly) })
             .resources
+    }
+
+    /// The records that a change of configs would destroy; nil if there are none. Nothing is changed.
+    ///
+    /// A broker of release 0.6.0 reports no loss.
+    /// - Throws: Also the reason why the change would be refused.
+    public func loss(
+        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration]
+    ) async throws(RPCError) -> Admin.Flaw? {
+        guard alterations.contains(where: \.mayDestroyRecords) else { return nil }
+        return try await losses(ofAltering: [resource], alterations).only(for: "the change").loss
+    }
+
+    /// Like `loss`, for the same change of several resources.
+    package func losses(
+        ofAltering resources: [Admin.ConfigResource], _ alterations: [Admin.ConfigAlteration]
+    ) async throws(RPCError) -> [Admin.ConfigOutcome] {
+        try await inBatches(resources) { batch throws(RPCError) in
+            let request = Admin.ConfigAlterRequest.with {
+                $0.resources = batch.map { resource in .with { ($0.resource, $0.alterations) = (resource, alterations) }
+                }
+                ($0.validateOnly, $0.countsLosses) = (true, true)
+            }
+            return try await call(Admin.configAlter, request).resources
+        }
     }
 
     /// Explains a config's value: its origin, default and documentation, and every candidate value.

@@ -101,10 +101,16 @@ extension AdminClient {
     }
 
     /// Deletes topics with their records. Each topic succeeds or fails independently.
+    ///
+    /// - Parameter skipsUpload: Deletes a tiered topic although the object store lacks some of its records. Otherwise
+    ///   the broker uploads them first, and the topic stays if that does not succeed within seconds.
     public func deleteTopics(
-        _ names: [String], validateOnly: Bool = false
+        _ names: [String], validateOnly: Bool = false, skipsUpload: Bool = false
     ) async throws(RPCError) -> [Admin.TopicOutcome] {
-        try await call(Admin.topicDelete, .with { ($0.topics, $0.validateOnly) = (names, validateOnly) }).topics
+        let request = Admin.TopicDeleteRequest.with {
+            ($0.topics, $0.validateOnly, $0.skipsUpload) = (names, validateOnly, skipsUpload)
+        }
+        return try await call(Admin.topicDelete, request).topics
     }
 
     /// Deletes the oldest records of partitions. Each partition succeeds or fails independently.

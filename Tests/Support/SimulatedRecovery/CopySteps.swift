@@ -40,7 +40,7 @@ struct CopySteps {
         try await op.calm([copy])
         let tool = SiteClient(of: copy, op.scene.tasks)
         _ = await op.flush(topic, at: tool)
-        _ = await tool.call(Admin.topicDelete, .with { $0.topics = [topic.name] })
+        _ = await tool.call(Admin.topicDelete, .atOnce([topic.name]))
         _ = await tool.call(Admin.tierPurge, .with { $0.name = topic.name })
         await op.wait(milliseconds: 6_000)
         await op.scene.remove(copy)
@@ -116,7 +116,7 @@ struct CopySteps {
         }
         if dice.chance(1, in: 2) {
             world.tell("the other cluster deletes and purges \(topic.name)")
-            _ = await tool.call(Admin.topicDelete, .with { $0.topics = [topic.name] })
+            _ = await tool.call(Admin.topicDelete, .atOnce([topic.name]))
             _ = await tool.call(Admin.tierPurge, .with { $0.name = topic.name })
         }
         await op.wait(milliseconds: 2_500)

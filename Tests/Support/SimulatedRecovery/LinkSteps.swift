@@ -185,7 +185,7 @@ final class LinkSteps {
         let stopped = mirrors.filter { !["unreachable", "leaderless", nil].contains($0.trouble?.cause) }.map(\.topic)
         guard !stopped.isEmpty, apps.movedReaders.isEmpty else { return }
         world.tell("deletes the mirrors \(stopped)")
-        try await op.standby.insist(Admin.topicDelete, .with { $0.topics = stopped })
+        try await op.standby.insist(Admin.topicDelete, .atOnce(stopped))
         (op.promisedUntil, op.era) = (0, op.era + 1)
         await op.wait(milliseconds: 2_500)
     }

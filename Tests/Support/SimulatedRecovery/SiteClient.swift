@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import Groups
 import KafkaProtocol
 import Metadata
@@ -229,4 +230,9 @@ final class SiteClient {
         }
         throw Stall(rule: "Metadata succeeds", details: site.name)
     }
+}
+
+extension Admin.TopicDeleteRequest {
+    /// A deletion that does not wait for an upload, as Kafka's admin API makes it.
+    static func atOnce(_ topics: [String]) -> Self { .with { ($0.topics, $0.skipsUpload) = (topics, true) } }
 }

@@ -124,7 +124,7 @@ final class StorageSteps {
     }
 
     private func deleteAndRestore(_ topic: Applications.Topic) async throws(Stall) -> [Range<Offset>] {
-        try await op.primary.insist(Admin.topicDelete, .with { $0.topics = [topic.name] }) { $0.topics[0].error }
+        try await op.primary.insist(Admin.topicDelete, .atOnce([topic.name])) { $0.topics[0].error }
         (op.promisedUntil, op.era) = (0, op.era + 1)
         await op.wait(milliseconds: dice.pick([20, 1_000]))
         try await op.privacy?.actWhileDeleted(topic)
@@ -379,7 +379,7 @@ final class StorageSteps {
         for topic in apps.topics where op.standby.id(of: topic.name) != nil {
             guard try await apps.terms(of: topic, by: op.standby).isTiered, await !op.flush(topic, at: op.standby)
             else { continue }
-            try await op.standby.insist(Admin.topicDelete, .with { $0.topics = [topic.name] })
+            try await op.standby.insist(Admin.topicDelete, .atOnce([topic.name]))
         }
     }
 

@@ -53,6 +53,15 @@ def test_last_values_stay_at_their_offsets_with_every_codec(own_node):
         assert {topic: read(node.bootstrap, topic) for topic in topics} == compacted
 
 
+def test_a_quiet_topic_is_compacted_after_its_maximum_lag(own_node, topic):
+    node = own_node(settings=SETTINGS)
+    node.myelin("topic", "create", topic, "--set=cleanup.policy=compact", "--set=max.compaction.lag.ms=300")
+    produce(node.bootstrap, topic, [("alice", b"Bath"), ("alice", None)])
+    until(lambda: read(node.bootstrap, topic) == [(1, "alice", None)], "the deleted value is gone")
+    produce(node.restart(kill=True).bootstrap, topic, [("bob", b"York")])
+    assert read(node.bootstrap, topic) == [(1, "alice", None), (2, "bob", b"York")]
+
+
 def test_last_values_survive_kill_9_in_the_middle_of_compaction(own_node, topic):
     # Slow enough that a kill falls into passes and exchanges, now here, now there.
     node = own_node(settings={**SETTINGS, "log.cleaner.io.max.bytes.per.second": 4_000_000})

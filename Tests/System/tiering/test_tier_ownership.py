@@ -7,11 +7,12 @@ import shutil
 import signal
 import urllib.request
 from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
 
-from harness.clocks import clock_at
+from harness.clocks import clock_at, shift_clock
 from harness.node import Node
 from harness.releases import TIERED_AT, WITH_TIER, stored_records, unpack
 from harness.waiting import PATIENCE, until
@@ -81,7 +82,8 @@ def test_a_copy_reads_the_history_and_touches_no_object(own_node: Callable[..., 
         assert b"\nmyelin_store_read_only 1\n" in metrics.read()
     order = ask(copy, "erase", "start", "--topic", "trimmed", "--subject", "ann", "--yes")["id"]
     until(lambda: "may only read" in copy.myelin("erase", "status", order, check=False).stdout)
-    copy.myelin("topic", "delete", "orders", "--yes")
+    assert "may only read" in refusal(copy, "topic", "delete", "orders", "--yes")
+    copy.myelin("topic", "delete", "orders", "--yes", "--skip-upload")
 
     # The copy stays a reader while the original is away for longer than a lease.
     live.restart(kill=True)
@@ -115,7 +117,7 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
     assert ask(node, "tier", "verify", "late", "--quick")["topics"][0]["flaws"] == [], "the newer objects are not garbage"
     assert "contents were not checked" in node.myelin("tier", "verify", "quiet", "--quick").stdout
 
-    node.myelin("topic", "delete", "late", "--yes")
+    node.myelin("topic", "delete", "late", "--yes", "--skip-upload")
     node.myelin("topic", "restore", "late", "--yes")
     assert values_in(node, "late") == words("newer")
 
@@ -169,7 +171,7 @@ def test_a_short_rollback_keeps_the_last_commit(own_node: Callable[..., Node], t
     node.says("they are newer than the metadata")
     assert objects(store, "retired") == retired
 
-    node.myelin("topic", "delete", "deleted", "--yes")
+    node.myelin("topic", "delete", "deleted", "--yes", "--skip-upload")
     node.myelin("topic", "restore", "deleted", "--yes")
     write(node, "deleted", words("more"))
     node.myelin("tier", "flush", "deleted")
@@ -207,6 +209,14 @@ def test_a_copy_or_a_clone_of_a_stopped_owner_destroys_nothing(own_node: Callabl
     fill(clone, "own", words("test"))
     assert "deletes nothing" in clone.myelin("doctor", "object-store", check=False).stdout
     assert standing(clone) == "owner" and objects(store, "orders") == before
+    # No time ends the pause.
+    clone.stop()
+    shift_clock(clone, datetime.now(UTC) + timedelta(hours=2), tmp_path)
+    clone.settings["myelin.clock.sleep.max.ms"] = 86_400_000
+    clone.start()
+    until(lambda: standing(clone) == "owner")
+    assert "deletes nothing" in clone.myelin("doctor", "object-store", check=False).stdout
+    assert objects(store, "orders") == before
     claim = ask(clone, "tier", "claim", "--yes")
     assert claim["claimed"] and "Deletions resume" in claim["warnings"][0]
     until(lambda: not objects(store, "orders"))

@@ -61,6 +61,20 @@ def test_a_deleted_topic_comes_back_beside_its_namesakes(node, store, topic):
     node.myelin("tier", "verify", f"{topic}-old")
 
 
+def test_a_topic_is_uploaded_whole_before_its_deletion(node, topic):
+    fill(node, topic, words("early"))
+    write(node, topic, words("late"))
+    node.myelin("topic", "delete", topic, "--yes")
+    node.myelin("topic", "restore", topic, "--yes")
+    assert values_in(node, topic) == words("early") + words("late")
+
+    node.myelin("topic", "alter", topic, "--set", "remote.log.copy.disable=true")
+    write(node, topic, words("local", 3))
+    for flag in ("--dry-run", "--yes"):
+        assert "lacks 3 of its records" in refusal(node, "topic", "delete", topic, flag)
+    node.myelin("topic", "delete", topic, "--yes", "--skip-upload")
+
+
 def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, store, topic):
     fill(node, topic, words("kept"))
     node.myelin(
@@ -71,7 +85,7 @@ def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, 
     # The consent of the first time is still set, and is not enough.
     for change in ("--unset=remote.storage.enable", "--set=remote.storage.enable= false"):
         unasked = node.myelin("topic", "alter", topic, change, check=False)
-        assert unasked.returncode == 2 and "deletes 20 records" in unasked.stderr
+        assert unasked.returncode == 2 and "deletes up to 20 records" in unasked.stderr
     node.myelin("topic", "delete", topic, "--yes")
     node.restart(kill=True)
     assert objects(store, topic, ".piece") and ask(node, "tier", "list", topic, "--deleted")["topics"]

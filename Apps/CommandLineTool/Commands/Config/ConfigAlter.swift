@@ -12,7 +12,8 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "alter", abstract: "Changes settings of a topic, a group, a broker or a subscription.",
         discussion: """
-            All changes of one call are made, or none. What cannot change while a broker runs is refused.
+            All changes of one call are made, or none. What cannot change while a broker runs is refused. A change that \
+            destroys records says how many and asks; without a terminal it needs --accept.
 
             EXAMPLES:
               myelin config alter --topic orders --set retention.ms=86400000
@@ -27,6 +28,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
     @OptionGroup var changes: ConfigChangeOptions
 
     @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var losses: LossOptions
     @OptionGroup var common: CommonOptions
 
     private var validateOnly: Bool { confirmation.validateOnly }
@@ -46,10 +48,14 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
             ($0.resource, $0.alterations) = (resource, changes.alterations)
         }
         try changes.checkUnsetNames(of: resource.type, in: context)
-        if resource.type == .topic {
-            try await changes.confirmEndOfTier(of: resource.name, confirmation, on: node, in: context)
+        let outcomes: [Admin.ConfigOutcome]
+        switch await node.loss(ofAltering: resource, changes.alterations) {
+        case .failure(let error): outcomes = [.with { ($0.resource, $0.error) = (resource, error) }]
+        case .success(let loss):
+            let topic = resource.type == .topic ? resource.name : nil
+            try await changes.confirm(loss, of: topic, confirmation, losses, on: node, in: context)
+            outcomes = try await node.client.alterConfigs([alteration], validateOnly: validateOnly)
         }
-        let outcomes = try await node.client.alterConfigs([alteration], validateOnly: validateOnly)
         let report = OutcomeReport(
             outcomes: outcomes, listName: "resources",
             line: {

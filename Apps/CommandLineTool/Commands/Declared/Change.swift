@@ -37,6 +37,8 @@ package struct Change: Sendable {
     var queryCheck: PortalCall<DerivedCheck>?
     /// Takes the place of the last call if that would weaken a topic's protection: the same edit, with a reason.
     var asking: (any PortalRequest)?
+    /// The records that it destroys. The portal refuses it until `acceptLoss` is called.
+    var loss: RecordLossView?
     /// The topic that it takes from another tenant.
     var takenTopic: String?
     /// Where it is declared.
@@ -68,6 +70,14 @@ extension Change {
         self.init(
             action: .wait, subject: request.subject, calls: [], place: place,
             notes: ["request \(request.id) of \(request.createdBy) is open"])
+    }
+
+    /// The edit of a topic is the last of its calls.
+    mutating func acceptLoss() {
+        guard let loss, let edit = calls.last as? PortalCall<TopicItem>,
+            edit.operation.line == TopicEndpoints.editTopic.operation.line
+        else { return }
+        calls[calls.count - 1] = edit.accepting(loss.name)
     }
 
     /// The failure, after the location and subject of this change.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import ArgumentParser
 import Foundation
 import PortalAPI
@@ -73,7 +74,8 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
         commandName: "apply", abstract: "Applies files that declare tenants, apps, topics, products and access.",
         discussion: """
             Without --prune, what the files do not name stays as it is. No topic is deleted or recreated, and none \
-            gets fewer partitions. A file can also have Strimzi's KafkaTopic resources.
+            gets fewer partitions. A change that destroys records asks first; without a terminal it needs --accept. \
+            A file can also have Strimzi's KafkaTopic resources.
 
             EXAMPLES:
               myelin apply -f payments.yaml --dry-run
@@ -85,6 +87,7 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
     @OptionGroup var declared: DeclaredOptions
 
     @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var losses: LossOptions
 
     @Flag(help: "Send the secrets of connectors and workers even if nothing else has changed.")
     var resendSecrets = false
@@ -99,8 +102,11 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
         if declared.prune { report.noteUndeclared(in: comparison) }
         comparison.warn(about: report.changes, in: context)
         guard !confirmation.validateOnly else { return try context.show(report, as: common.output) }
+        let lost = report.changes.filter { $0.action != .wait }.compactMap(\.loss)
+        try losses.requireAcceptance(of: lost.map { Admin.Flaw($0.name, $0.problem) }, in: context)
         try confirmRemovals(among: report.changes, of: comparison, in: context)
         for index in report.changes.indices {
+            report.changes[index].acceptLoss()
             let change = try await portal.make(report.changes[index])
             report.changes[index] = change
             // Print each change as it is made, so that the user sees what was done if a later one fails.
@@ -167,6 +173,10 @@ extension PortalSession {
             let change = changes[index]
             for violation in check.violations where !violation.isNegotiable { failures.add(change.refusal(violation)) }
             if let cost = check.storageCost { changes[index].notes.append(cost.summary) }
+            if let loss = check.recordsLost {
+                changes[index].loss = loss
+                changes[index].notes.append("\(loss.problem); apply needs --accept \(loss.name)")
+            }
             changes[index].notes += check.readersLose ?? []
             changes[index].notes += check.tablesLose ?? []
             if let warning = check.producerWarning { changes[index].notes.append(warning) }

@@ -63,6 +63,7 @@ struct LinkAlter: ParsableCommand, NodeCommand {
     @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
     var validateOnly = false
 
+    @OptionGroup var losses: LossOptions
     @OptionGroup var common: CommonOptions
 
     func validate() throws {
@@ -76,6 +77,7 @@ struct LinkAlter: ParsableCommand, NodeCommand {
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try losses.pass(try await lossesOfMirrors(on: node), isDryRun: validateOnly, in: context)
         let change = try await node.client.call(
             Admin.linkAlter,
             .with {
@@ -89,6 +91,20 @@ struct LinkAlter: ParsableCommand, NodeCommand {
         try change.link.checkHas(set)
         let report = LinkChangeReport(change: change, verb: ("change", "changed"), validateOnly: validateOnly)
         try context.show(SuggestingReport(report, node.connection), as: common.output)
+    }
+
+    /// The records that the mirrors would lose by `--set`. The change itself reports a setting that is not valid.
+    private func lossesOfMirrors(on node: NodeSession) async throws -> [Admin.Flaw] {
+        let alterations = set.map { setting in
+            Admin.ConfigAlteration.with { ($0.name, $0.operation, $0.value) = (setting.key, .set, setting.value) }
+        }
+        guard alterations.contains(where: \.mayDestroyRecords) else { return [] }
+        let status = try await node.client.call(
+            Admin.linkStatus, .with { ($0.names, $0.skipsProgress) = ([name], true) })
+        let mirrors = status.links.flatMap(\.mirrors).filter { $0.state == .mirroring }
+        guard !mirrors.isEmpty else { return [] }
+        return try await node.client.losses(ofAltering: mirrors.map { .topic($0.topic) }, alterations).compactMap(
+            \.loss)
     }
 }
 

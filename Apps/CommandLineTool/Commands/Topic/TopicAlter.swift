@@ -16,7 +16,8 @@ struct TopicAlter: ParsableCommand, TeamCommand {
         commandName: "alter", abstract: "Changes settings of a topic or adds partitions.",
         discussion: """
             All changes of one call are made, or none. Partitions can only be added; records with a key that was hashed over \
-            the old number stay where they are, new ones of the same key may go elsewhere.
+            the old number stay where they are, new ones of the same key may go elsewhere. A change that destroys \
+            records says how many and asks; without a terminal it needs --yes or --accept.
 
             EXAMPLES:
               myelin topic alter orders --set retention.ms=1d
@@ -34,6 +35,7 @@ struct TopicAlter: ParsableCommand, TeamCommand {
     @OptionGroup var changes: ConfigChangeOptions
 
     @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var losses: LossOptions
     @OptionGroup var team: TeamOptions
     @OptionGroup var common: CommonOptions
 
@@ -62,8 +64,13 @@ struct TopicAlter: ParsableCommand, TeamCommand {
         for (key, value) in changes.newValues.sorted(by: <) where key.hasSuffix("retention.ms") {
             if let milliseconds = DurationText.parse(value) { context.tell(key, lasts: milliseconds) }
         }
-        try await changes.confirmEndOfTier(of: name, confirmation, on: cluster, in: context)
-        let outcomes = try await cluster.alterTopics([alteration], validateOnly: validateOnly)
+        let outcomes: [Admin.TopicOutcome]
+        switch try await cluster.loss(by: alteration) {
+        case .failure(let error): outcomes = [.with { ($0.name, $0.error) = (name, error) }]
+        case .success(let loss):
+            try await changes.confirm(loss, of: name, confirmation, losses, on: cluster, in: context)
+            outcomes = try await cluster.alterTopics([alteration], accepting: loss?.name, validateOnly: validateOnly)
+        }
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
             line: { "\(validateOnly ? "would change" : "changed") topic \($0.name): \(summary)" },

@@ -137,14 +137,20 @@ struct ConfigService: RPCSubject {
         command.mayWeaken = access.mayWeakenProtection
         let outcomes = try await node.command(command)
         let image = await node.image()
-        return .with {
-            $0.resources = zip(request.resources, outcomes).map { alteration, outcome in
-                .with {
-                    $0.resource = alteration.resource
-                    if case .failure(let refusal) = outcome { $0.error = RPCError(refusal, in: image) }
+        var response = Admin.ConfigAlterResponse()
+        for (place, decided) in outcomes.enumerated() {
+            var outcome = Admin.ConfigOutcome.with { $0.resource = request.resources[place].resource }
+            do throws(RPCError) {
+                if case .failure(let refusal) = decided { throw RPCError(refusal, in: image) }
+                if request.countsLosses, request.validateOnly {
+                    var alone = command
+                    (alone.resources, alone.validateOnly) = ([command.resources[place]], false)
+                    outcome.loss = try await RecordLossPlan(node: node).loss(by: alone)
                 }
-            }
+            } catch { outcome.error = error }
+            response.resources.append(outcome)
         }
+        return response
     }
 
     /// The settings of a resource, all or those named.

@@ -64,12 +64,19 @@ final class NodeHandle: Sendable {
 
     /// What a command would come to, as far as this broker knows the metadata; nothing is changed.
     func validate<Command: ControllerCommand>(_ command: Command) async -> Command.Outcome {
+        await decide(command).decision.outcome
+    }
+
+    /// Like `validate`, with the records that the command would write and the image that they would follow.
+    func decide<Command: ControllerCommand>(
+        _ command: Command
+    ) async -> (image: MetadataImage, decision: Decision<Command.Outcome>) {
         await ask { shard, reply in
             let state = ControllerState(
                 image: shard.image, settings: shard.node.settings, node: shard.node.id, nextOffset: shard.imageOffset,
                 time: shard.wallClock)
             var chance = shard.entropy.split()
-            reply(command.decide(on: state, using: &chance).outcome)
+            reply((shard.image, command.decide(on: state, using: &chance)))
         }
     }
 

@@ -202,9 +202,15 @@ struct TopicService: RPCSubject {
     ) async throws -> Admin.TopicDeleteResponse {
         try RequestLimits.requireSome(request.topics, "topic")
         let admission = await admit(request.topics, of: request, from: access.client)
-        let decided = try await node.command(
-            RemoveTopics(names: admission.admitted, validateOnly: request.validateOnly))
-        let topics = await shown(admission.outcomes(.success(decided)), of: request.topics, to: access)
+        let obstacles = await FinalUpload(node: node).obstacles(
+            toDeleting: request.skipsUpload ? [] : admission.admitted, validateOnly: request.validateOnly)
+        let others = zip(request.topics, admission.verdicts).filter { obstacles[$0.0] == nil }
+        let ready = Admission(verdicts: others.map(\.1))
+        let decided = try await node.command(RemoveTopics(names: ready.admitted, validateOnly: request.validateOnly))
+        var rest = await shown(ready.outcomes(.success(decided)), of: others.map(\.0), to: access)[...]
+        let topics = request.topics.map { name in
+            obstacles[name].map { Admin.TopicOutcome(name, $0) } ?? rest.removeFirst()
+        }
         return .with { $0.topics = topics }
     }
 

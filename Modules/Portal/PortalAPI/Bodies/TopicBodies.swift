@@ -108,15 +108,17 @@ package struct TopicCheck: APIBody {
     package var readersLose: [String]?
     /// Present if a new mask would delete values from tables: a warning for each.
     package var tablesLose: [String]?
+    /// Present if the change would destroy records. It is then refused unless `accept` names this loss.
+    package var recordsLost: RecordLossView?
     /// What existing producers need; absent unless the request makes the topic replicate through the store.
     package var producerWarning: String?
 
     package init(
         violations: [ViolationView], storageCost: StorageCost? = nil, weakening: WeakeningView? = nil,
         request: String? = nil, readersLose: [String]? = nil, tablesLose: [String]? = nil,
-        producerWarning: String? = nil
+        recordsLost: RecordLossView? = nil, producerWarning: String? = nil
     ) {
-        self.producerWarning = producerWarning
+        (self.recordsLost, self.producerWarning) = (recordsLost, producerWarning)
         self.tablesLose = tablesLose
         self.readersLose = readersLose
         (self.violations, self.storageCost, self.weakening, self.request) = (
@@ -128,7 +130,20 @@ package struct TopicCheck: APIBody {
         violations: [.example], storageCost: .example, weakening: .example, request: "fJ2bx7Kq",
         readersLose: ["The retention of payments.orders goes from 7 days to 1 hour. This concerns reports.daily."],
         tablesLose: ["A new mask also deletes values from the table payments.orders."],
-        producerWarning: ReplicationVia.storeCaution)
+        recordsLost: .example, producerWarning: ReplicationVia.storeCaution)
+}
+
+/// The records that a change of a topic would destroy.
+package struct RecordLossView: APIBody {
+    /// The loss is accepted by this name.
+    package var name: String
+    package var problem: String
+
+    package init(name: String, problem: String) { (self.name, self.problem) = (name, problem) }
+
+    package static let example = RecordLossView(
+        name: "records:payments.orders:retention.ms=3600000",
+        problem: "retention.ms=3600000 permanently deletes up to 1200 records of topic 'payments.orders'")
 }
 
 package struct ViolationView: APIBody {

@@ -21,8 +21,8 @@ package enum TopicEndpoints {
         .get, "topics/{topic}/traffic", "The records written in each minute of the last three hours", .account,
         query: [.environment])
     package static let editTopic = Endpoint<TopicChange, TopicItem>(
-        .patch(retry: .resumed), "topics/{topic}", "Change a topic", .developer, query: [.environment],
-        isVersioned: true)
+        .patch(retry: .resumed), "topics/{topic}", "Change a topic", .developer,
+        query: [.environment, .acceptedLoss], isVersioned: true)
     package static let checkEdit = Endpoint<TopicChange, TopicCheck>(
         .dryRun, "topics/{topic}/check", "What stands against a change of a topic; nothing is changed", .developer,
         query: [.environment])
@@ -48,6 +48,8 @@ package enum TopicEndpoints {
 extension Parameter {
     package static let mine = Parameter(
         name: "mine", meaning: "Only what my tenants own", schema: ["type": "boolean"])
+    package static let acceptedLoss = Parameter(
+        name: "accept", meaning: "Needed if the change destroys records: the name of that loss, as the check gives it")
     package static let counts = Parameter(
         name: "counts", meaning: "Asks the cluster for the partitions, records and size of my tenants' topics",
         schema: ["type": "boolean"])

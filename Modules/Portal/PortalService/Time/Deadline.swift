@@ -20,8 +20,6 @@ package struct Deadline: Sendable {
     package static let pagePart = Deadline(seconds: 2)
     /// News of a topic before a change, which can go on with the topic's row.
     static let topicNews = Deadline(seconds: 3)
-    /// The upload of a topic's newest records before it is deleted.
-    static let tierFlush = Deadline(seconds: 8)
 
     // MARK: What a request needs
 

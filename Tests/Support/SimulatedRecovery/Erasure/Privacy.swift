@@ -75,7 +75,7 @@ final class Privacy {
         else { return }
         try await op.primary.create(topic.name, [Self.subjectSetting: canary.subject])
         if await order(canary, at: op.primary) { try await awaitCertificate(of: canary, at: op.primary) }
-        try await op.primary.insist(Admin.topicDelete, .with { $0.topics = [topic.name] }) { $0.topics[0].error }
+        try await op.primary.insist(Admin.topicDelete, .atOnce([topic.name])) { $0.topics[0].error }
     }
 
     @discardableResult
@@ -328,7 +328,7 @@ final class Privacy {
             await order(canary, at: op.standby)
         else { return }
         try await awaitCertificate(of: canary, at: op.standby)
-        try await op.standby.insist(Admin.topicDelete, .with { $0.topics = [canary.topic] })
+        try await op.standby.insist(Admin.topicDelete, .atOnce([canary.topic]))
         (op.promisedUntil, op.era, op.model.suspect) = (0, op.era + 1, "a new mirror")
         await op.wait(milliseconds: 2_500)
     }
@@ -341,7 +341,7 @@ final class Privacy {
             await op.alter(.topic, letters.name, op.tierSettings(), at: op.primary),
             await op.flush(letters)
         else { return }
-        try await op.primary.insist(Admin.topicDelete, .with { $0.topics = [letters.name] }) { $0.topics[0].error }
+        try await op.primary.insist(Admin.topicDelete, .atOnce([letters.name])) { $0.topics[0].error }
         (op.era, op.model.suspect) = (op.era + 1, "a restore of dead letters")
         if await order(canary, at: op.primary) { try await awaitCertificate(of: canary, at: op.primary) }
         let name = dice.pick(["", "letters-\(rules.canaries.count)"])

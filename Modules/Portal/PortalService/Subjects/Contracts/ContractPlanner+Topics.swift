@@ -150,7 +150,8 @@ extension ContractPlanner {
             violations = try await topicService.violations(
                 of: topic, of: plan.tenant, in: plan.environment, by: account)
         } else if edit != TopicEdit() {
-            violations = try await topicService.check(edit, of: name, in: plan.environment, by: account).violations
+            violations = try await topicService.checkKeepingRecords(edit, of: name, in: plan.environment, by: account)
+                .violations
         }
         guard let violation = violations.first else { return }
         guard violation.isNegotiable else { throw violation.refusal }

@@ -17,7 +17,9 @@ extension RegionCopy: Provisionable {
                 Admin.linkAlter, .with { ($0.name, $0.removedTopics) = (link, [topic]) })
             // A topic that the cluster has taken over may have the only copy of its newest records.
             guard try await environment.regions.mirrors(self) else { return }
-            for outcome in try await environment.admin.deleteTopics([mirror]) { _ = try outcome.checked() }
+            // A copy that was revoked must not wait for the object store.
+            let outcomes = try await environment.admin.deleteTopics([mirror], skipsUpload: true)
+            for outcome in outcomes { _ = try outcome.checked() }
         }
     }
 }

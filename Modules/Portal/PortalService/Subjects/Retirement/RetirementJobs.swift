@@ -76,7 +76,7 @@ extension PortalWorker {
             }
             try await service.retirement.settle(restored)
         } else if retirement.archivedRecordCount == nil {
-            try await environment.topics.requireDeletionEnabled(of: retirement.topic)
+            try await environment.topics.requireDeletable(of: retirement.topic)
             let count = try await archive.fill()
             _ = try await store.change { try $0.retirements.note(.archived(recordCount: count), of: retirement) }
         }

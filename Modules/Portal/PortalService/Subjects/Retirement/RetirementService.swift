@@ -42,7 +42,7 @@ package struct RetirementService: SubjectService {
             _ = try rows.topics.ownedTopic(name, in: environment.name, for: account, as: .admin)
             return try rows.retirements.list(of: name, in: environment.name)
         }
-        try await environment.topics.requireDeletionEnabled(of: name)
+        try await environment.topics.requireDeletable(of: name)
         let baseline = try await environment.retirement.baseline(of: name)
         let id = Secret.random(count: 12)
         return try await settled { draft in

@@ -106,7 +106,8 @@ struct TopicArchive: Sendable {
 
     func delete() async throws {
         try await environment.ignoring(.notFound) { () async throws(RPCError) in
-            for outcome in try await environment.admin.deleteTopics([retirement.archive]) { _ = try outcome.checked() }
+            let outcomes = try await environment.admin.deleteTopics([retirement.archive], skipsUpload: true)
+            for outcome in outcomes { _ = try outcome.checked() }
         }
     }
 

@@ -159,7 +159,7 @@ package struct TermsChangeService: SubjectService {
             let raise = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment, topic)) }?
                 .edit(raisingTo: listed)
             (edit.classification, edit.maskedFields) = (raise?.classification, raise?.maskedFields)
-            _ = try await topicService.update(topic, in: environment, edit, by: account)
+            _ = try await topicService.update(topic, in: environment, edit, consent: .givenEarlier, by: account)
         case .setLevel(let topic, let part, let level, let edit):
             if !edit.settings.isEmpty { _ = try await topicService.update(topic, in: environment, edit, by: account) }
             let rules = SchemaRulesEdit(

@@ -26,6 +26,8 @@ package struct LiveTopic: Sendable {
     package var readers: [TopicReader] = []
     /// nil unless the topic is tiered.
     package var tier: TierView?
+    /// An upper bound, because it counts offsets; nil if a partition does not answer.
+    package var recordCount: Int64?
     /// How many brokers lead its partitions.
     var leaderCount = 1
 
@@ -120,6 +122,9 @@ package struct ClusterTopics: ClusterPart {
             id: topic.topicID, partitionCount: topic.partitions.count, replicationFactor: Int(topic.replicationFactor),
             byteCount: topic.partitions.reduce(0) { $0 + max(0, $1.byteCount) }, settings: settings, ownSettings: own,
             retentionMilliseconds: retention < 0 || settings["cleanup.policy"] == "compact" ? nil : retention)
+        if topic.partitions.allSatisfy({ $0.error == nil }) {
+            live.recordCount = topic.partitions.clampedSum { $0.highWatermark.distance(from: $0.logStartOffset) }
+        }
         live.leaderCount = Set(topic.partitions.map(\.leaderID)).count
         let local = settings["local.retention.ms"].flatMap { Int64($0) }.map { $0 == -2 ? retention : $0 } ?? -1
         live.tier = topic.tier.map {
@@ -164,14 +169,20 @@ extension TopicReader {
 // MARK: Changing
 
 extension ClusterTopics {
-    /// Throws if the cluster answers that it deletes no topics. The portal asks before it ends the access to a topic.
+    /// Throws if the cluster answers that it deletes no topics, or that this one has records which it will not upload.
+    /// The portal asks before it ends the access to a topic.
     ///
     /// Any other failure is left to the deletion itself, which the cluster checks again.
-    func requireDeletionEnabled(of name: String) async throws {
+    func requireDeletable(of name: String) async throws {
         let outcomes = try? await cluster.ask(within: .topicNews) {
             try await $0.deleteTopics([name], validateOnly: true)
         }
-        guard outcomes?.first?.error?.reason == "TOPIC_DELETION_DISABLED" else { return }
+        guard let error = outcomes?.first?.error else { return }
+        if error.reason == Admin.TopicDeleteRequest.uploadPendingReason {
+            throw TenancyRefusal.conflict(
+                .upstreamRefused, "\(error.message). Resume or disable its tiered storage first")
+        }
+        guard error.reason == "TOPIC_DELETION_DISABLED" else { return }
         throw TenancyRefusal.conflict(
             .upstreamRefused, "topic '\(name)' cannot be deleted, because its cluster has delete.topic.enable=false")
     }
@@ -350,16 +361,18 @@ extension ClusterTopics {
     func adjust(
         _ name: String, partitionCount: Int32, _ settings: [String: String], validateOnly: Bool = false
     ) async throws(RPCError) {
-        let configs = settings.sorted { $0.key < $1.key }.map { name, value in
-            Admin.ConfigAlteration.with {
-                ($0.name, $0.operation, $0.value) = (name, value.isEmpty ? .delete : .set, value)
-            }
-        }
+        let configs = Self.alterations(to: settings)
         let known = try await admin.describeTopic(name).partitions.count
         // The cluster refuses a partition count that is not higher than the current one.
         let partitions = validateOnly || partitionCount > known ? partitionCount : 0
         guard !configs.isEmpty || partitions != 0 else { return }
         _ = try await admin.alterTopic(
             name, configs: configs, partitions: partitions == 0 ? nil : partitions, validateOnly: validateOnly)
+    }
+
+    static func alterations(to settings: [String: String]) -> [Admin.ConfigAlteration] {
+        settings.sorted { $0.key < $1.key }.map { name, value in
+            .with { ($0.name, $0.operation, $0.value) = (name, value.isEmpty ? .delete : .set, value) }
+        }
     }
 }

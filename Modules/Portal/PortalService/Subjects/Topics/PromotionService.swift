@@ -75,7 +75,7 @@ package struct PromotionService: SubjectService {
             preview.violations = try await topicService.violations(
                 of: promotion.plan, of: source.tenant, in: target.name, by: account)
         } else {
-            (preview.violations, preview.review) = try await topicService.check(
+            (preview.violations, preview.review) = try await topicService.checkKeepingRecords(
                 promotion.edit, of: name, in: target.name, by: account)
         }
         for part in RecordPart.allCases { try await compareSchemas(part, for: &preview, by: account) }

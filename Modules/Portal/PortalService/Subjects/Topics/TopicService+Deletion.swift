@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminClient
-internal import AdminProtocol
 package import Tenancy
-internal import WireProtocol
 
 extension TopicService {
     package func delete(_ name: String, in environment: String? = nil, by account: Account) async throws {
@@ -17,16 +14,16 @@ extension TopicService {
         try await provisioner.settle(topic)
     }
 
-    /// Uploads the newest records of a topic that is about to be deleted, and returns what else a restore would need.
+    /// What a restore would need of a topic that is about to be deleted. The cluster uploads its records by itself.
     ///
-    /// - Throws: A conflict if the cluster deletes no topics.
+    /// - Throws: A conflict if the cluster is going to refuse the deletion for good.
     private func remains(
         of name: String, in place: String, for account: Account
     ) async throws -> (mayBeTiered: Bool, schemas: String?) {
         // Without the row or the role, the deletion itself gives the answer.
         let topic = try await store.read { try? $0.topics.ownedTopic(name, in: place, for: account, as: .admin) }
         guard let topic, let environment = environments.first(where: { $0.name == place }) else { return (false, nil) }
-        try await environment.topics.requireDeletionEnabled(of: name)
+        try await environment.topics.requireDeletable(of: name)
         do {
             try environment.requireAnswers()
             let live = try await environment.within(.topicNews) {
@@ -36,10 +33,6 @@ extension TopicService {
         } catch {
             // The deletion is noted for later, as for any topic whose cluster is away.
             return (true, nil)
-        }
-        // Only what is in the store comes back. A store that fails must not prevent the deletion, and the page says so.
-        _ = try? await environment.within(.tierFlush) {
-            try await environment.admin.call(Admin.tierFlush, .with { $0.topic = name })
         }
         // A restore finds the row by the topic's id, which the row of a new topic may still lack.
         if topic.topicID == nil { try await provisioner.lookAgain(at: name, in: environment) }

@@ -166,11 +166,14 @@ package struct TopicService: SubjectService {
 
     /// Changes a topic, and returns when its cluster has the change.
     ///
-    /// - Parameter reason: For the person who decides, if the edit weakens the topic's protection.
+    /// - Parameters:
+    ///   - reason: For the person who decides, if the edit weakens the topic's protection.
+    ///   - consent: An edit that would destroy records is refused unless this covers them.
     /// - Throws: `AwaitsApproval` for such an edit, and `AwaitsNotice` if the readers of a product lose by it. The
     ///   rest of that edit is made.
     package func update(
-        _ name: String, in environment: String? = nil, _ edit: TopicEdit, reason: String? = nil, by account: Account
+        _ name: String, in environment: String? = nil, _ edit: TopicEdit, reason: String? = nil,
+        consent: LossConsent = .to(nil), by account: Account
     ) async throws -> OwnedTopic {
         if let earlier = try await RequestReceipts(store: store).earlierDecision(EditDecision.self),
             earlier.edit == edit
@@ -180,12 +183,13 @@ package struct TopicService: SubjectService {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
         let (review, live, isSoleAdmin, maskMatches) = try await protectionService.review(
             edit, of: name, in: environment, by: account)
+        try await requireConsent(consent, to: edit, of: name, in: environment.name)
         if var waiting = try await termsService.proposal(
             for: .editTopic(name, edit), in: environment.name, mayWait: !review.needsApproval, by: account)
         {
             let rest = edit.rest(beside: waiting.change)
             guard rest != edit, rest != TopicEdit() else { throw waiting }
-            _ = try await update(name, in: environment.name, rest, reason: reason, by: account)
+            _ = try await update(name, in: environment.name, rest, reason: reason, consent: .givenEarlier, by: account)
             waiting.isPartial = true
             throw waiting
         }

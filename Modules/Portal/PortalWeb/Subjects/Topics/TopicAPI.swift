@@ -147,7 +147,8 @@ struct TopicAPI: SubjectAPI {
         do {
             call.requireVersion(of: OwnedTopic.self, OwnedTopic.id(environment, name))
             let topic = try await service.topics.update(
-                name, in: environment, try await self.edit(edit, for: call), reason: edit.reason, by: call.account)
+                name, in: environment, try await self.edit(edit, for: call), reason: edit.reason,
+                consent: .to(call.query(.acceptedLoss)), by: call.account)
             var item = TopicItem(topic)
             item.maskWarning = warning
             item.producerWarning = ReplicationVia.warning(about: edit.edit.settings)
@@ -179,6 +180,7 @@ struct TopicAPI: SubjectAPI {
             check.readersLose = impacts.isEmpty ? nil : impacts.map(\.text)
             let warnings = try await service.lake.warnings(aboutMasks: edit.maskedFields ?? [], of: topic)
             check.tablesLose = warnings.isEmpty ? nil : warnings
+            check.recordsLost = try await service.topics.loss(by: edit, of: topic.name, in: topic.environment)
         }
         if violations.isEmpty, edit.concernsRetention {
             check.storageCost = try await service.tier.storageCost(

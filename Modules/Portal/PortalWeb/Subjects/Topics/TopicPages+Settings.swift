@@ -54,9 +54,12 @@ extension TopicPages {
             {
                 form.summary += " \(cost.summary)"
             }
-            if violations.isEmpty, !visit.isPreview {
+            let loss = violations.isEmpty ? try await service.topics.loss(by: edit, of: name, in: environment) : nil
+            let isAccepted = loss.map { form.askToAccept($0, visit.values, isSaving: !visit.isPreview) } ?? true
+            if violations.isEmpty, !visit.isPreview, isAccepted {
                 _ = try await service.topics.update(
-                    name, in: environment, edit, reason: visit.values.filled("reason"), by: visit.account)
+                    name, in: environment, edit, reason: visit.values.filled("reason"), consent: .to(loss?.name),
+                    by: visit.account)
                 return .seeOther(href(TopicPath.edit(name), in: environment), .saved)
             }
         } catch let waiting as AwaitsApproval {
@@ -224,12 +227,14 @@ extension TopicPages {
             impact == nil
             ? "The affected clients cannot be determined right now."
             : affected.isEmpty ? "No application was seen using it." : "These would break:"
+        let count = view.live?.recordCount.map { " It has up to \(Words.count($0, "record"))." } ?? ""
         var loss = "All its records and schemas are gone for everybody, and nobody can bring them back."
         if let time = view.live?.tier?.restorableMilliseconds, time > 0 {
             loss =
                 "All its records and schemas are gone for everybody. For \(RetentionText.text(milliseconds: time)) you "
-                + "can restore them from the object store, except records that cannot be uploaded within seconds."
+                + "can restore them from the object store, which gets the newest records first."
         }
+        loss += count
         if let table = view.table { loss += " If its table \(table.fullName) has rows, delete that first." }
         return ActionView(
             csrf: visit.session.csrfToken, does: "Delete the topic", consequence: "\(loss) \(outlook)",
@@ -237,6 +242,20 @@ extension TopicPages {
             isDanger: true,
             affected: Self.shortened(affected),
             fields: [.confirmation(of: topic.name)])
+    }
+}
+
+extension FormView {
+    /// Adds a checkbox that has the loss's name, so that a tick does not carry over to another change.
+    ///
+    /// - Returns: Whether the user has ticked it.
+    fileprivate mutating func askToAccept(_ loss: RecordLossView, _ values: FormValues, isSaving: Bool) -> Bool {
+        let isAccepted = values.filled(loss.name) != nil
+        let box = FormField.checkbox(loss.name, "Delete these records", isOn: isAccepted, help: "\(loss.problem).")
+        groups.append(Group(fields: [box]))
+        summary += " \(loss.problem)."
+        if isSaving, !isAccepted { problem = "Nothing was saved. Accept the loss of records below, and save again." }
+        return isAccepted
     }
 }
 
