@@ -91,6 +91,12 @@ public struct RegisterBroker: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         if let refusal = refusal(on: state) { return Decision(.failure(refusal)) }
+        if previousEpoch != nil, let seen, seen.token != 0, state.image.history.relation(to: seen) == .unknown {
+            // The in-sync sets of recovered metadata may be out of date, so the broker has to ask the other replicas.
+            var asIfCrashed = self
+            asIfCrashed.previousEpoch = nil
+            return asIfCrashed.decide(on: state, using: &entropy)
+        }
         let known = state.image.broker(id)
         if let known, known.incarnation == incarnation {
             return Decision(.success(known.epoch), contact: contact(known.epoch))

@@ -71,13 +71,12 @@ final class MistakeRepair {
         begin()
     }
 
-    /// Accepts the loss of the metadata, as `myelin-controller recover` does after the brokers have restarted.
+    /// Accepts the loss of the metadata, as `myelin-controller recover` does after the brokers have restarted. One of
+    /// three controllers can need that too, if it has made a majority with another that was behind.
     private func recoverController() {
         remedies.append("recovers the metadata")
         hasGivenUpMetadata = true
         for machine in scene.machines { machine.kill() }
-        world.check(
-            scene.quorum.ids.count == 1, "two intact controllers of three need no operator", scene.whatIsMissing)
         // An unreadable or empty folder has nothing to recover from, so the operator takes the backup.
         if let backup { victim.replaceDisk(with: backup) }
         scene.refusals = [:]

@@ -28,7 +28,7 @@ final class MistakeStory {
     private var backup: SimulatedDisk?
     /// The victim's process that ran during the backup, if one did.
     private var backedUpLife: Int?
-    private var lastStop = (time: Nanoseconds(0), life: 0, isGraceful: false)
+    private var hasStoppedGracefully = false
     private var changedPath: String?
     private var reading: ReplicaReading<MistakesScene>?
 
@@ -37,7 +37,7 @@ final class MistakeStory {
 
     var description: String {
         "\(mistake.rawValue) '\(changedPath ?? "")' of \(victim.address) after a "
-            + "\(lastStop.isGraceful ? "graceful stop" : "crash"), \(scene.quorum.ids.count) controllers, "
+            + "\(hasStoppedGracefully ? "graceful stop" : "crash"), \(scene.quorum.ids.count) controllers, "
             + "step '\(script.current ?? "")', remedies \(repair.remedies)"
     }
 
@@ -98,7 +98,7 @@ final class MistakeStory {
         script.once("stops a node") { [self] in
             let broker = machine.address.role == .broker ? scene.broker(at: machine.address) : nil
             let isGraceful = broker?.isServing == true && world.streams.process.chance(1, in: 2)
-            if machine === victim { lastStop = (world.now, machine.process?.life ?? 0, isGraceful) }
+            if machine === victim { hasStoppedGracefully = isGraceful }
             if let broker, isGraceful { return broker.process.run { broker.stop() } }
             if world.streams.process.chance(1, in: 2) { machine.kill() } else { machine.cutPower() }
         }
@@ -114,6 +114,8 @@ final class MistakeStory {
             stop(machine)
             if world.streams.workload.chance(1, in: 2) { wait(0, .seconds(2)) }
         }
+        // The last acknowledgements are still on their way.
+        wait(.milliseconds(200), .milliseconds(500))
         script.once("makes the mistake", makeMistake)
         // A broker that leads after a crash waits 30 s for the others, so some starts come later than that.
         let lateStart = world.streams.workload.index(below: 2 * stopped.count)
@@ -137,8 +139,9 @@ final class MistakeStory {
         world.tally.situations["\(mistake.rawValue) of a \(isBroker ? "broker" : "controller")", default: 0] += 1
         guard repair.mayLoseSingle else { return }
         for producers in scene.producers where producers.partition.topic == MistakesScene.single {
-            if mistake == .olderDisk, backedUpLife == lastStop.life { producers.acknowledged = [] }
-            if !lastStop.isGraceful { producers.acknowledged.removeAll { $0.time > lastStop.time - Self.witnessLag } }
+            if mistake == .olderDisk, backedUpLife == scene.servedLives[victim.address] { producers.acknowledged = [] }
+            let witnessed = hasStoppedGracefully ? producers.lastSuccess : producers.lastSuccess - Self.witnessLag
+            producers.acknowledged.removeAll { $0.time > witnessed }
         }
     }
 

@@ -41,6 +41,8 @@ final class MistakesScene: Scene, BrokerHost {
     var lastComplaint: String?
     /// The furthest that a broker has followed the metadata as a member.
     private(set) var seen = HistoryPosition()
+    /// The latest process of each broker that has served.
+    private(set) var servedLives: [NodeAddress: Int] = [:]
     private var producerIDs: Set<ProducerID> = []
     private var leaderLives: [PartitionID: [LeaderEpoch: Int]] = [:]
     private var memberLives: [BrokerEpoch: Int] = [:]
@@ -110,6 +112,7 @@ final class MistakesScene: Scene, BrokerHost {
         guard broker.isServing, let record = shard.image.broker(broker.id), record.incarnation == shard.node.incarnation
         else { return }
         let life = broker.process.life
+        servedLives[broker.process.address] = life
         if shard.image.history.position.end > seen.end { seen = shard.image.history.position }
         let member = memberLives.updateValue(life, forKey: record.epoch) ?? life
         world.check(member == life, "a broker epoch names one registration", "\(record.epoch); \(whatIsMissing)")

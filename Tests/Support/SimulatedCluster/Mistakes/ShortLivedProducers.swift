@@ -71,7 +71,7 @@ final class ShortLivedProducers {
         count += 1
         let value = SharedBytes("\(partition) \(count)")
         var builder = BatchBuilder(producer: BatchProducer(id: producer, epoch: ProducerEpoch(0), baseSequence: 0))
-        builder.append(timestamp: Timestamp(1_750_000_000_000), key: nil, value: value)
+        builder.append(timestamp: process.wallClock, key: nil, value: value)
         session.call(ProduceRequest(builder.build(using: scene.compressor), to: partition), version: 11) {
             [weak self] response in
             guard let self else { return }
