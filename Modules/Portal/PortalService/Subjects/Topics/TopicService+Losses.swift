@@ -17,8 +17,7 @@ package enum LossConsent: Sendable {
 extension TopicService {
     /// The records that an edit would destroy; nil if there are none. Call it only for an edit that has been reviewed.
     package func loss(by edit: TopicEdit, of name: String, in environment: String?) async throws -> RecordLossView? {
-        let alterations = ClusterTopics.alterations(
-            to: edit.settings.filter { !OwnedTopic.protectionSettings.contains($0.key) })
+        let alterations = ClusterTopics.alterations(to: edit.settings)
         return try await self.environment(environment).admin.loss(ofAltering: .topic(name), alterations)
             .map { RecordLossView(name: $0.name, problem: $0.problem) }
     }
