@@ -30,6 +30,8 @@ final class ControllerQuorum {
     private(set) var directories: [IncarnationID] = []
     private var controllers: [NodeID: SimulatedController] = [:]
     let cluster: ClusterID
+    /// The marks also move the producer ids, so that two clusters hardly ever use the same ones.
+    var marksHistory = true
     /// Set in a scene in which a controller may refuse its folder.
     var folderRefused: ((Machine, MetadataOpenError) -> Void)?
 

@@ -22,7 +22,8 @@ final class SimulatedController: QuorumPort {
         self.quorum = quorum
         controller = try QuorumController(
             opening: disk, member: member, voters: quorum.initialVoters(of: member.id), settings: quorum.settings,
-            limits: quorum.limits, entropy: process.world.streams.process.split(), port: self, at: time)
+            limits: quorum.limits, entropy: process.world.streams.process.split(), port: self,
+            marksHistory: quorum.marksHistory, at: time)
     }
 
     var time: ControllerTime { ControllerTime(now: process.now, wallClock: process.wallClock) }

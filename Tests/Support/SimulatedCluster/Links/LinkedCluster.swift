@@ -56,6 +56,7 @@ final class LinkedCluster: BrokerHost {
             ].merging(store == nil ? [:] : TierWorkload.flags) { $1 }, limits: RaftLimits(), cluster: ClusterID(name)!,
             firstID: firstID)
         quorum.host = self
+        quorum.marksHistory = false
         brokerMachines = ids.map(makeMachine)
     }
 
