@@ -57,7 +57,8 @@ def test_a_table_of_personal_data_follows_the_retention_of_its_topic_and_obeys_i
     for days in (0, 31):
         assert retain(team.account, table, days, 422)["validValue"] == "30"
 
-    answered(team.account.call("PATCH", f"topics/{topic}", {"settings": {"retention.ms": "7d"}}))
+    answered(team.account.call("PATCH", f"topics/{topic}", {"settings": {"retention.ms": "7d"}},
+                               params={"accept": f"records:{topic}:retention.ms=604800000"}))
     table.until(records=1, retentionDays=7)
     assert table.values() == ["recent"]
     assert "inheritsRetention" not in retain(team.account, table, 14)
