@@ -55,6 +55,8 @@ public struct RegisterBroker: ControllerCommand {
     public var directory: IncarnationID?
     /// The broker's previous epoch if it shut down cleanly; nil after a crash.
     public var previousEpoch: BrokerEpoch?
+    /// Nil if the broker cannot tell, or has its controller in the same folder.
+    public var runs: FolderRuns?
     /// The broker's wall clock. `.none` disables the check for clock skew.
     public var time: Timestamp
     /// The URL of the broker's object store, in one spelling; nil if it has none.
@@ -128,7 +130,8 @@ public struct RegisterBroker: ControllerCommand {
 
     private func departure(of known: BrokerRecord) -> Departure {
         if let before = known.directory, let directory, before != directory { return .lostData }
-        return previousEpoch == known.epoch ? .clean : .unclean
+        if previousEpoch == known.epoch { return .clean }
+        return runs?.lacks(known) == true ? .lostData : .unclean
     }
 
     private func contact(_ epoch: BrokerEpoch) -> BrokerContact {

@@ -10,7 +10,7 @@ package enum Departure {
     case clean
     /// The broker crashed. If it acknowledged writes before they were durable, the end of its log may be gone.
     case unclean
-    /// The broker came back with a different data folder.
+    /// The broker came back with a different data folder, or with an older copy of its own.
     case lostData
 }
 

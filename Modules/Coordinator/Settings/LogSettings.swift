@@ -49,7 +49,8 @@ extension BrokerSetting {
         meaning: "Folder for this node's journals, on a volume of their own. Without it, they are in the data folder.")
     public static let acceptedJournalLosses = BrokerKey<[String]>(
         "myelin.journal.accept.loss", .list, default: "", .any,
-        meaning: "Lets a node start although its journals are lost. The node's refusal names the value for that loss.")
+        meaning: "Lets a node start although it has lost journals or records. The node's refusal names the value for "
+            + "that loss.")
     public static let scrubIntervalMilliseconds = BrokerKey<Int>(
         "myelin.scrub.interval.ms", .long, default: "604800000", .atLeast(100), .milliseconds,
         meaning: "Time between the starts of two scrubs. A scrub verifies all stored bytes.")

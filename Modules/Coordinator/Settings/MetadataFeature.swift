@@ -128,6 +128,8 @@ public struct MetadataFeature: Sendable {
     public static let erasedKeys = Self(level: 15)
     /// A replica that does not lead can leave the in-sync set and the eligible replicas on its own request.
     public static let replicaWithdrawal = Self(level: 15)
+    /// A broker that supports this level keeps a witness, whatever the cluster's level is.
+    public static let witness = Self(level: 15)
     /// The headers of produced dead letters make their topic a copy.
     public static let headerOrigins = Self(level: 15)
     /// Derived topics name people by stamps, which erasures open with the cluster's secret.

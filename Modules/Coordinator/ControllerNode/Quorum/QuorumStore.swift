@@ -118,7 +118,8 @@ struct QuorumStore {
 
     private static func openLog(_ disk: any Disk, at now: Timestamp) throws(MetadataOpenError) -> PartitionLog {
         do throws(OpenFault) {
-            return try PartitionLog(opening: folder, of: partition, configuration: configuration, at: now, on: disk)
+            return try PartitionLog(
+                opening: folder, of: partition, configuration: configuration, isKnownOwner: true, at: now, on: disk)
         } catch { throw .log(error) }
     }
 

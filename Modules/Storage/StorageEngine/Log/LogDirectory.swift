@@ -122,7 +122,7 @@ public struct LogDirectory: Sendable {
         let bytes: SharedBytes?
         do throws(DiskFault) {
             bytes = try LogFiles.read(folder + "/" + LogFiles.partitionMetadata, on: disk)
-            // The broker crashed before the first synchronize, so nothing in this folder was ever acknowledged.
+            // A crash before the first synchronize leaves this, and opening the log deals with it.
             if PartitionMetadata.isUnfinished(bytes), try !disk.list(folder).contains(LogFiles.checkpoint) { return }
         } catch { return contents.faults.append((folder, .disk(error))) }
         do throws(DecodeError) {

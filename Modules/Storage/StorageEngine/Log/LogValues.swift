@@ -94,6 +94,8 @@ public struct RecoveryReport: Hashable, Sendable {
     public var cutByteCount: Int64 = 0
     public var rebuiltIndexCount = 0
     public var segmentCount = 0
+    /// The new name of a folder that had records and named no topic.
+    public var strayFolder: String?
 }
 
 /// Whether a log accepts records.

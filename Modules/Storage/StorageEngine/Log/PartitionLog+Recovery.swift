@@ -5,8 +5,8 @@ internal import RecordBatch
 
 extension PartitionLog {
     /// Restores the log's state from its files. Recovery is idempotent.
-    mutating func recover(at now: Timestamp, on disk: any Disk) throws(OpenFault) {
-        try identify(on: disk)
+    mutating func recover(isKnownOwner: Bool, at now: Timestamp, on disk: any Disk) throws(OpenFault) {
+        try identify(isKnownOwner: isKnownOwner, on: disk)
         do throws(DiskFault) {
             let names = try disk.list(folder)
             try clearAway(names, at: now, on: disk)
@@ -23,46 +23,6 @@ extension PartitionLog {
             closeFiles(on: disk)
             throw .disk(error)
         }
-    }
-
-    /// Checks that the folder belongs to this partition, or creates it.
-    ///
-    /// A new folder becomes durable only with its first record (`makeNamesDurable`). The cluster metadata knows which
-    /// partitions exist, so losing the folder in an earlier crash loses nothing that was acknowledged.
-    private func identify(on disk: any Disk) throws(OpenFault) {
-        let metadata: SharedBytes?
-        do throws(DiskFault) {
-            if !disk.exists(folder) { try disk.createDirectory(folder) }
-            metadata = try LogFiles.read(path(LogFiles.partitionMetadata), on: disk)
-            let names = try disk.list(folder)
-            if PartitionMetadata.isUnfinished(metadata), !names.contains(LogFiles.checkpoint) {
-                // The folder may hold records that were never synchronized, from this topic or an older one with its
-                // name.
-                for name in names where LogFiles.areOfLog(name) { try disk.remove(path(name)) }
-                return try LogFiles.overwrite(
-                    path(LogFiles.partitionMetadata), with: PartitionMetadata.encode(partition.topic), on: disk)
-            }
-        } catch { throw .disk(error) }
-        do throws(OpenFault) { try checkOwner(metadata) } catch {
-            // Fall back on the checkpoint, which also names the partition and has a checksum.
-            let isOurs: Bool
-            do throws(DiskFault) {
-                isOurs = try readCheckpoint(on: disk) != nil
-                if isOurs {
-                    try LogFiles.overwrite(
-                        path(LogFiles.partitionMetadata), with: PartitionMetadata.encode(partition.topic), on: disk)
-                }
-            } catch { throw .disk(error) }
-            guard isOurs else { throw error }
-        }
-    }
-
-    private func checkOwner(_ metadata: SharedBytes?) throws(OpenFault) {
-        let topic: TopicID
-        do throws(DecodeError) { topic = try PartitionMetadata.decode(metadata ?? .empty) } catch {
-            throw .unreadable(file: LogFiles.partitionMetadata, error)
-        }
-        guard topic == partition.topic else { throw .foreignPartition(expected: partition, found: topic) }
     }
 
     /// Removes old keys and the files of interrupted replacements, and queues the `.deleted` files for deletion.

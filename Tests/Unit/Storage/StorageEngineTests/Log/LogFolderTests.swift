@@ -85,6 +85,28 @@ struct LogFolderTests {
         #expect(LogDirectory.setAside("t-0", of: topic, as: ".stray") == "t-0.\(topic).stray")
     }
 
+    @Test("records in a folder that names no topic are set aside, each time under another name")
+    func recordsWithoutOwner() throws {
+        var fixture = try LogFixture()
+        var strays: [String] = []
+        for count in 1...2 {
+            for _ in 1...count { try fixture.write(clientBatch(["kept"])) }
+            fixture.synchronize()
+            try fixture.disk.remove("payments-0/partition.metadata")
+            try fixture.reopen()
+            #expect(fixture.log.logEndOffset == .zero)
+            strays.append(try #require(fixture.log.recovery.strayFolder))
+        }
+        #expect(try LogDirectory(on: fixture.disk).scan(on: fixture.disk).strays.sorted() == strays.sorted())
+        let ends = try strays.map {
+            try PartitionLog(
+                opening: $0, of: LogFixture.partition, configuration: LogConfiguration(), isKnownOwner: true,
+                at: fixture.now, on: fixture.disk
+            ).logEndOffset
+        }
+        #expect(ends == [Offset(1), Offset(2)])
+    }
+
     @Test("an unfinished folder keeps what its owner put there")
     func filesOfTheOwner() throws {
         let disk = SimulatedDisk(seed: 1)
