@@ -28,6 +28,8 @@ struct NodeStart: Sendable {
     private let folder: DataFolderIdentity
     /// The broker epoch at the last clean shutdown, or nil after a crash.
     private let previousEpoch: BrokerEpoch?
+    /// Whether this start has accepted the loss of the journals, and with them of any records.
+    private let hasLostJournals: Bool
     private let memory: SecurityMemory
     private let settings: BrokerSettings
     private let limits: BrokerLimits
@@ -86,11 +88,13 @@ struct NodeStart: Sendable {
         }
         clock?.keepSaving(log: log)
         if let lacks = disk.probe() { log.info(lacks) }
+        var hasLostJournals = false
         do {
             let proof = try CleanShutdown.proof(on: disk)
             previousEpoch = proof
             // A shard may open a log as soon as it gets metadata, so this comes before there are shards.
             try journals.recover(on: disk, isStoppedCleanly: proof != nil, shardCount: group.loops.count, log: log) {
+                hasLostJournals = true
                 // The controllers trust no replica in a folder with a new id. A standalone node has no other replica.
                 guard !isStandalone else { return }
                 try folder.replaceDirectory(with: .random(using: &entropy), on: disk)
@@ -100,6 +104,7 @@ struct NodeStart: Sendable {
             throw StartFailure.folderUnusable(path: dataDirectory, fault)
         }
         self.folder = folder
+        self.hasLostJournals = hasLostJournals
         identity = BrokerIdentity(
             id: nodeID, clusterID: folder.clusterID.text, incarnation: .random(using: &entropy),
             folderMark: FolderMark(ofFolder: dataDirectory, using: &entropy),
@@ -232,7 +237,21 @@ struct NodeStart: Sendable {
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { shards[home].replicas.openOnAllShards { done.resume() } }
         }
+        if isOwnCluster { try await refuseLostRecords(shards) }
         try await shards.startCleaner()
+    }
+
+    /// A standalone node has no other replica to copy from, so it starts only if the operator has accepted the loss.
+    private func refuseLostRecords(_ shards: ShardSet) async throws {
+        var losses: [ShortenedLog] = []
+        for index in shards.loops.indices { losses += try await shards.run(on: index) { ShortenedLog.all(on: $0) } }
+        guard !losses.isEmpty else { return }
+        let (id, text) = ShortenedLog.describe(losses)
+        guard hasLostJournals || settings[.acceptedJournalLosses].contains(id) else {
+            throw StartFailure.recordsLost(text, id: id)
+        }
+        log.warning("the loss of committed records is accepted: \(text)")
+        for index in shards.loops.indices { try await shards.run(on: index) { ShortenedLog.accept(on: $0) } }
     }
 
     /// Reserves the port of each listener. The kernel refuses clients there until the listener is opened.

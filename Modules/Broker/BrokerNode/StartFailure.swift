@@ -10,6 +10,8 @@ public enum StartFailure: Error, CustomStringConvertible {
     case folderInUse(path: String, processID: Int32?)
     case folderRefused(path: String, DataFolderRefusal)
     case journal(String)
+    /// The logs of a standalone node lack committed records. The id accepts that loss.
+    case recordsLost(String, id: String)
     case metadataUnreadable(String)
     case registrationRefused(String)
     case listener(ListenerFault)
@@ -27,6 +29,9 @@ public enum StartFailure: Error, CustomStringConvertible {
         case .folderInUse(let path, let process):
             "the data folder \(path) is in use by \(process.map { "process \($0)" } ?? "another process"): stop it, or use another folder"
         case .folderRefused(_, let refusal): refusal.description
+        case .recordsLost(let losses, let id):
+            "the data folder has lost committed records: \(losses). Put the newest files of those partitions back. If "
+                + "they are lost, start with myelin.journal.accept.loss=\(id), which gives their offsets to new records"
         case .metadataUnreadable(let reason): "the metadata log cannot be read: \(reason)"
         case .registrationRefused(let reason): "the broker could not be registered: \(reason)"
         case .listener(let fault): fault.description

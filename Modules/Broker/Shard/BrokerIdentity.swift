@@ -34,6 +34,8 @@ package struct BrokerIdentity: Sendable {
     package let tenants = TenantTable()
     /// What the unsent responses of all shards hold.
     package let responses: ResponseBudget
+    /// What the broker had. All shards share this table too.
+    let witness = WitnessTable()
     /// The schema registry of this process, once it has started.
     package let registry = SchemaRegistrySlot()
     /// Where tiered topics keep their records. Nil in a broker of a cluster that has no `myelin.store.url`.

@@ -23,6 +23,9 @@ extension BrokerShard {
                 logger.error("\(partition.folder) was not closed cleanly: \(error)")
             }
         }
+        witness.collect()
+        // The controller's shard is the last to close.
+        duties?.witness?.close()
         partitions = [:]
         updates.abandon()
         // A journal that stays is replayed at the next start, which does no harm.

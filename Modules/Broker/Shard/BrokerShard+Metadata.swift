@@ -53,6 +53,7 @@ extension BrokerShard {
             shard.updates.whenApplied { reply(()) }
         }) { [self] (_: [Void]) in
             duties?.appliedOffset = publication.nextOffset
+            duties?.witness?.noteMetadata()
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }
             duties?.followStore(publication.delta, on: self)
             if image.hasOpenErasures { duties?.erasuresAreOpen?() }

@@ -91,6 +91,7 @@ package final class BrokerShard {
     private(set) lazy var tierReader = TierReader(shard: self)
     package private(set) lazy var mirrors = Mirrors(shard: self)
     package private(set) lazy var replicas = LocalReplicas(shard: self)
+    private(set) lazy var witness = ShardWitness(shard: self)
     private(set) lazy var updates = ReplicaUpdates(shard: self)
     package private(set) lazy var groups = Coordinators<GroupCoordinator>(shard: self)
     package private(set) lazy var transactions = Coordinators<TransactionCoordinator>(shard: self)

@@ -97,8 +97,11 @@ package struct DataDirectory {
 
     // MARK: Opening
 
-    /// Scans the data folder and removes the leftovers of deleted partitions.
+    /// Begins to keep the witness, scans the data folder and removes the leftovers of deleted partitions.
     package func open() throws(DiskFault) {
+        // On a full disk, this needs the space that the reserve takes next.
+        let witness = try WitnessKeeper(shard: shard)
+        shard.duties?.witness = witness
         let directory = try LogDirectory(on: shard.disk)
         let contents = try directory.scan(on: shard.disk)
         try ErasureHold.load(contents, on: shard)
@@ -126,7 +129,7 @@ package struct DataDirectory {
         }
     }
 
-    private func isAssigned(_ id: PartitionID) -> Bool {
+    func isAssigned(_ id: PartitionID) -> Bool {
         shard.image.partition(id)?.replicas.contains(shard.node.id) == true
     }
 

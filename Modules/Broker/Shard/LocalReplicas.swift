@@ -140,15 +140,22 @@ package final class LocalReplicas {
         let folder = LogDirectory.folder(topicName: topic, index: id.index)
         do {
             let wasHere = shard.disk.exists(folder)
-            let log = try PartitionLog(
-                opening: folder, of: id, configuration: settings.log,
+            let had = try shard.witness.end(of: id)
+            var log = try PartitionLog(
+                opening: folder, of: id, configuration: settings.log, isKnownOwner: had != .nothing,
                 at: shard.wallClock, on: shard.blockingDisk)
+            // A checkpoint has the high watermark too, but a quiet partition gets none.
+            if had.isHeld(by: &log) { log.committedOffset = max(log.committedOffset, had.offset) }
+            if let stray = log.recovery.strayFolder {
+                shard.logger.warning("\(folder) has records and names no topic; it was renamed to \(stray)")
+            }
             shard.metrics.replicas.recovered(log.recovery)
             let partition = Partition(id: id, topic: topic, node: shard.node.id, log: log, settings: settings)
             partition.damage.repairer = shard.repairer
             partition.damage.isDoubtful = !log.damages.isEmpty
             let isWhole = followsOrderlyStop && log.recovery.wasClean && log.damages.isEmpty
             partition.recovery.mustAskPeers = wasHere ? !isWhole : hasPast
+            shard.witness.opened(partition, having: had)
             // Producers that have not noticed the deletion continue their sequence numbers.
             if !wasHere, deletedNames.contains(topic) { partition.withLog { $0.admitUnknownProducers() } }
             shard.partitions[id] = partition
@@ -233,6 +240,7 @@ package final class LocalReplicas {
     /// Deletes a replica that is no longer assigned to this broker, including its records.
     func deleteReplica(_ id: PartitionID) {
         shard.withdrawals.forget(id)
+        shard.witness.forget(id)
         guard let partition = shard.partitions.removeValue(forKey: id) else { return }
         shard.roles.stopLeading(partition, because: shard.image.partition(id) == nil ? .partitionGone : .notLeader)
         shard.metrics.replicas.departed(partition)

@@ -31,6 +31,8 @@ package final class NodeDuties {
     var appliedOffset = Offset.zero
     /// The contents and health of the data folder.
     var logDirectory: LogDirectory?
+    /// Present once the data folder has been opened.
+    var witness: WitnessKeeper?
     /// Removes the objects of deleted topics. Made when the first of them appears.
     private var tierJanitor: TierJanitor?
     /// Present in a broker with an object store.
@@ -78,7 +80,7 @@ package final class NodeDuties {
     func abandon() {
         lease.take()?.abandon()
         clientNetwork = nil
-        relayJanitor = nil
+        (relayJanitor, witness) = (nil, nil)
         (cleanerWorker, erasuresAreOpen) = (nil, nil)
         (membership, controllerPort, controller, cleaner, tierJanitor) = (nil, nil, nil, nil, nil)
     }

@@ -37,6 +37,8 @@ package final class Partition {
 
     package internal(set) var damage = ReplicaDamage()
     var recovery = ReplicaRecovery()
+    /// Is told whenever the committed end may have moved.
+    var witness: ShardWitness?
     var copyGuard = CopyGuard()
     package internal(set) var tier = ReplicaTier()
     var mirror = ReplicaMirror()
@@ -321,6 +323,7 @@ extension Partition {
 
     /// Raises the high watermark to what the leader or follower state has committed, and notifies the waiting requests.
     private func raiseHighWatermark() {
+        if !scheduled.isWitnessDue { witness?.note(self) }
         // The leader's records may only be staged here, and their write can still fail.
         let reached = min(role.highWatermark, log.writtenOffset)
         guard reached > highWatermark else { return answerWaiting() }
@@ -470,6 +473,7 @@ extension Partition {
         }
         role.withFollower { $0.discarded(logEnd: end) }
         damage.conflict = nil
+        witness?.note(self, isUrgent: end < highWatermark)
         highWatermark = min(highWatermark, end)
         recovery.discarded(mayBeAcknowledged: mayBeAcknowledged)
         copyGuard = CopyGuard()

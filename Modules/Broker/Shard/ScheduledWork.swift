@@ -24,6 +24,8 @@ struct ScheduledWork {
     var isListedForCatchUp = false
     /// The deletion of removed segments.
     var isPurgeDue = false
+    /// An entry of the committed end into the witness.
+    var isWitnessDue = false
     var retention = Retention.idle
     /// Compaction or an erasure, of the log or the tier. Only one of them may rewrite the partition at a time.
     var isRewriting = false

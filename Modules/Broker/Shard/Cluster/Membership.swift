@@ -115,6 +115,7 @@ package final class Membership {
         var registration = base
         registration.rpc = rpc
         registration.time = shard.wallClock
+        shard.duties?.witness?.complete(&registration)
         shard.command(registration) { [weak self] result in
             guard let self, !hasLeft else { return }
             switch result {
@@ -136,6 +137,7 @@ package final class Membership {
     private func registered(_ epoch: BrokerEpoch) {
         (isRegistering, duplicateSince, unmatchedPosition) = (false, nil, nil)
         let isFirst = self.epoch == nil
+        if epoch != self.epoch { shard.duties?.witness?.registered(epoch) }
         self.epoch = epoch
         // If a caller is waiting, this registration only changed the address and is not worth logging.
         if !isFirst, joining.isEmpty {

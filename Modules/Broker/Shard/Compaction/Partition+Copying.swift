@@ -52,11 +52,12 @@ extension Partition {
     /// A tiered log begins again at 0, so that its source answers with its local start and the earlier producers.
     var newCopyStart: Offset { isTiered ? .zero : log.logStartOffset }
 
-    /// The offset that an unfinished copy must reach before it leads; nil if this log may lead as it is.
+    /// The offset that an unfinished copy, or a log that has lost records, must reach before it leads; nil if this
+    /// log may lead as it is.
     func neededEnd(toLead image: PartitionImage) -> Offset? {
         let end = log.compactionBounds.compactedEnd
         let mayLead = log.logEndOffset >= end || image.replicas.count == 1 || recovery.isAccepted(in: image.leaderEpoch)
-        return mayLead ? nil : end
+        return mayLead ? missingEnd : max(end, missingEnd ?? end)
     }
 
     /// Durably marks the log as an unfinished copy. Call this before emptying it, so that a crash cannot leave an empty

@@ -64,6 +64,14 @@ final class LossReports {
         if partition.isLeader, loss.logEnd == nil {
             let end = partition.log.startOffset(ofEpochsFrom: loss.leaderEpoch)
             submit(.began(logEnd: end, highWatermark: partition.knownHighWatermark), to: loss)
+        } else if let forgone = partition.recovery.forgone, forgone.election == loss.leaderEpoch,
+            let end = loss.logEnd, end < forgone.end, loss.account(of: shard.node.id) == nil
+        {
+            // Only the witness still knows of these records.
+            let account = ReplicaAccount(
+                replica: shard.node.id, from: end, end: forgone.end, recordCount: forgone.end.distance(from: end),
+                highWatermark: forgone.end)
+            submit(.held(account), to: loss)
         } else if loss.awaited.contains(shard.node.id), partition.isLeader || partition.isMatched {
             // This replica leads, or its log is a prefix of the leader's, so it had nothing to discard.
             let end = min(partition.log.logEndOffset, loss.logEnd ?? partition.log.logEndOffset)

@@ -280,19 +280,7 @@ final class CatchUpDriver {
     /// Asks the controller to elect another replica, or none. If this one stays elected, it asks its peers again.
     private func resign(_ partition: Partition) {
         forget(partition.id)
-        guard let image = shard.image.partition(partition.id), let broker = shard.image.broker(shard.node.id) else {
-            return
-        }
-        shard.logger.error(
-            "\(partition.folder) cannot lead: its compacted log is incomplete, and no replica has supplied the rest. "
-                + "Start the other replicas. If it still has no leader, run 'myelin partition elect-leader --unclean'",
-            limitedBy: "unfinished copy")
-        let proposal = InSyncProposal(
-            partition: partition.id, leaderEpoch: image.leaderEpoch, partitionEpoch: image.partitionEpoch,
-            inSyncReplicas: [])
-        shard.command(AlterPartitions(broker: broker.id, epoch: broker.epoch, proposals: [proposal])) { [weak self] _ in
-            self?.shard.roles.assignLater(partition)
-        }
+        shard.roles.resign(partition)
     }
 
     /// Whether to delay leading until damage is mended. The producers of the damaged records are unknown, so a retried

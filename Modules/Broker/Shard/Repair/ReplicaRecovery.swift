@@ -7,7 +7,11 @@ internal import Replication
 struct ReplicaRecovery {
     /// Whether this replica must check with the others before it leads. A crash, or a change to the files while the
     /// broker was down, may have lost acknowledged records.
-    var mustAskPeers = false
+    var mustAskPeers = false { didSet { if !mustAskPeers { lostEnd = nil } } }
+    /// What the witness says that this replica had, if the log lacked it when it was opened.
+    var lostEnd: CommittedEnd?
+    /// The end of the lost records that an unclean election of this replica has given up, for its loss manifest.
+    var forgone: (election: LeaderEpoch, end: Offset)?
     /// The leader's log end when it compared logs. Everything that earlier leaders acknowledged lies below it. The
     /// epoch never goes back.
     private var comparison = (epoch: LeaderEpoch.none, end: Offset.zero)
@@ -18,6 +22,8 @@ struct ReplicaRecovery {
     private var uncleanEpoch = LeaderEpoch.none
     /// The last epoch in which this replica was elected and then emptied its log to copy a peer's.
     var emptiedEpoch = LeaderEpoch.none
+
+    mutating func lose(_ end: CommittedEnd) { (mustAskPeers, lostEnd) = (true, end) }
 
     /// Whether an operator has accepted this log by an unclean election, and it has not been emptied since.
     func isAccepted(in epoch: LeaderEpoch) -> Bool { uncleanEpoch == epoch && emptiedEpoch < epoch }

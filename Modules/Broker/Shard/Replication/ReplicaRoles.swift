@@ -51,11 +51,14 @@ struct ReplicaRoles {
             $0.leaderEpoch == image.leaderEpoch && $0.cause == nil
         }
         if isUnclean, !partition.isLeader { partition.recovery.electedUncleanly(in: image.leaderEpoch) }
-        if partition.neededEnd(toLead: image) != nil { partition.recovery.mustAskPeers = true }
+        partition.forgoAbandoned(in: shard.image)
+        let isIncomplete = partition.neededEnd(toLead: image) != nil
+        if isIncomplete { partition.recovery.mustAskPeers = true }
         let lacksTierEnd = partition.lacksTierEnd && partition.log.latestEpoch <= image.leaderEpoch
-        guard !lacksTierEnd, !partition.recovery.mustAskPeers || image.replicas.count == 1 else {
+        guard !lacksTierEnd, !isIncomplete, !partition.recovery.mustAskPeers || image.replicas.count == 1 else {
             // Move to the new epoch now, so that earlier leaders are fenced.
             if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
+            if mustGiveWay(partition, image) { return resign(partition) }
             return lacksTierEnd ? restartAtTierEnd(partition) : shard.catchUpDriver.begin(partition)
         }
         // Either there is no other replica to ask, or all have been asked.

@@ -81,7 +81,8 @@ package struct StrayErasure: Sendable {
     private mutating func open(on disk: any Disk) throws(Fault) {
         do throws(OpenFault) {
             log = try PartitionLog(
-                opening: folder, of: partition, configuration: LogConfiguration(), isKnownOwner: true, at: now, on: disk)
+                opening: folder, of: partition, configuration: LogConfiguration(), isKnownOwner: true, at: now, on: disk
+            )
         } catch { throw .opening(error) }
         do throws(LogFault) { erasure = try log?.beginErasure(rule, at: now, on: disk) } catch { throw .log(error) }
     }
