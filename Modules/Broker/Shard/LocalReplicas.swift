@@ -147,7 +147,7 @@ package final class LocalReplicas {
             // A checkpoint has the high watermark too, but a quiet partition gets none.
             if had.isHeld(by: &log) { log.committedOffset = max(log.committedOffset, had.offset) }
             if let stray = log.recovery.strayFolder {
-                shard.logger.warning("\(folder) has records and names no topic; it was renamed to \(stray)")
+                shard.logger.warning("\(folder) names no topic; it was renamed to \(stray)")
             }
             shard.metrics.replicas.recovered(log.recovery)
             let partition = Partition(id: id, topic: topic, node: shard.node.id, log: log, settings: settings)

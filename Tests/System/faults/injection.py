@@ -396,6 +396,8 @@ def lose_the_only_copy(run):
         kept += len(batch.raw)
     with path.open("r+b") as file:
         file.truncate(kept)
+    # An intact witness would keep the partition offline.
+    (path.parent.parent / "witness").write_bytes(b"")
     run.cluster.tool("up")
     return f"{path.parent.name}, without another replica, cut from {length} to {kept} bytes"
 

@@ -248,6 +248,8 @@ def test_a_log_that_restarts_at_its_tier_ends_the_transactions_that_are_open_the
     source.myelin("tier", "flush", "payments")
     source.stop()
     shutil.rmtree(Path(source.data) / "payments-0")
+    # The node would refuse to start without the records after the tier's end.
+    (Path(source.data) / "witness").unlink()
     source.start()
     assert links.produce(source, "payments", ["next"]) == [4]
     link_records(target, source, "markers", "payments")

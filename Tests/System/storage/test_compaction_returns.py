@@ -116,6 +116,11 @@ def test_an_old_copy_of_a_folder_revives_no_key(own_cluster: Clusters, topic: st
     shutil.copytree(backup, folder)
     if is_elected:
         cluster.begin("broker", 2)
+        cluster.begin("broker", 1)
+        # The old copy is not eligible, and neither is the replica that stopped first.
+        cluster.myelin("partition", "elect-leader", "--all", "--unclean", "--yes")
+        cluster.until_in_sync(topic, 2)
+        cluster.stop("broker", 1)
     hand_over(cluster, topic, 1)
     assert values(cluster, topic) == {"kept": b"1"}
 

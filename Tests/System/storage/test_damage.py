@@ -68,6 +68,8 @@ def recovered():
                 for partition in range(len(CASES)):
                     assert wire.produce(connection, "log", batch, partition, acks=1) == (0, number)
         node.kill()
+        # A write that a crash tears has never been witnessed.
+        (node.data / "witness").unlink()
         ends = batch_ends((node.data / "log-0" / SEGMENT).read_bytes())
         for partition, (how, sample) in enumerate(TAILS):
             damage_tail(node.data / f"log-{partition}" / SEGMENT, how, cuts(ends)[sample], ends[-1])

@@ -251,6 +251,8 @@ def test_a_log_that_restarts_after_an_old_upload_names_its_transactions(own_node
     node.myelin("cluster", "upgrade", "--finalize", "--yes")
     node.stop()
     shutil.rmtree(node.data / "history-0")
+    # The node would refuse to start without the records after the tier's end.
+    (node.data / "witness").unlink()
     node.start()
     node.says("gets no marker")
     until(lambda: "has lost its outcome" in " ".join(node.myelin("doctor", check=False).stdout.split()))

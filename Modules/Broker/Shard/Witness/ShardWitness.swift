@@ -24,8 +24,7 @@ final class ShardWitness {
         guard partition.inspectLog(end.isMissing) else { return }
         partition.recovery.lose(end)
         shard.logger.warning(
-            "\(partition.folder) had committed records up to offset \(end.offset), and lacks some of them: its log "
-                + "ends at \(partition.log.writtenOffset)", limitedBy: "lost records")
+            "\(partition.folder) has lost committed records before offset \(end.offset)", limitedBy: "lost records")
     }
 
     /// - Parameter isUrgent: Whether the replica has given up records, so that the witness may claim too much.

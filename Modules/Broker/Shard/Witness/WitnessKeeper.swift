@@ -38,7 +38,7 @@ final class WitnessKeeper {
         try table.load(from: shard.blockingDisk)
         let known = shard.image.broker(shard.node.id)
         if table.wasDamaged {
-            shard.logger.error("the file \(Witness.file) is damaged, so this start cannot notice lost records")
+            shard.logger.error("\(Witness.file) is damaged, so lost records can go unnoticed")
             if let known { table.update { $0.runs = FolderRuns(epoch: known.epoch) } }
         }
         guard !shard.node.isStandalone else { return }
@@ -56,8 +56,7 @@ final class WitnessKeeper {
             known.epoch != registration.previousEpoch, witness.runs.lacks(known)
         else { return }
         shard.logger.warning(
-            "the data folder is older than this broker's last run, or has lost the file \(Witness.file): its replicas "
-                + "lead again only after they have caught up with others, or by an unclean election",
+            "the data folder is older than this broker's last run: its replicas are not eligible",
             limitedBy: "old folder")
     }
 
@@ -192,7 +191,7 @@ final class WitnessKeeper {
 
     private func warn(_ fault: DiskFault) {
         shard.logger.warning(
-            "the file \(Witness.file) cannot be written: \(fault.operation) failed with error \(fault.errno)",
+            "\(Witness.file) cannot be written: \(fault)",
             limitedBy: "witness")
     }
 }

@@ -175,6 +175,24 @@ struct RegistrationTests {
         #expect(deciding[both].eligibleLeaderReplicas == [], "an epoch older than the last is no proof")
     }
 
+    @Test("a data folder that knows nothing of its broker's last run has no eligible replica", arguments: [false, true])
+    func oldFolder(knowsAttempt: Bool) throws {
+        var deciding = try Deciding(brokers: [(1, nil)])
+        let alone = try deciding.partition([1])
+        var runs = FolderRuns(epoch: deciding.epoch(of: 1))
+        for incarnation: UInt64 in [1, 2] {
+            var command = Deciding.registration(1, incarnation: incarnation)
+            // The first process crashes before it learns its epoch. An old copy lacks even its attempt.
+            if !knowsAttempt { runs.attempts = [] }
+            runs.begin(command.incarnation, after: nil)
+            command.runs = runs
+            deciding.now = deciding.now.advanced(byMilliseconds: 2000)
+            _ = try deciding.run(command).get()
+        }
+        try deciding.beat(1)
+        #expect(deciding[alone].leader == (knowsAttempt ? NodeID(1) : .none))
+    }
+
     @Test("a broker with another data folder has nothing, even where it was the last one")
     func lostData() throws {
         var deciding = try Deciding(brokers: [])

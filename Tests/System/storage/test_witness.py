@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A log or a data folder that has gone back in time neither leads nor reuses its offsets, unless an operator accepts that."""
+
+import os
+import re
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+from harness.cluster import Cluster
+from harness.durability import read_all
+from harness.node import Node
+from harness.producer import Producer
+from harness.records import create
+from harness.waiting import PATIENCE, until
+
+ACCEPT = "myelin.journal.accept.loss"
+Nodes = Callable[..., Node]
+Clusters = Callable[..., Cluster]
+
+
+def write(target: Node | Cluster, topic: str, count: int, value: bytes = b"x") -> None:
+    producer = Producer({**target.client, "acks": "all", "linger.ms": 0})
+    for _ in range(count):
+        producer.produce(topic, value, partition=0)
+        assert producer.flush(PATIENCE) == 0
+
+
+def until_witnessed(data: Path, offset: int, index: int = 0) -> None:
+    """The tests choose offsets that no other partition ends at."""
+    until(lambda: index.to_bytes(4) + offset.to_bytes(8) in (data / "witness").read_bytes()[38:], "the witness has the offset")
+
+
+def refusal(node: Node) -> str:
+    with pytest.raises(AssertionError, match="before ready"):
+        node.start()
+    return "".join(node.errors)
+
+
+def replace(folder: Path, backup: Path) -> None:
+    shutil.rmtree(folder)
+    shutil.copytree(backup, folder)
+
+
+def test_a_standalone_node_names_every_log_that_has_gone_back(own_node: Nodes, tmp_path: Path) -> None:
+    # The journal would put back what is cut off.
+    node = own_node(settings={"myelin.journal.bytes": 0})
+    ends = {"folder": 31, "old": 32, "only": 33, "newest": 34, "cut": 35, "unnamed": 36}
+    for topic in ends:
+        create(node, topic, **{"segment.bytes": str(1 << 20)})
+    write(node, "old", 10)
+    node.stop()
+    shutil.copytree(node.data / "old-0", tmp_path / "old")
+    node.start()
+    for topic, end in ends.items():
+        write(node, topic, end - 10 * (topic == "old"), b"x" * (40_000 if topic == "newest" else 1))
+    for end in ends.values():
+        until_witnessed(node.data, end)
+    node.kill()
+    (node.data / "folder-0").rename(tmp_path / "folder")
+    replace(node.data / "old-0", tmp_path / "old")
+    for topic in ("only", "newest"):
+        max(node.data.glob(f"{topic}-0/*.log")).unlink()
+    os.truncate(max(node.data.glob("cut-0/*.log")), 1_000)
+    (node.data / "unnamed-0/partition.metadata").unlink()
+
+    first = refusal(node)
+    named = {topic: int(end) for topic, end in re.findall(r"(\w+)-0 reached offset (\d+)", first)}
+    assert named == {topic: end for topic, end in ends.items() if topic != "unnamed"}
+    # A value accepts only the losses that its refusal has named.
+    node.settings[ACCEPT] = re.findall(rf"{ACCEPT}=([\w-]+)", first)[-1]
+    replace(node.data / "folder-0", tmp_path / "folder")
+    second = refusal(node)
+    assert "folder-0 reached" not in second
+    node.settings[ACCEPT] = re.findall(rf"{ACCEPT}=([\w-]+)", second)[-1]
+    node.start().says("the loss of committed records is accepted")
+    del node.settings[ACCEPT]
+    node.restart(kill=True)
+    assert [len(read_all(node, topic)) for topic in ("folder", "unnamed", "old")] == [31, 36, 10]
+
+
+def test_an_old_copy_of_a_data_folder_waits_for_a_whole_replica(own_cluster: Clusters, topic: str, tmp_path: Path) -> None:
+    cluster = own_cluster(brokers=2, controllers=1)
+    cluster.create(topic, 1, 2, **{"min.insync.replicas": 2})
+    data = Path(cluster.node("broker", 1)["data"])
+    write(cluster, topic, 10)
+    cluster.stop("broker", 1)
+    shutil.copytree(data, tmp_path / "backup")
+    cluster.begin("broker", 1)
+    cluster.until_in_sync(topic, 2)
+    write(cluster, topic, 10)
+    cluster.stop("broker", 2)
+    cluster.stop("broker", 1)
+    replace(data, tmp_path / "backup")
+    cluster.begin("broker", 1)
+    assert cluster.partitions(topic)[0].leader < 0
+    assert "the data folder is older than this broker's last run" in cluster.log("broker", 1)
+    cluster.begin("broker", 2)
+    cluster.until_in_sync(topic, 2)
+    assert len(read_all(cluster, topic)) == 20
+
+
+@pytest.mark.long
+def test_a_lost_partition_is_copied_or_waits_for_an_unclean_election(own_cluster: Clusters) -> None:
+    cluster = own_cluster(brokers=2, controllers=1)
+    cluster.create("pair", 1, 2, **{"min.insync.replicas": 2})
+    cluster.create("single", 1, 1)
+    holder = cluster.leader("single")
+    for topic in ("pair", "single"):
+        write(cluster, topic, 10)
+    cluster.stop("broker", 3 - holder)
+    cluster.stop("broker", holder)
+    for topic in ("pair", "single"):
+        shutil.rmtree(Path(cluster.node("broker", holder)["data"]) / f"{topic}-0")
+    cluster.begin("broker", holder)
+    until(lambda: all(cluster.partitions(topic)[0].leader < 0 for topic in ("pair", "single")), "the broker has resigned")
+    cluster.begin("broker", 3 - holder)
+    cluster.until_in_sync("pair", 2)
+    assert len(read_all(cluster, "pair")) == 10
+    until(lambda: [one["subject"] for one in cluster.findings("offline-partitions")] == ["topic single"])
+    cluster.myelin("partition", "elect-leader", "single", "--unclean", "--yes")
+    until(lambda: any("Offsets 0 to 9 are lost" in one["summary"] for one in cluster.findings("losses")), "the loss is named")
+    write(cluster, "single", 1)
+
+
+def test_committed_records_stay_readable_when_the_last_replica_crashes(own_cluster: Clusters, topic: str) -> None:
+    cluster = own_cluster(brokers=2, controllers=1)
+    cluster.create(topic, 1, 2, **{"min.insync.replicas": 2})
+    write(cluster, topic, 37)
+    cluster.stop("broker", 2)
+    until_witnessed(Path(cluster.node("broker", 1)["data"]), 37)
+    cluster.kill("broker", 1)
+    cluster.begin("broker", 1)
+    until(lambda: len(read_all(cluster, topic)) == 37)
