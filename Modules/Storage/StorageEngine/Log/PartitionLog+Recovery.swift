@@ -25,6 +25,52 @@ extension PartitionLog {
         }
     }
 
+    /// Checks that the folder belongs to this partition, or creates it.
+    ///
+    /// A new folder becomes durable only with its first record (`makeNamesDurable`). The cluster metadata knows which
+    /// partitions exist, so losing the folder in an earlier crash loses nothing that was acknowledged.
+    private mutating func identify(isKnownOwner: Bool, on disk: any Disk) throws(OpenFault) {
+        let metadata: SharedBytes?
+        do throws(DiskFault) {
+            if !disk.exists(folder) { try disk.createDirectory(folder) }
+            metadata = try LogFiles.read(path(LogFiles.partitionMetadata), on: disk)
+            let names = try disk.list(folder)
+            if PartitionMetadata.isUnfinished(metadata), !names.contains(LogFiles.checkpoint) {
+                // A crash before the first synchronize leaves such a folder, also of an older topic with this name. So
+                // does an operator who deletes the file, and then the records were acknowledged.
+                if try !LogDirectory.holdsBatch(folder, on: disk) {
+                    for name in names where LogFiles.areOfLog(name) { try disk.remove(path(name)) }
+                } else if !isKnownOwner {
+                    recovery.strayFolder = try LogDirectory.setAsideUnowned(folder, on: disk)
+                    try disk.createDirectory(folder)
+                }
+                return try writeOwner(on: disk)
+            }
+        } catch { throw .disk(error) }
+        do throws(OpenFault) { try checkOwner(metadata) } catch {
+            // Fall back on the checkpoint, which also names the partition and has a checksum.
+            let isOurs: Bool
+            do throws(DiskFault) {
+                isOurs = try readCheckpoint(on: disk) != nil
+                if isOurs { try writeOwner(on: disk) }
+            } catch { throw .disk(error) }
+            guard isOurs else { throw error }
+        }
+    }
+
+    private func checkOwner(_ metadata: SharedBytes?) throws(OpenFault) {
+        let topic: TopicID
+        do throws(DecodeError) { topic = try PartitionMetadata.decode(metadata ?? .empty) } catch {
+            throw .unreadable(file: LogFiles.partitionMetadata, error)
+        }
+        guard topic == partition.topic else { throw .foreignPartition(expected: partition, found: topic) }
+    }
+
+    private func writeOwner(on disk: any Disk) throws(DiskFault) {
+        try LogFiles.overwrite(
+            path(LogFiles.partitionMetadata), with: PartitionMetadata.encode(partition.topic), on: disk)
+    }
+
     /// Removes old keys and the files of interrupted replacements, and queues the `.deleted` files for deletion.
     private mutating func clearAway(_ names: [String], at now: Timestamp, on disk: any Disk) throws(DiskFault) {
         for name in names {

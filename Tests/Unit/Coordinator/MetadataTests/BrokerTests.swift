@@ -175,7 +175,8 @@ struct RegistrationTests {
         #expect(deciding[both].eligibleLeaderReplicas == [], "an epoch older than the last is no proof")
     }
 
-    @Test("a data folder that knows nothing of its broker's last run has no eligible replica", arguments: [false, true])
+    @Test(
+        "a data folder that knows nothing of its broker's last run has no eligible replica", arguments: [false, true])
     func oldFolder(knowsAttempt: Bool) throws {
         var deciding = try Deciding(brokers: [(1, nil)])
         let alone = try deciding.partition([1])
