@@ -2,6 +2,7 @@
 
 internal import ClusterControl
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import StorageEngine
 
