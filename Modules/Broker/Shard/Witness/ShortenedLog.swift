@@ -34,7 +34,7 @@ extension ReplicaRoles {
             && (image.inSyncReplicas + image.eligibleLeaderReplicas).contains { $0 != shard.node.id }
     }
 
-    /// Asks the controller to elect another replica, or none. If this one stays elected, it takes its role again.
+    /// Asks the controller to elect another replica, or none. An unfinished copy that stays elected tries again.
     func resign(_ partition: Partition) {
         guard let image = shard.image.partition(partition.id), let broker = shard.image.broker(shard.node.id) else {
             return
@@ -45,6 +45,7 @@ extension ReplicaRoles {
         shard.logger.error(
             "\(partition.folder) cannot lead: \(cause). Start the other replicas. If it still has no leader, run "
                 + "'myelin partition elect-leader --unclean'", limitedBy: "resignation")
+        guard partition.missingEnd == nil else { return shard.withdrawals.begin(partition) }
         let proposal = InSyncProposal(
             partition: partition.id, leaderEpoch: image.leaderEpoch, partitionEpoch: image.partitionEpoch,
             inSyncReplicas: [])
