@@ -7,8 +7,8 @@ internal import Shard
 /// The Metadata requests of one shard that describe many partitions. They are answered in short turns, so that a crowd
 /// of them holds up no other request.
 ///
-/// A connection has at most one request here. That one also waits until the client has read its earlier responses, or is
-/// disconnected for not reading.
+/// A connection has at most one request here. That one also waits until the client has read its earlier responses, or
+/// is disconnected for not reading.
 final class MetadataQueue {
     /// A response with more partitions takes about as long as a round of other work.
     static let partitionCountMin = 1_000

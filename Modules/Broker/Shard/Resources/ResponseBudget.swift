@@ -93,7 +93,7 @@ package final class ResponseAccount: Sendable {
     }
 }
 
-/// What one response holds of its user's account. It is given back when the last reference ends, so no path can leak it.
+/// What one response holds of its user's account. The end of the last reference gives it back, so it cannot leak.
 package final class ResponseCharge: Sendable {
     private let account: ResponseAccount
     private let bytes = Atomic(0)
