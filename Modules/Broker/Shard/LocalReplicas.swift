@@ -143,6 +143,7 @@ package final class LocalReplicas {
             let had = try shard.witness.end(of: id)
             var log = try PartitionLog(
                 opening: folder, of: id, configuration: settings.log, isKnownOwner: had != .nothing,
+                knownStart: had == .nothing ? nil : had.logStart,
                 at: shard.wallClock, on: shard.blockingDisk)
             // A checkpoint has the high watermark too, but a quiet partition gets none.
             if had.isHeld(by: &log) { log.committedOffset = max(log.committedOffset, had.offset) }

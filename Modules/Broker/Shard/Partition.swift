@@ -529,7 +529,10 @@ extension Partition {
         defer {
             if !log.damages.isEmpty { damage.repairer?.enroll(self) }
             if let known = leadership?.replica.logStart, known < log.logStartOffset { noteLogStart() }
-            if log.logStartOffset != startBefore { wakeWatchers() }
+            if log.logStartOffset != startBefore {
+                witness?.note(self)
+                wakeWatchers()
+            }
             if log.durableOffset > durableBefore { noteDurable() }
             if case .failed(let fault) = log.state, pending.hasStaged || pending.hasWaiters {
                 failPending(.storage(.failed(fault)))

@@ -10,11 +10,16 @@ package struct CommittedEnd: Equatable, Sendable {
     package let offset: Offset
     /// The leader epoch of the last of those records; `.none` if the log no longer has it.
     package let epoch: LeaderEpoch
+    /// Where those records begin.
+    package let logStart: Offset
 
-    package init(_ offset: Offset, epoch: LeaderEpoch) { (self.offset, self.epoch) = (offset, epoch) }
+    package init(_ offset: Offset, epoch: LeaderEpoch, logStart: Offset = .zero) {
+        (self.offset, self.epoch, self.logStart) = (offset, epoch, logStart)
+    }
 
     init(of log: inout PartitionLog, highWatermark: Offset) {
         offset = min(highWatermark, log.durableOffset)
+        logStart = log.logStartOffset
         epoch = offset > log.logStartOffset ? log.epoch(of: offset - 1) : .none
     }
 

@@ -22,7 +22,9 @@ extension Partition {
         }
         var limits = losses.map { $0.logEnd ?? .zero }
         if let cut = image.mirrorPartition(id).cut, cut.epoch > lost.epoch { limits.append(cut.offset) }
-        if let limit = limits.min(), limit < lost.offset { recovery.lostEnd = CommittedEnd(limit, epoch: .none) }
+        if let limit = limits.min(), limit < lost.offset {
+            recovery.lostEnd = CommittedEnd(limit, epoch: .none, logStart: lost.logStart)
+        }
     }
 }
 

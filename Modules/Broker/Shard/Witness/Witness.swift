@@ -25,7 +25,7 @@ package struct Witness: Equatable, Sendable {
 
     /// A whole file with one frame.
     package var encoded: SharedBytes {
-        var writer = ByteWriter(capacity: 64 + 32 * ends.count)
+        var writer = ByteWriter(capacity: 64 + 40 * ends.count)
         writer.writeInteger(Self.magic)
         writer.writeInteger(Self.version)
         writer.writeBytes(frame)
@@ -33,7 +33,7 @@ package struct Witness: Equatable, Sendable {
     }
 
     package var frame: SharedBytes {
-        var writer = ByteWriter(capacity: 64 + 32 * ends.count)
+        var writer = ByteWriter(capacity: 64 + 40 * ends.count)
         writer.writeInteger(UInt32(0))
         for number in [runs.epoch.rawValue, seen.markStart, seen.token, seen.end] { writer.writeInt64(number) }
         writer.writeInteger(UInt16(runs.attempts.count))
@@ -47,6 +47,7 @@ package struct Witness: Equatable, Sendable {
             writer.writeInt32(id.index.rawValue)
             writer.writeInt64(end.offset.rawValue)
             writer.writeInt32(end.epoch.rawValue)
+            writer.writeInt64(end.logStart.rawValue)
         }
         writer.overwriteInteger(UInt32(writer.count - 4), at: 0)
         writer.writeInteger(CRC32C.checksum(of: writer.bytes))
@@ -86,7 +87,9 @@ package struct Witness: Equatable, Sendable {
         while reader.position < Int(length) {
             let topic = TopicID(high: try reader.readInteger(), low: try reader.readInteger())
             let id = PartitionID(topic: topic, index: PartitionIndex(try reader.readInt32()))
-            witness.ends[id] = CommittedEnd(Offset(try reader.readInt64()), epoch: LeaderEpoch(try reader.readInt32()))
+            witness.ends[id] = CommittedEnd(
+                Offset(try reader.readInt64()), epoch: LeaderEpoch(try reader.readInt32()),
+                logStart: Offset(try reader.readInt64()))
         }
         return witness
     }

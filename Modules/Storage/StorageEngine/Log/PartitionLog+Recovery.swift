@@ -5,7 +5,9 @@ internal import RecordBatch
 
 extension PartitionLog {
     /// Restores the log's state from its files. Recovery is idempotent.
-    mutating func recover(isKnownOwner: Bool, at now: Timestamp, on disk: any Disk) throws(OpenFault) {
+    mutating func recover(isKnownOwner: Bool, knownStart: Offset?, at now: Timestamp, on disk: any Disk)
+        throws(OpenFault)
+    {
         try identify(isKnownOwner: isKnownOwner, on: disk)
         do throws(DiskFault) {
             let names = try disk.list(folder)
@@ -13,7 +15,7 @@ extension PartitionLog {
             var checkpoint = try readCheckpoint(on: disk)
             try settleExchanges(names, &checkpoint, at: now, on: disk)
             let bases = try disk.list(folder).compactMap { LogFiles.offset(in: $0, LogFiles.log) }
-            try adopt(checkpoint, bases, on: disk)
+            try adopt(checkpoint, bases, knownStart: knownStart, on: disk)
             try scan(bases, after: checkpoint, at: now, on: disk)
             try recoverBounds(checkpoint, on: disk)
             try finishRecovery(checkpoint, on: disk)
@@ -122,10 +124,10 @@ extension PartitionLog {
 
     /// Loads the state stored in the checkpoint.
     private mutating func adopt(
-        _ checkpoint: LogCheckpoint?, _ bases: [Offset], on disk: any Disk
+        _ checkpoint: LogCheckpoint?, _ bases: [Offset], knownStart: Offset?, on disk: any Disk
     ) throws(DiskFault) {
         guard let checkpoint else {
-            logStartOffset = bases.first ?? .zero
+            logStartOffset = bases.first.map { min($0, knownStart ?? $0) } ?? .zero
             return try restoreProducers(before: logStartOffset, on: disk)
         }
         folderIsDurable = true

@@ -143,16 +143,17 @@ public struct PartitionLog: Sendable {
     ///   - partition: Must be the one the folder was made for.
     ///   - isKnownOwner: Whether records are this partition's even if the folder names no topic. If not, such a folder
     ///     is set aside, and the log begins empty.
+    ///   - knownStart: Where the log began, in case it has no checkpoint. Missing first segments then count as damage.
     /// - Complexity: A handful of system calls after a clean close; otherwise also a scan of what was written after the
     ///   last checkpoint.
     public init(
         opening folder: String, of partition: PartitionID, configuration: LogConfiguration, isKnownOwner: Bool = false,
-        at now: Timestamp, on disk: any Disk
+        knownStart: Offset? = nil, at now: Timestamp, on disk: any Disk
     ) throws(OpenFault) {
         self.folder = folder
         self.partition = partition
         self.configuration = configuration
-        try recover(isKnownOwner: isKnownOwner, at: now, on: disk)
+        try recover(isKnownOwner: isKnownOwner, knownStart: knownStart, at: now, on: disk)
     }
 
     /// Bytes of all segments, reserved space not counted.

@@ -17,15 +17,16 @@ struct WitnessTests {
         var witness = Witness()
         witness.runs = FolderRuns(epoch: BrokerEpoch(7), attempts: [IncarnationID(high: 3, low: 4)])
         witness.seen = HistoryPosition(markStart: 5, token: 6, end: 9)
-        witness.ends[first] = CommittedEnd(Offset(100), epoch: LeaderEpoch(2))
+        witness.ends[first] = CommittedEnd(Offset(100), epoch: LeaderEpoch(2), logStart: Offset(40))
         return witness
     }
 
     /// Made from docs/contributing/formats/witness.md with Python's `struct`.
     private static let vector: [UInt8] = [
-        0x4d, 0x59, 0x57, 0x49, 0, 1, 0, 0, 0, 0x52, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0,
+        0x4d, 0x59, 0x57, 0x49, 0, 1, 0, 0, 0, 0x5a, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0,
         0, 6, 0, 0, 0, 0, 0, 0, 0, 9, 0, 1, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 1, 0,
-        0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x64, 0, 0, 0, 2, 0x4c, 0x89, 0x7d, 0x0f,
+        0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x64, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0x28, 0x12, 0xe1,
+        0xce, 0xed,
     ]
 
     @Test("version 1 has these bytes, and no shorter or flipped ones pass")

@@ -107,6 +107,22 @@ struct LogFolderTests {
         #expect(ends == [Offset(1), Offset(2)])
     }
 
+    @Test("a missing first segment is damage if the owner knows where the log began")
+    func missingFirstSegment() throws {
+        let configuration = LogFixture.small(segmentByteCountMax: 1500)
+        var fixture = try LogFixture(configuration)
+        for _ in 0..<3 {
+            try fixture.write(clientBatch([String(repeating: "x", count: 900)]))
+            fixture.synchronize()
+        }
+        try fixture.disk.remove("payments-0/00000000000000000000.log")
+        let log = try PartitionLog(
+            opening: LogFixture.folder, of: LogFixture.partition, configuration: configuration, knownStart: .zero,
+            at: fixture.now, on: fixture.disk)
+        log.checkInvariants()
+        #expect(log.damages.map(\.offsets) == [Offset(0)..<Offset(1)] && log.logEndOffset == Offset(3))
+    }
+
     @Test("an unfinished folder keeps what its owner put there")
     func filesOfTheOwner() throws {
         let disk = SimulatedDisk(seed: 1)
