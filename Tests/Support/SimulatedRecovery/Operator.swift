@@ -126,6 +126,7 @@ final class Operator {
         while let site = sites.first(where: { !$0.isHealthy }) {
             guard world.now < deadline else { throw Stall(rule: "a cluster becomes healthy", details: site.name) }
             for machine in sites.flatMap(\.machines) { machine.boot() }
+            if world.now > deadline - SiteClient.patience { site.acceptLossOfOldFolders() }
             await wait(milliseconds: 100)
         }
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterControl
 import ClusterSecurity
 import Consensus
 package import Metadata
@@ -36,6 +37,7 @@ package final class Site: BrokerHost {
     var brokers: [NodeID: SimulatedBroker] = [:]
     package private(set) var image = MetadataImage()
     let shardCount: Int
+    private var hasOldFolders = false
     private(set) var folderMark: FolderMark?
     let inFlightByteCountMax = 1 << 20
     var store: SimulatedStore? { identity.store }
@@ -90,6 +92,13 @@ package final class Site: BrokerHost {
         for machine in machines { machine.kill() }
         for (machine, disk) in zip(machines, disks) { machine.replaceDisk(with: disk) }
         folderMark?.files += 2
+        hasOldFolders = true
+    }
+
+    /// Gives a leader to the partitions that wait for an operator because their folders have gone back in time.
+    package func acceptLossOfOldFolders() {
+        guard hasOldFolders, running.count(where: \.isServing) == ids.count else { return }
+        _ = submit(ElectLeaders(.unclean, partitions: nil))
     }
 
     /// Ends the cluster for good, with its folders.
