@@ -34,7 +34,7 @@ package enum ConnectorEndpoints {
         .get, "\(path)/offsets", "Ask the worker for a connector's offsets", .developer, query: [.environment])
     package static let resetOffsets = Endpoint<NoContent, ConnectorView>(
         .delete, "\(path)/offsets", "Let a connector start from the beginning", .admin,
-        query: [.environment, .acceptedLoss])
+        query: [.environment, .acceptedConnectorLoss])
 
     package static func endpoint(capturing product: DatabaseProduct) -> Endpoint<CaptureRequest, ConnectorView> {
         Endpoint(
@@ -56,7 +56,7 @@ package enum ConnectorEndpoints {
 }
 
 extension Parameter {
-    package static let acceptedLoss = Parameter(
+    package static let acceptedConnectorLoss = Parameter(
         name: ConnectorLoss.field, meaning: "A source needs unread-changes, because it can skip those")
     package static let forceDeletion = Parameter(
         name: "force", meaning: "Also if the worker fails to delete it. Its key ends, and its secrets stay there",

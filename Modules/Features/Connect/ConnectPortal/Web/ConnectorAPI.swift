@@ -83,7 +83,7 @@ struct ConnectorAPI: SubjectAPI {
         Route(ConnectorEndpoints.resetOffsets) { call in
             let entry = try await service.connectors.resetOffsets(
                 of: call.path("connector"), of: call.path("tenant"), in: call.query(.environment),
-                accepting: [call.query(.acceptedLoss) ?? ""], by: call.account)
+                accepting: [call.query(.acceptedConnectorLoss) ?? ""], by: call.account)
             return OK(ConnectorView(entry))
         }
         .offered(on: ConnectorPath.step("reset"), by: "connector reset")
