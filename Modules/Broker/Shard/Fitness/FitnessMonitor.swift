@@ -91,6 +91,7 @@ final class FitnessMonitor {
     private func surveyWork() {
         guard !isSurveying else { return }
         isSurveying = true
+        delay.asked(at: shard.now)
         shard.askAll({ shard, reply in reply(WorkSurvey(checking: shard)) }) { [weak self] (shards: [WorkSurvey]) in
             guard let self else { return }
             (isSurveying, work) = (false, WorkSurvey(combining: shards))

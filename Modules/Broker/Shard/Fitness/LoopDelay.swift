@@ -15,6 +15,8 @@ package struct LoopDelay {
 
     package init() {}
 
+    package mutating func asked(at now: Instant) { due = min(due, now) }
+
     /// Notes that all shards have answered, and when they are asked again.
     package mutating func answered(at now: Instant, nextDue: Instant) {
         if let waited = waited(at: now) {

@@ -11,6 +11,8 @@ struct LoopDelayTests {
     @Test("counts while it lasts and for five seconds after, unless it is short")
     func reported() {
         var delay = LoopDelay()
+        delay.asked(at: at(0))
+        #expect(delay.milliseconds(at: at(300)) == 300)
         delay.answered(at: at(0), nextDue: at(1_000))
         #expect(delay.milliseconds(at: at(1_100)) == nil)
         delay.answered(at: at(1_100), nextDue: at(2_000))

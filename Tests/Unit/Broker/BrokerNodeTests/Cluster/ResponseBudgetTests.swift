@@ -52,6 +52,7 @@ struct ResponseBudgetTests {
         #expect(heldByteCount <= Self.budget / 2 + 2 * Self.recordByteCount)
         #expect(batchCount(fetch(by: "other.app")) == 1)
         #expect(!fetch("news", by: "slow.app-0").output.isEmpty, "a small response does not wait")
+        withExtendedLifetime(slow) {}
     }
 
     @Test("waiting fetches get the room that a client frees in their order, and all of it comes back")
@@ -86,6 +87,7 @@ struct ResponseBudgetTests {
         cluster.run(milliseconds: 100)
         #expect(batchCount(slow[0]) > 0)
         #expect(heldByteCount <= Self.budget / 2 + (1 << 20))
+        withExtendedLifetime(slow) {}
     }
 
     @Test("a user gets half of the descriptors, and the next one half of the rest")
