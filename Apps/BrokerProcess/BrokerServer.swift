@@ -101,7 +101,7 @@ package struct BrokerServer: Server {
                     "descriptors": "\(DescriptorLimit.current)",
                 ])
             let unready = StartReminder(log: log.events) {
-                let reasons = await observed.obstacles().joined(separator: "; ")
+                let reasons = await observed.broker.obstacles().joined(separator: "; ")
                 return reasons.isEmpty ? nil : "the broker has joined its cluster, but is not ready (\(reasons))"
             }
             return BrokerServer(

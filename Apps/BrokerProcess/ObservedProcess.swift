@@ -8,7 +8,7 @@ import Synchronization
 
 /// A broker as its admin port sees it, with the metrics of the server beside it.
 final class ObservedProcess: ObservedNode {
-    private let broker: ObservedBroker
+    let broker: ObservedBroker
     /// It starts after the admin port.
     let companion = Mutex<(any Server)?>(nil)
     /// What the process still has to do before it is healthy. Container engines ask only for the health.
