@@ -16,7 +16,7 @@ if ! myelin kubernetes restart "$RELEASE" --timeout "$POD_TIMEOUT"; then
 fi
 
 if [ -n "${INITIAL_VOTERS:-}" ]; then
-    # With the initial voters, two controllers that later lost their volumes would start an empty cluster. Controllers
+    # With the initial voters, controllers that later all lost their volumes would start an empty cluster. Controllers
     # read them only into a new folder, so none has to restart.
     wait_for myelin doctor quorum
     myelin kubernetes forget "$RELEASE-identity" voters

@@ -47,7 +47,7 @@ elif [ -n "$id" ]; then
     myelin kubernetes forget "$RELEASE-identity" restore-is-spent >/dev/null
 fi
 
-# The initial voters come back only if no volume is left. Otherwise two controllers with new volumes could start an
+# The initial voters come back only if no volume is left. Otherwise controllers with new volumes could start an
 # empty cluster beside brokers that have data.
 # shellcheck disable=SC2086 # It is a list.
 volumes=$(myelin kubernetes claims $CLAIMS)
