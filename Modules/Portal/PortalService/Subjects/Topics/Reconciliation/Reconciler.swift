@@ -143,18 +143,39 @@ struct Reconciler {
     /// A team whose repair fails or has to wait goes to the end of the queue.
     private mutating func repair() async throws {
         guard !drifted.isEmpty else { return }
+        let teams = Array(drifted.prefix(Self.repairCountMax))
+        var earlier: [String: AccessChange] = [:]
+        // A lasting fault is met again below.
+        for team in teams { earlier[team] = try? await differences(of: team) }
         try await worker.clock.sleep(for: Self.grace)
         var fault: (any Error)?
-        for team in Array(drifted.prefix(Self.repairCountMax)) {
+        for team in teams {
             drifted.remove(team)
             do {
-                if try await !worker.service.tenants.repairAccess(of: team, in: environment) { drifted.append(team) }
+                if try await !repair(team, after: earlier[team]) { drifted.append(team) }
             } catch {
                 drifted.append(team)
                 fault = fault ?? error
             }
         }
         if let fault { throw fault }
+    }
+
+    /// Repairs a team only if a difference has outlasted the grace. Newer ones may belong to its next change.
+    ///
+    /// - Returns: False if the team has to be compared again.
+    private func repair(_ team: String, after earlier: AccessChange?) async throws -> Bool {
+        if let earlier {
+            let present = try await differences(of: team)
+            let lasting = present.subtracting(present.subtracting(earlier))
+            guard !lasting.isEmpty else { return present.isEmpty }
+        }
+        return try await worker.service.tenants.repairAccess(of: team, in: environment)
+    }
+
+    private func differences(of team: String) async throws -> AccessChange {
+        let scope = AccessScope(environment: environment.name, team: team)
+        return try await worker.provisioner.drift(in: scope, of: environment).change
     }
 }
 
