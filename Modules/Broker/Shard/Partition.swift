@@ -327,6 +327,7 @@ extension Partition {
         // The leader's records may only be staged here, and their write can still fail.
         let reached = min(role.highWatermark, log.writtenOffset)
         guard reached > highWatermark else { return answerWaiting() }
+        if highWatermark == .zero { witness?.note(self, isUrgent: true) }
         highWatermark = reached
         traffic.meter?.committed(below: reached)
         if inspectLog({ $0.hasUndecidedTransactions }) { log.settleTransactions(below: reached) }

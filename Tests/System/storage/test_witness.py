@@ -102,7 +102,6 @@ def test_an_old_copy_of_a_data_folder_waits_for_a_whole_replica(own_cluster: Clu
     assert len(read_all(cluster, topic)) == 20
 
 
-@pytest.mark.long
 def test_a_lost_partition_is_copied_or_waits_for_an_unclean_election(own_cluster: Clusters) -> None:
     cluster = own_cluster(brokers=2, controllers=1)
     cluster.create("pair", 1, 2, **{"min.insync.replicas": 2})
@@ -125,6 +124,7 @@ def test_a_lost_partition_is_copied_or_waits_for_an_unclean_election(own_cluster
     write(cluster, "single", 1)
 
 
+@pytest.mark.long
 def test_committed_records_stay_readable_when_the_last_replica_crashes(own_cluster: Clusters, topic: str) -> None:
     cluster = own_cluster(brokers=2, controllers=1)
     cluster.create(topic, 1, 2, **{"min.insync.replicas": 2})
@@ -133,4 +133,6 @@ def test_committed_records_stay_readable_when_the_last_replica_crashes(own_clust
     until_witnessed(Path(cluster.node("broker", 1)["data"]), 37)
     cluster.kill("broker", 1)
     cluster.begin("broker", 1)
-    until(lambda: len(read_all(cluster, topic)) == 37)
+    # The broker first waits 30 s for the other one.
+    until(lambda: not cluster.findings("offline-partitions"), "the broker leads", seconds=2 * PATIENCE)
+    assert len(read_all(cluster, topic)) == 37

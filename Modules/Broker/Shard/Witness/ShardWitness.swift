@@ -28,7 +28,8 @@ final class ShardWitness {
             "\(partition.folder) has lost committed records before offset \(end.offset)", limitedBy: "lost records")
     }
 
-    /// - Parameter isUrgent: Whether the replica has given up records, so that the witness may claim too much.
+    /// - Parameter isUrgent: Whether the replica has given up records, so that the witness may claim too much, or has
+    ///   committed its first ones, so that the witness does not know it yet.
     func note(_ partition: Partition, isUrgent: Bool = false) {
         if due.isEmpty || isUrgent { wakeKeeper(isUrgent: isUrgent) }
         guard !partition.scheduled.isWitnessDue else { return }

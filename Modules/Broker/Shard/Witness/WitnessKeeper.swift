@@ -88,7 +88,7 @@ final class WitnessKeeper {
 
     // MARK: Without blocking
 
-    /// - Parameter isUrgent: Whether the file claims records that a replica has given up.
+    /// - Parameter isUrgent: Whether to write without the usual pause.
     func becomeDue(isUrgent: Bool = false) {
         let delay = isUrgent ? 0 : pauseMilliseconds
         guard !isWriting else { return nextDelay = min(nextDelay ?? delay, delay) }
