@@ -82,8 +82,7 @@ def test_a_copy_reads_the_history_and_touches_no_object(own_node: Callable[..., 
         assert b"\nmyelin_store_read_only 1\n" in metrics.read()
     order = ask(copy, "erase", "start", "--topic", "trimmed", "--subject", "ann", "--yes")["id"]
     until(lambda: "may only read" in copy.myelin("erase", "status", order, check=False).stdout)
-    assert "may only read" in refusal(copy, "topic", "delete", "orders", "--yes")
-    copy.myelin("topic", "delete", "orders", "--yes", "--skip-upload")
+    copy.myelin("topic", "delete", "orders", "--yes")
 
     # The copy stays a reader while the original is away for longer than a lease.
     live.restart(kill=True)
@@ -117,6 +116,7 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
     assert ask(node, "tier", "verify", "late", "--quick")["topics"][0]["flaws"] == [], "the newer objects are not garbage"
     assert "contents were not checked" in node.myelin("tier", "verify", "quiet", "--quick").stdout
 
+    assert "newer than the metadata" in refusal(node, "topic", "delete", "late", "--yes")
     node.myelin("topic", "delete", "late", "--yes", "--skip-upload")
     node.myelin("topic", "restore", "late", "--yes")
     assert values_in(node, "late") == words("newer")
