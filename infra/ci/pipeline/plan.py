@@ -55,6 +55,7 @@ def simulation(run: StageRun) -> None:
     run.check(".build/release/simulator", "--scene", "liveness", "--seeds", "1..40")
     run.check(".build/release/simulator", "--scene", "storm", "--seeds", "1..3")
     run.check(".build/release/simulator", "--scene", "zones", "--seeds", "1..8")
+    run.check(".build/release/simulator", "--scene", "mistakes", "--seeds", "1..12")
 
 
 def scenes(run: StageRun) -> None:

@@ -181,7 +181,7 @@ def scenes() -> list[str]:
 
 def simulation(scene: str) -> Part:
     sizes = {"recovery": (10_000, 260), "erasure": (3_000, 130), "liveness": (5_000, 60), "tables": (3_000, 15),
-             "zones": (5_000, 120)}
+             "zones": (5_000, 120), "mistakes": (3_000, 120)}
     count, minutes = sizes.get(scene, (1_000, 60))
 
     def work(run: StageRun, night: Night) -> None:
@@ -318,6 +318,10 @@ def thresholds(run: StageRun, night: Night) -> None:
     run.check(PYTHON, "Benchmarks/slow", "--rounds", str(night.size(3, 1)))
 
 
+def soak(run: StageRun, night: Night) -> None:
+    run.check(PYTHON, "Benchmarks/soak", "--minutes", str(night.size(60, 15)))
+
+
 # MARK: Other machines and conditions
 
 def official_image(run: StageRun, _: Night) -> None:
@@ -419,7 +423,7 @@ GROUPS: Groups = with_installations({
         part("client-reference", one_size(DOCS.work), 10, Load.BUSY),
         slow("verify-client", one_size(checking(PYTHON, "infra/package/verify-client")), 40, builds=[BUILD]),
     ],
-    "benchmarks": [part("thresholds", thresholds, 90, Load.ALONE)],
+    "benchmarks": [part("thresholds", thresholds, 90, Load.ALONE), part("soak", soak, 70, Load.WAITING)],
     "newcomer": [
         slow("official-image", official_image, 240, AS_ROOT, DEBIAN_12),
         part("debian-13", debian_13, 40, Load.BUSY, AS_ROOT, DEBIAN_12, builds=[]),
