@@ -44,8 +44,8 @@ jobs:
           - simulator-recovery
           - simulator-liveness simulator-storm simulator-scheduler
           - simulator-tables partitions
-          - simulator-derived
-          - simulator-zones simulator-sweep simulator-mistakes
+          - simulator-derived simulator-mistakes
+          - simulator-zones simulator-sweep
           - derived-kills flink
           - mutants
           - fuzz
