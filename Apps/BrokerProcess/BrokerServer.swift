@@ -47,16 +47,17 @@ package struct BrokerServer: Server {
             version: Version.build, commit: Version.commit, missingSandboxLayers: missingSandboxLayers,
             suppressedLogLineCount: { log.suppressedLineCount },
             cpuTime: { (Int64(clock()), limits.processorCount) })
-        try await process.run { group, failed in
+        try await process.run { group, reports in
             let server = try await start(
-                fitted, dataDirectory, on: group, security, facts, preparation: preparation, log: log, failed: failed)
+                fitted, dataDirectory, on: group, security, facts, preparation: preparation, log: log, reports: reports)
             announce(fitted, within: limits, to: log)
             do {
                 let started = try await companion?(server.rpc.address)
                 server.observed.companion.withLock { $0 = started }
                 server.observed.preparation.withLock { $0 = nil }
             } catch {
-                await server.stop()
+                // A signal may have cancelled this task, and the stop must not be cut short.
+                await Task { await server.stop() }.value
                 throw error
             }
             if let readyLine { log.logger.info("\(readyLine)") }
@@ -65,11 +66,9 @@ package struct BrokerServer: Server {
     }
 
     /// Returns when every listener answers and the cluster has taken the broker in.
-    ///
-    /// - Parameter failed: Called when the cluster refuses the broker later.
     private static func start(
         _ settings: BrokerSettings, _ dataDirectory: String, on group: ShardLoopGroup, _ security: NodeSecurity,
-        _ process: ProcessFacts, preparation: String?, log: ProcessLog, failed: @escaping @Sendable (any Error) -> Void
+        _ process: ProcessFacts, preparation: String?, log: ProcessLog, reports: ServerReports
     ) async throws -> BrokerServer {
         let node = try await BrokerNode.start(
             settings: settings, dataDirectory: dataDirectory, on: group, log: log.events)
@@ -90,7 +89,8 @@ package struct BrokerServer: Server {
                     + "that a majority of the controllers runs"
             }
             defer { reminder.end() }
-            try await node.join(rpc: rpc.address, registrationRefused: failed)
+            try await node.join(rpc: rpc.address, registrationRefused: reports.failed)
+            reports.serving()
             await registry.follow()
             let kafka = node.kafkaAddresses.map { "\($0)" }.joined(separator: ",")
             log.logger.info(

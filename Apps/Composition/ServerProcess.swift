@@ -20,8 +20,19 @@ extension Server {
     package func metricsText() async -> String { "" }
 }
 
+/// What a starting server tells its process.
+package struct ServerReports: Sendable {
+    /// Call this if clients are served before the start has ended.
+    package let serving: @Sendable () -> Void
+    /// Call this after the start, if the server cannot continue.
+    package let failed: @Sendable (any Error) -> Void
+}
+
 /// The life of a server process: it starts, is ready, is asked to stop, stops in order.
 package struct ServerProcess {
+    /// How long a stop waits for a cancelled start that has served clients.
+    private static let cancelledStartDuration = Duration.seconds(20)
+
     private let log: ProcessLog
     private let group: ShardLoopGroup
 
@@ -45,6 +56,7 @@ package struct ServerProcess {
     }
 
     private enum Event<Running: Server> {
+        case serving
         case started(Running)
         case failed(any Error)
         case asked(_ signal: String)
@@ -52,18 +64,17 @@ package struct ServerProcess {
 
     /// Serves until SIGTERM or SIGINT, or until the server cannot continue.
     ///
-    /// A signal that arrives while `start` is still waiting, for controllers say, ends the process at once, because no
-    /// client has been served yet.
-    /// - Parameter start: Returns when every listener answers. It gets a callback for reporting a fatal error later.
+    /// A signal that arrives while `start` is still waiting, for controllers say, ends the process at once. If clients
+    /// have been served by then, it cancels `start`, so that the server stops in order.
+    /// - Parameter start: Returns when every listener answers. If it throws, it has stopped what it had started.
     package func run<Running: Server>(
-        _ start: @escaping @Sendable (ShardLoopGroup, @escaping @Sendable (any Error) -> Void) async throws -> Running
+        _ start: @escaping @Sendable (ShardLoopGroup, ServerReports) async throws -> Running
     ) async throws {
         let (events, happened) = AsyncStream.makeStream(of: Event<Running>.self)
         let signals = Self.onStopSignal { happened.yield(.asked($0)) }
+        let reports = ServerReports(serving: { happened.yield(.serving) }, failed: { happened.yield(.failed($0)) })
         let starting = Task { [group] in
-            do {
-                happened.yield(.started(try await start(group) { happened.yield(.failed($0)) }))
-            } catch { happened.yield(.failed(error)) }
+            do { happened.yield(.started(try await start(group, reports))) } catch { reports.failed(error) }
         }
         let looking = Task { await FreedMemory.returnWhenQuiet() }
         let reporting = Task { [logger = log.logger] in await Self.logRefusedConnections(to: logger) }
@@ -73,19 +84,29 @@ package struct ServerProcess {
             starting.cancel()
             withExtendedLifetime(signals) {}
         }
-        var running: Running?
+        var (running, isServing, stopSignal): (Running?, Bool, String?) = (nil, false, nil)
         for await event in events {
             switch event {
+            case .serving: isServing = true
             case .started(let server):
+                if let stopSignal { return await stop(server, after: stopSignal) }
                 running = server
                 ServiceManager.tellReady()
             case .failed(let error):
                 if let running { await running.stop() }
                 await group.shutDown()
-                throw error
+                guard stopSignal != nil else { throw error }
+                return log.logger.info("stopped")
             case .asked(let signal):
-                guard let running else { return log.logger.info("\(signal): stopping before the start was through") }
-                return await stop(running, after: signal)
+                if let running { return await stop(running, after: signal) }
+                log.logger.info("\(signal): stopping before the start was through")
+                guard isServing else { return }
+                stopSignal = signal
+                starting.cancel()
+                Task {
+                    try await Task.sleep(for: Self.cancelledStartDuration)
+                    happened.finish()
+                }
             }
         }
     }

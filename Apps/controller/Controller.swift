@@ -68,9 +68,10 @@ struct Run: AsyncParsableCommand {
         let security = try NodeSecurity(settings, role: .controller, log: log.events)
         if let fault = settings.hostFault { log.logger.warning("\(fault)") }
         // Decisions are made by one thread; another would have nothing to do.
-        try await ServerProcess(log: log, threadCount: 1, credentials: security.credentials).run { group, failed in
+        try await ServerProcess(log: log, threadCount: 1, credentials: security.credentials).run { group, reports in
             try await ControllerProcess.start(
-                settings: settings, dataDirectory: folder, on: group, security.server, log: log, failed: failed)
+                settings: settings, dataDirectory: folder, on: group, security.server, log: log,
+                failed: reports.failed)
         }
     }
 }

@@ -71,6 +71,17 @@ def test_a_signal_stops_the_node_in_order(own_node, topic, number):
     assert [message.value() for message in consume(node, topic, 2)] == [b"a", b"b"]
 
 
+def test_a_signal_before_ready_stops_in_order_if_clients_have_been_served(own_node, topic):
+    """The broker serves while the portal starts."""
+    node = own_node()
+    create(node, topic)
+    node.stop()
+    node.process = subprocess.Popen(node.command(), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, env=node.environment)
+    assert any("is ready" in line for line in node.process.stderr)
+    assert node.stop() == 0
+    assert (node.data / "clean.shutdown").exists()
+
+
 def test_an_orderly_stop_does_not_wait_for_clients_that_wait(node, own_node, topic):
     """A long poll, an idle connection and half a request are no reason to stay."""
     def begin_poll(connection, milliseconds):
