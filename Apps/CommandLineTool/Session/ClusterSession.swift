@@ -36,7 +36,7 @@ protocol ClusterSession: Sendable {
     func describeTopics(_ names: [String]) async throws -> [Admin.TopicDescription]
     func createTopics(_ topics: [Admin.NewTopic], validateOnly: Bool) async throws -> [Admin.TopicOutcome]
     /// The records that a change would destroy, or why it would be refused.
-    func loss(by alteration: Admin.TopicAlteration) async throws -> Result<Admin.Flaw?, RPCError>
+    func loss(by alteration: Admin.TopicAlteration, isDryRun: Bool) async throws -> Result<Admin.Flaw?, RPCError>
     /// - Parameter loss: The name of the loss of records that the user has accepted.
     func alterTopics(
         _ alterations: [Admin.TopicAlteration], accepting loss: String?, validateOnly: Bool
@@ -84,15 +84,15 @@ extension NodeSession: ClusterSession {
         try await client.createTopics(topics, validateOnly: validateOnly)
     }
 
-    func loss(by alteration: Admin.TopicAlteration) async -> Result<Admin.Flaw?, RPCError> {
-        await loss(ofAltering: .topic(alteration.name), alteration.configs)
+    func loss(by alteration: Admin.TopicAlteration, isDryRun: Bool) async -> Result<Admin.Flaw?, RPCError> {
+        await loss(ofAltering: .topic(alteration.name), alteration.configs, isDryRun: isDryRun)
     }
 
     func loss(
-        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration]
+        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration], isDryRun: Bool
     ) async -> Result<Admin.Flaw?, RPCError> {
         do throws(RPCError) {
-            return .success(try await client.loss(ofAltering: resource, alterations))
+            return .success(try await client.loss(ofAltering: resource, alterations, precedesChange: !isDryRun))
         } catch { return .failure(error) }
     }
 

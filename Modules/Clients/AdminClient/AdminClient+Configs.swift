@@ -60,23 +60,26 @@ extension AdminClient {
     /// The records that a change of configs would destroy; nil if there are none. Nothing is changed.
     ///
     /// A broker of release 0.6.0 reports no loss.
+    /// - Parameter precedesChange: Whether you are about to make the change, so that a refusal is audited.
     /// - Throws: Also the reason why the change would be refused.
     public func loss(
-        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration]
+        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration], precedesChange: Bool = false
     ) async throws(RPCError) -> Admin.Flaw? {
         guard alterations.contains(where: \.mayDestroyRecords) else { return nil }
-        return try await losses(ofAltering: [resource], alterations).only(for: "the change").loss
+        let outcomes = try await losses(ofAltering: [resource], alterations, precedesChange: precedesChange)
+        return try outcomes.only(for: "the change").loss
     }
 
     /// Like `loss`, for the same change of several resources.
     package func losses(
-        ofAltering resources: [Admin.ConfigResource], _ alterations: [Admin.ConfigAlteration]
+        ofAltering resources: [Admin.ConfigResource], _ alterations: [Admin.ConfigAlteration],
+        precedesChange: Bool = false
     ) async throws(RPCError) -> [Admin.ConfigOutcome] {
         try await inBatches(resources) { batch throws(RPCError) in
             let request = Admin.ConfigAlterRequest.with {
                 $0.resources = batch.map { resource in .with { ($0.resource, $0.alterations) = (resource, alterations) }
                 }
-                ($0.validateOnly, $0.countsLosses) = (true, true)
+                ($0.validateOnly, $0.countsLosses, $0.precedesChange) = (true, true, precedesChange)
             }
             return try await call(Admin.configAlter, request).resources
         }

@@ -170,6 +170,8 @@ extension Admin {
         public var validateOnly = false  // field 2
         /// Fills `loss`. It needs `validateOnly`.
         public var countsLosses = false  // field 3
+        /// The caller is about to make the change, so a refusal is audited despite `validateOnly`.
+        public var precedesChange = false  // field 4
         public init() {}
     }
 

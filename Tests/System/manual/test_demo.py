@@ -156,7 +156,7 @@ def test_the_past_is_billed_and_agrees_with_the_logs(demo: Demo) -> None:
         statement = answered(demo.administrator.get(f"tenants/tills/statements/{demo.first_day - timedelta(days_ago):%Y-%m}"))
         assert any(line["amount"] for line in statement["lines"]) and not statement.get("warnings")
     audit = answered(demo.administrator.get("topics/tills.sales/completeness"))
-    assert audit["verdict"] in ("complete", "pending")
+    assert audit["verdict"] in ("complete", "pending"), audit["gaps"]
 
 
 def test_the_demo_refuses_a_folder_that_has_data(tmp_path: Path) -> None:

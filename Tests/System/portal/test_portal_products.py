@@ -125,7 +125,8 @@ def test_one_approval_follows_the_topics_and_ends_with_the_product(portal):
     # On a busy machine, a time so near may have passed before the portal reads it.
     until(lambda: shop.account.post(f"{path}/deprecate", {"until": (datetime.now(UTC) + timedelta(seconds=2)).isoformat()}).ok)
     until(lambda: is_refused(daily, buyers))
-    assert (reports.get(path)["state"], reports.get(f"requests/{request}")["state"]) == ("retired", "revoked")
+    # The controller ends the access on time, and the portal's job follows.
+    until(lambda: (reports.get(path)["state"], reports.get(f"requests/{request}")["state"]) == ("retired", "revoked"))
 
 
 def test_drafts_and_confidential_fields_are_found_by_no_outsider(portal, browser):

@@ -65,7 +65,7 @@ def test_a_topic_and_its_tier_stay_inside(home):
     home.myelin("topic", "create", "local", "--set", f"{RESIDENCY}=EU-*, ch-north")
     assert "object store of broker 1 is in region us-east" in refusal(
         home, "topic", "alter", "local", "--set", "remote.storage.enable=true")
-    assert "remote.storage.enable" in audited(home, "local", "TopicAlter", "failed")[0]
+    assert "remote.storage.enable" in audited(home, "local", "ConfigAlter", "failed")[0]
     home.myelin("topic", "create", "tiered", "--set", "remote.storage.enable=true")
     assert "object store" in refusal(home, "topic", "alter", "tiered", "--set", f"{RESIDENCY}=eu-*")
 

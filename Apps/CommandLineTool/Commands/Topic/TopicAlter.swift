@@ -65,7 +65,7 @@ struct TopicAlter: ParsableCommand, TeamCommand {
             if let milliseconds = DurationText.parse(value) { context.tell(key, lasts: milliseconds) }
         }
         let outcomes: [Admin.TopicOutcome]
-        switch try await cluster.loss(by: alteration) {
+        switch try await cluster.loss(by: alteration, isDryRun: validateOnly) {
         case .failure(let error): outcomes = [.with { ($0.name, $0.error) = (name, error) }]
         case .success(let loss):
             try await changes.confirm(loss, of: name, confirmation, losses, on: cluster, in: context)

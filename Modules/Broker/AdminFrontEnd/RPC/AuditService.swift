@@ -102,7 +102,7 @@ struct AuditService: RPCSubject {
                 reply(())
             }
         }
-        guard !request.validateOnly else { return }
+        guard !request.validateOnly || (request as? Admin.ConfigAlterRequest)?.precedesChange == true else { return }
         let errors: [RPCError?]
         switch change.result {
         case .success(let response):
@@ -112,9 +112,10 @@ struct AuditService: RPCSubject {
                 ? found : Array(repeating: found.lazy.compactMap(\.self).first, count: parts.count)
         case .failure(let error): errors = parts.map { _ in error }
         }
-        let ended = zip(parts, errors).map { part, error in
+        let ended = zip(parts, errors).filter { $1 != nil || !request.validateOnly }.map { part, error in
             AuditedEnd(part: part, failure: error.map { $0.reason.isEmpty ? "\($0.code)" : $0.reason })
         }
+        guard !ended.isEmpty else { return }
         await node.ask { shard, reply in
             shard.audit(ended.events(by: change.client, action: change.method.name, at: shard.wallClock)) { reply(()) }
         }
