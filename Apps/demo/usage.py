@@ -119,3 +119,5 @@ def make_up(data: Path, partitions: list[dict[str, Any]], traffic: dict[str, Any
     for topic in topics.values():
         for partition in topic.partitions:
             logs.empty(partition.folder, partition.end)
+    # So would the broker, which knows where its logs began.
+    (data / "witness").unlink()

@@ -84,16 +84,16 @@ extension NodeSession: ClusterSession {
         try await client.createTopics(topics, validateOnly: validateOnly)
     }
 
-    func loss(by alteration: Admin.TopicAlteration, isDryRun: Bool) async -> Result<Admin.Flaw?, RPCError> {
-        await loss(ofAltering: .topic(alteration.name), alteration.configs, isDryRun: isDryRun)
+    func loss(by alteration: Admin.TopicAlteration, isDryRun: Bool) async throws -> Result<Admin.Flaw?, RPCError> {
+        try await loss(ofAltering: .topic(alteration.name), alteration.configs, isDryRun: isDryRun)
     }
 
     func loss(
         ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration], isDryRun: Bool
-    ) async -> Result<Admin.Flaw?, RPCError> {
-        do throws(RPCError) {
-            return .success(try await client.loss(ofAltering: resource, alterations, precedesChange: !isDryRun))
-        } catch { return .failure(error) }
+    ) async throws -> Result<Admin.Flaw?, RPCError> {
+        guard alterations.contains(where: \.mayDestroyRecords) else { return .success(nil) }
+        let outcome = try await client.losses(ofAltering: [resource], alterations, precedesChange: !isDryRun).first
+        return outcome?.error.map(Result.failure) ?? .success(outcome?.loss)
     }
 
     func alterTopics(

@@ -60,17 +60,17 @@ extension AdminClient {
     /// The records that a change of configs would destroy; nil if there are none. Nothing is changed.
     ///
     /// A broker of release 0.6.0 reports no loss.
-    /// - Parameter precedesChange: Whether you are about to make the change, so that a refusal is audited.
     /// - Throws: Also the reason why the change would be refused.
     public func loss(
-        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration], precedesChange: Bool = false
+        ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration]
     ) async throws(RPCError) -> Admin.Flaw? {
         guard alterations.contains(where: \.mayDestroyRecords) else { return nil }
-        let outcomes = try await losses(ofAltering: [resource], alterations, precedesChange: precedesChange)
-        return try outcomes.only(for: "the change").loss
+        return try await losses(ofAltering: [resource], alterations).only(for: "the change").loss
     }
 
     /// Like `loss`, for the same change of several resources.
+    ///
+    /// - Parameter precedesChange: Whether the caller is about to make the change, so that a refusal is audited.
     package func losses(
         ofAltering resources: [Admin.ConfigResource], _ alterations: [Admin.ConfigAlteration],
         precedesChange: Bool = false

@@ -20,10 +20,10 @@ def test_the_only_replica_waits_for_an_operator_when_its_folder_is_deleted(own_n
         return "no leader for orders-0" in node.myelin("doctor", "offline-partitions", check=False).stdout
 
     until(is_offline)
-    node.restart()
-    assert is_offline()
     node.myelin("partition", "elect-leader", "orders:0", "--unclean", "--yes")
     node.myelin("topic", "produce", "orders", input="second\n")
+    node.restart()
+    assert node.myelin("topic", "consume", "orders", "--from", "earliest").stdout == "second\n"
 
 
 @long

@@ -49,7 +49,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
         }
         try changes.checkUnsetNames(of: resource.type, in: context)
         let outcomes: [Admin.ConfigOutcome]
-        switch await node.loss(ofAltering: resource, changes.alterations, isDryRun: validateOnly) {
+        switch try await node.loss(ofAltering: resource, changes.alterations, isDryRun: validateOnly) {
         case .failure(let error): outcomes = [.with { ($0.resource, $0.error) = (resource, error) }]
         case .success(let loss):
             let topic = resource.type == .topic ? resource.name : nil
