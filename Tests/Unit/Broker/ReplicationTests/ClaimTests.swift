@@ -215,7 +215,8 @@ struct HighWatermarkTests {
         scene.leader.assignmentChanged(Scene.assignment(4, [0]), at: scene.now)
         scene.produce(4)
         #expect(scene.leader.isUnderMinInSync && scene.leader.highWatermark == Offset(4))
-        scene.accept(1, Offset(8))
+        // It may have left because its records are gone, so its log is compared again.
+        scene.level(1)
         #expect(scene.leader.highWatermark == Offset(4))
         scene.leader.assignmentChanged(Scene.assignment(5, [0, 1]), at: scene.now)
         #expect(scene.leader.highWatermark == Offset(8))
