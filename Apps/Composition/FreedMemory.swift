@@ -15,6 +15,25 @@ enum FreedMemory {
     /// After this many quiet intervals the start is over.
     private static let startedQuietCount = 10
 
+    /// The parameters of mallopt(3), which Glibc's module lacks.
+    private enum Option: Int32 {
+        case trimThreshold = -1
+        case arenaCountMax = -8
+
+        func set(to value: Int) {
+            let mallopt = unsafeBitCast(dlsym(nil, "mallopt"), to: (@convention(c) (Int32, Int32) -> Int32)?.self)
+            _ = mallopt?(rawValue, Int32(value))
+        }
+    }
+
+    /// Call this before the process starts its threads.
+    static func keep() {
+        myelin_keep_freed_memory()
+        // Tasks move between threads, so in time every arena has seen the largest job, and keeps its memory. By
+        // default there are eight arenas for each processor.
+        Option.arenaCountMax.set(to: ProcessInfo.processInfo.activeProcessorCount + 2)
+    }
+
     /// Returns freed memory each time the process becomes idle, or on request, until the task is cancelled.
     static func returnWhenQuiet() async {
         MemoryRelease.onRequest { returnNow() }
@@ -37,10 +56,7 @@ enum FreedMemory {
     /// malloc_trim(3) leaves the free end of each thread's heap alone. glibc cuts that off only when the thread frees a
     /// block of at least 64 KiB, and only if it exceeds the threshold.
     private static func returnNow() {
-        // Glibc's module lacks mallopt(3) and its M_TRIM_THRESHOLD.
-        let mallopt = unsafeBitCast(dlsym(nil, "mallopt"), to: (@convention(c) (Int32, Int32) -> Int32)?.self)
-        let trimThreshold: Int32 = -1
-        _ = mallopt?(trimThreshold, 0)
+        Option.trimThreshold.set(to: 0)
         // This module is not optimized, so the compiler keeps the pair.
         free(malloc(128 << 10))
         myelin_keep_freed_memory()

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import CShims
 import Dispatch
 import Foundation
 import Logging
@@ -40,7 +39,7 @@ package struct ServerProcess {
     ///   - threadCount: The number of shard loops that the server gets.
     ///   - credentials: The credentials for its outgoing RPC connections.
     package init(log: ProcessLog, threadCount: Int, credentials: RPCCredentials) {
-        myelin_keep_freed_memory()
+        FreedMemory.keep()
         DescriptorLimit.raise()
         Self.growDescriptorTable()
         // Other users of the machine must not be able to read the server's files.
