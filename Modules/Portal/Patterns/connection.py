@@ -34,7 +34,7 @@ def kafka() -> dict[str, Any]:
 
 def producing() -> dict[str, Any]:
     """Adds what keeps a key's records in order, and in the partition that Java and Quix Streams choose for it."""
-    return kafka() | {"enable.idempotence": True, "partitioner": "murmur2_random"}
+    return kafka() | CLIENT["producer"]
 
 
 def registry() -> SchemaRegistryClient:

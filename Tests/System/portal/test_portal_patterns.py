@@ -246,7 +246,7 @@ def test_the_tool_adds_uses_replaces_and_removes_a_pattern(portal, team, tmp_pat
     assert sorted(files) == ["README.md", "client.json", "myelin-ca.pem", "pattern.md", "schemas/change.avsc"]
     assert files["README.md"] == f"# {project}\n"
     client = json.loads(files["client.json"])
-    assert client["kafka"] | client["timeouts"] | {"sasl.password": key["clientConfig"]["sasl.password"]} == key["clientConfig"]
+    assert client["kafka"] | client["timeouts"] | client["producer"] | {"sasl.password": key["clientConfig"]["sasl.password"]} == key["clientConfig"]
 
     myelin(admin, "show", "export", "--save", "ours")
     (tmp_path / "ours" / "run.sh").write_text("#!/bin/sh\necho {{name}}\n")

@@ -2,7 +2,6 @@
 
 /// A setting that makes a client leave a silent broker soon. The raw value is librdkafka's name.
 ///
-/// Producers and consumers both know each of them, so one file serves both without a warning.
 /// - SeeAlso: docs/guides/clients.md
 public enum ClientTimeout: String, CaseIterable, Sendable {
     case request = "socket.timeout.ms"
@@ -29,5 +28,4 @@ public enum ClientTimeout: String, CaseIterable, Sendable {
 extension [String: String] {
     /// The timeouts among the settings of a librdkafka client.
     public var timeouts: [String: String] { filter { ClientTimeout(rawValue: $0.key) != nil } }
-    public var withoutTimeouts: [String: String] { filter { ClientTimeout(rawValue: $0.key) == nil } }
 }

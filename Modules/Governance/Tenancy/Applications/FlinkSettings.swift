@@ -30,7 +30,7 @@ public struct FlinkSettings: Sendable {
     ///   - clientConfig: How the application logs in, by librdkafka's names.
     ///   - isShaded: Whether Flink has `flink-sql-connector-kafka`, which renames Kafka's classes.
     public init(user: String, clientConfig: [String: String], isShaded: Bool = false) {
-        var java = clientConfig.withoutTimeouts.withPasswordPlaceholder.forJava
+        var java = clientConfig.connection.withPasswordPlaceholder.forJava
         // SQL has no escape for the end of a line, and Kafka takes any white space in PEM.
         java["ssl.truststore.certificates"]?.replace("\\n", with: " ")
         if isShaded {

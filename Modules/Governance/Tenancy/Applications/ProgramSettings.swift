@@ -22,7 +22,7 @@ public struct ProgramSettings: Hashable, Sendable {
         converter: WorkerTopic.Converter = .avro, registryURL: String? = nil
     ) {
         // These programs create topics while they start or rebalance, which may outlast the timeouts of a plain client.
-        let login = clientConfig.withoutTimeouts.withPasswordPlaceholder
+        let login = clientConfig.connection.withPasswordPlaceholder
         let topicSettings = demanded.merging(["myelin.owner": application.tenant]) { $1 }
         switch application.program {
         case .client: return nil
@@ -193,6 +193,7 @@ extension [String: String] {
     /// The settings of a librdkafka client as a properties file of a Java client has them.
     public var forJava: [String: String] {
         var java = self
+        java[ProducerSafeguard.partitioner.rawValue] = nil
         for timeout in ClientTimeout.allCases {
             guard let value = java.removeValue(forKey: timeout.rawValue) else { continue }
             for name in timeout.javaNames { java[name] = value }

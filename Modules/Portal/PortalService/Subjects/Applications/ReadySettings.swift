@@ -79,6 +79,7 @@ extension ApplicationService {
             timeouts[ClientTimeout.request.rawValue] = nil
         }
         return try await cluster.loginConfig(for: login).merging(timeouts) { $1 }
+            .merging(ProducerSafeguard.settings) { $1 }
     }
 
     /// Whether a topic of the tenant, or one that the user has a grant to write, replicates through the store.

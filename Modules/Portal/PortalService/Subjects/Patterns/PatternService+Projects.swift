@@ -167,10 +167,11 @@ extension PatternService {
         let registryURL = try await environment.schemas.askRegistry(within: .projectSchemas) {
             try await environment.schemas.registry.url()
         }
-        // The timeouts stand apart, because Quix Streams refuses them among the settings of a login.
+        // The parts stand apart, because Quix Streams refuses other settings among those of a login.
         let client: JSONValue = [
-            "kafka": JSONValue(sorting: config.withoutTimeouts, JSONValue.string), "registryURL": .string(registryURL),
+            "kafka": JSONValue(sorting: config.connection, JSONValue.string), "registryURL": .string(registryURL),
             "timeouts": JSONValue(sorting: config.timeouts, JSONValue.string),
+            "producer": JSONValue(sorting: config.safeguards, JSONValue.string),
         ]
         (texts[PatternFiles.clientSettings], texts[PatternFiles.authority]) = (client.text + "\n", config["ssl.ca.pem"])
         return ("\(project.fullName).zip", ZipArchive(folder: project.fullName, texts).bytes)

@@ -17,7 +17,8 @@ struct KeyView: PageContent {
         let login = (ClientLogin(in: config)?.settings.keys).map { $0.filter { !common.contains($0) }.sorted() } ?? []
         var config = config
         if config["ssl.ca.pem"] != nil { config["ssl.ca.location"] = trustFile }
-        return (common + login + ["ssl.ca.location"] + ClientTimeout.allCases.map(\.rawValue)).compactMap { name in
+        let advised = ProducerSafeguard.allCases.map(\.rawValue) + ClientTimeout.allCases.map(\.rawValue)
+        return (common + login + ["ssl.ca.location"] + advised).compactMap { name in
             config[name].map { Setting(setting: name, set: $0) }
         }
     }

@@ -224,11 +224,9 @@ private struct Blanks: Sendable {
         let javaProof = login.isPassword ? [:] : login.settings.forJava.filter { !names.contains($0.key) }
         let common = names.compactMap { name in client.config[name].map { Setting(name: name, value: $0) } }
         let trustFile = client.trust == nil ? nil : Self.trustFile
-        var timeouts = client.config.timeouts
-        // A request that times out is sent again, and librdkafka would by default store its records twice.
-        if use == .write { timeouts["enable.idempotence"] = "true" }
-        let tuned = timeouts.merging(tuning?.librdkafka ?? [:]) { $1 }
-        let tunedForJava = timeouts.forJava.merging(tuning?.java ?? [:]) { $1 }
+        let advised = client.config.timeouts.merging(use == .write ? ProducerSafeguard.settings : [:]) { $1 }
+        let tuned = advised.merging(tuning?.librdkafka ?? [:]) { $1 }
+        let tunedForJava = advised.forJava.merging(tuning?.java ?? [:]) { $1 }
         settings =
             common + Setting.list(tuned) + Setting.list(proof)
             + [trustFile].compactMap { $0.map { Setting(name: "ssl.ca.location", value: $0) } }
