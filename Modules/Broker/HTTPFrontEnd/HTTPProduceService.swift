@@ -123,6 +123,13 @@ package final class HTTPProduceService: HTTPSection {
             guard request.method == "OPTIONS" else { throw EventRefusal(status: 405, "Send events with POST.") }
             return HTTPResponse(status: 200, contentType: "", body: [])
         }
+        // A service that signs webhooks chooses its own headers, and promises only to deliver at least once.
+        guard request.headers["idempotency-key"] == nil || route.query["sender"] != nil else {
+            throw EventRefusal(
+                status: 400,
+                "Brokers cannot honour Idempotency-Key, so a retry could be stored twice. Remove the header and give "
+                    + "each event an id, or use an idempotent Kafka producer.")
+        }
         switch await gate.judge(request, route, on: home) {
         case .refused(let refusal): throw refusal
         case .throttled(let nanoseconds):

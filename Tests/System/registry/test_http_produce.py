@@ -104,6 +104,13 @@ def test_only_pages_of_listed_origins_can_send(node: Node, topic: str) -> None:
     assert places(post(node.registry, topic, {}, headers={"origin": SHOP})) == [(0, 0)]
 
 
+def test_a_request_that_relies_on_an_idempotency_key_is_refused(node: Node, topic: str) -> None:
+    create(node, topic)
+    refusal = post(node.registry, topic, {}, headers={"Idempotency-Key": "p-17"})
+    assert refusal.status_code == 400 and "Idempotency-Key" in refusal.text
+    assert places(post(node.registry, topic, {})) == [(0, 0)]
+
+
 def test_a_large_body_is_refused_before_it_is_sent(node: Node) -> None:
     with socket.create_connection(("127.0.0.1", node.registry_port), PATIENCE) as connection:
         connection.sendall(b"POST /topics/any/events HTTP/1.1\r\nHost: node\r\nContent-Length: 4194305\r\n\r\n")
