@@ -19,6 +19,8 @@ package struct RecordRange {
     package let starts: [TopicPartition: Offset]
     /// Where to stop in each partition, exclusive; empty when the command follows the topic.
     package let ends: [TopicPartition: Offset]
+    /// Those of the ends at which an open transaction hides the later records.
+    package let openTransactions: [TopicPartition: Offset]
 
     /// - Parameters:
     ///   - end: nil follows. No end lies behind where the partition ends now.
@@ -36,6 +38,7 @@ package struct RecordRange {
         if case .offset(let offset) = start { try look.check(offset) }
         starts = try await look.offsets(start)
         ends = if let end { try await look.offsets(end).merging(look.ends) { min($0, $1) } } else { [:] }
+        openTransactions = ends.filter { $1 == look.ends[$0] && $1 < look.highWatermarks[$0] ?? $1 }
     }
 
     private struct Look {

@@ -104,7 +104,7 @@ extension ForeignSpelling {
         .init(
             "--property --formatter-property -K", in: [consume],
             .answer(#"For keys, write --verbose or --format '%k %v\n'"#)),
-        .init("--isolation-level", in: [consume], .answer("Write --read-committed, or leave it out")),
+        .init("--isolation-level", in: [consume], .answer("Write --read-uncommitted, or leave it out")),
         .init(
             "--group -g -G", in: [consume],
             .answer("The command joins no group. To see where one stands: myelin group lag GROUP")),

@@ -33,7 +33,7 @@ def committed_count(node: Node, group: str) -> int:
 
 
 def stored(node: Node, topic: str) -> list[str]:
-    return sorted(node.myelin("topic", "consume", topic, "--read-committed", "--format", r"%k %v\n").stdout.splitlines())
+    return sorted(node.myelin("topic", "consume", topic, "--format", r"%k %v\n").stdout.splitlines())
 
 
 def run_until(node: Node, is_done: Callable[[], bool], *command: str | Path) -> list[str]:

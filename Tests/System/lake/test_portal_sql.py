@@ -110,7 +110,10 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     shown = tool(portal, shop.team.account, "sql", "--file", str(tmp_path / "sums.sql"), "--format", "csv")
     assert shown.stdout.splitlines() == ["\ufeffstore,cents", f'"\'=1+1","\'{2**63 - 1}"', "Rome,12"]
     long = tool(portal, shop.team.account, "sql", "SELECT 1::HUGEINT << 100 FROM range(51)", "--output", "json")
-    assert json.loads(long.stdout)["rows"] == 50 * [[2**100]] and "cut off" in long.stderr
+    assert json.loads(long.stdout)["rows"] == 50 * [[2**100]] and "cut off" in long.stderr and long.returncode == 1
+    for options, expected in (([], (1, 0)), (["--max", "5"], (0, 6))):
+        export = tool(portal, shop.team.account, "sql", "FROM range(51)", "--format", "csv", *options)
+        assert (export.returncode, len(export.stdout.splitlines())) == expected
     call = {"name": "query_sql", "arguments": {"query": "SELECT repeat('x', 10000) FROM range(9)"}}
     agent = shop.team.account.read_only()
     reply = agent.session.post(agent.mcp_url, json={"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call})

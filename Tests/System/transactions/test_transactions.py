@@ -120,6 +120,21 @@ def test_what_is_aborted_after_it_was_written_is_there_for_those_who_read_uncomm
     assert read(broker, topic) == []
 
 
+def test_the_tool_prints_committed_records_and_names_an_open_transaction(node):
+    topic = new_topic(node, 1)
+    producer = transactional(node, topic)
+    for value, end in (("aborted", producer.abort_transaction), ("committed", producer.commit_transaction), ("open", None)):
+        producer.begin_transaction()
+        producer.produce(topic, value)
+        producer.flush()
+        if end:
+            end(PATIENCE)
+    shown = node.myelin("topic", "consume", topic)
+    assert shown.stdout.split() == ["committed"] and "offset 4, where a transaction is open" in shown.stderr
+    assert node.myelin("topic", "consume", topic, "--read-uncommitted").stdout.split() == ["aborted", "committed", "open"]
+    producer.abort_transaction(PATIENCE)
+
+
 def test_an_open_transaction_holds_back_what_came_after_it(broker):
     topic = new_topic(broker)
     producer, other = transactional(broker, topic), Producer({"bootstrap.servers": broker.bootstrap})

@@ -47,8 +47,9 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         let isCut: Bool
         let warnings: [String]
         if format == .csv {
-            try context.console.write(Array(response.body))
             isCut = response.headers["content-disposition"]?.contains("incomplete") == true
+            // A file with some of the rows would pass for the whole result.
+            if !isCut || max != nil { try context.console.write(Array(response.body)) }
             warnings = response.headers[QueryAnswer.warningHeader].map { [$0] } ?? []
         } else {
             let report = try QueryReport(response.body)
@@ -57,7 +58,12 @@ struct SQLCommand: ParsableCommand, PortalCommand {
             warnings = report.answer.warnings ?? []
         }
         for line in warnings.asWarnings { context.console.tell(line) }
-        if isCut { context.console.tell("the result is cut off: the query has more rows") }
+        guard isCut else { return }
+        let problem = "the result is cut off: the query has more rows"
+        guard max != nil else {
+            throw Failure(problem, advice: ["Narrow the query, or accept its first rows with LIMIT or --max."])
+        }
+        context.console.tell(problem)
     }
 
     private func answer(at portal: PortalSession, in context: CommandEnvironment) async throws -> HTTPResponse {

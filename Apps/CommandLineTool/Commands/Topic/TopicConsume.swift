@@ -9,13 +9,21 @@ import SchemaRegistry
 import ToolRecords
 
 struct TopicConsume: ParsableCommand, TeamCommand {
+    enum Isolation: EnumerableFlag {
+        case readCommitted, readUncommitted
+
+        static func help(for value: Self) -> ArgumentHelp? {
+            value == .readCommitted
+                ? "Leave out records of transactions that are open or were aborted." : "Print those records too."
+        }
+    }
+
     static let configuration = CommandConfiguration(
         commandName: "consume", abstract: "Prints the records of a topic.",
         discussion: """
             Reads from --from up to where the topic ends when the command starts, or with --follow until Ctrl-C. Records come \
             in order within a partition. Joins no group and commits nothing. --output json prints one object per line. Keys and \
-            values that name a schema of the registry are shown as JSON. Through the portal, you get only committed \
-            records, with their masks.
+            values that name a schema of the registry are shown as JSON. Through the portal, records have their masks.
 
             FORMAT: \(RecordFormat.help)
 
@@ -64,8 +72,7 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     @Flag(name: .shortAndLong, help: "Print partition, offset, time, key and headers before each value.")
     var verbose = false
 
-    @Flag(help: "Leave out records of transactions that are open or were aborted.")
-    var readCommitted = false
+    @Flag var isolation = Isolation.readCommitted
 
     @Option(help: ArgumentHelp("Read from a replica in this rack instead of the leader.", valueName: "name"))
     var rack = ""
@@ -89,7 +96,7 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     var nodeOptions: KeyValuePairs<String, Bool> {
         [
             "--raw": raw, "--avro-json": avroJson, "--rack": !rack.isEmpty, "--schema-context": schemaContext != ".",
-            "--registry": registryOptions.isGiven,
+            "--registry": registryOptions.isGiven, "--read-uncommitted": isolation == .readUncommitted,
         ]
     }
 
@@ -113,10 +120,15 @@ struct TopicConsume: ParsableCommand, TeamCommand {
         do {
             try await node.withClient { client in
                 var settings = ConsumerSettings()
-                settings.isolationLevel = readCommitted ? .readCommitted : .readUncommitted
+                settings.isolationLevel = isolation == .readCommitted ? .readCommitted : .readUncommitted
                 settings.offsetReset = .none
                 settings.rack = rack
-                let range = try await range(of: chosen, settings.isolationLevel, in: client)
+                let range = try await RecordRange(
+                    of: chosen, from: start, until: end, settings.isolationLevel, in: client)
+                for partition in chosen {
+                    guard let offset = range.openTransactions[partition] else { continue }
+                    context.console.tell("\(partition) is read up to offset \(offset), where a transaction is open")
+                }
                 let consumer = Consumer(client, settings: settings)
                 await consumer.assign(range.starts, upTo: range.ends)
                 let additions = PartitionWatch(node: node, topic: topic, known: Set(range.starts.keys))
@@ -185,12 +197,6 @@ struct TopicConsume: ParsableCommand, TeamCommand {
             if let format { return try RecordFormat(format) }
             return verbose ? try RecordFormat("%p/%o  %d  %k  %h  %v\\n") : .values
         }
-    }
-
-    private func range(
-        of partitions: [TopicPartition], _ isolationLevel: IsolationLevel, in client: MyelinClient
-    ) async throws -> RecordRange {
-        try await RecordRange(of: partitions, from: start, until: end, isolationLevel, in: client)
     }
 
     private func choose(among all: [PartitionIndex]) throws -> [TopicPartition] {
