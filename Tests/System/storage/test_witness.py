@@ -13,6 +13,7 @@ from harness.cluster import Cluster
 from harness.durability import read_all
 from harness.node import Node
 from harness.producer import Producer
+from harness.protocol import wire
 from harness.records import create
 from harness.waiting import PATIENCE, until
 
@@ -79,6 +80,40 @@ def test_a_standalone_node_names_every_log_that_has_gone_back(own_node: Nodes, t
     del node.settings[ACCEPT]
     node.restart(kill=True)
     assert [len(read_all(node, topic)) for topic in ("folder", "unnamed", "old")] == [31, 36, 10]
+
+
+def test_an_accepted_loss_aborts_a_transaction_whose_marker_it_takes(own_node: Nodes, tmp_path: Path) -> None:
+    node = own_node()
+    create(node, "orders")
+    producer = Producer({**node.client, "transactional.id": "till"})
+    producer.init_transactions(PATIENCE)
+    producer.begin_transaction()
+    producer.produce("orders", "aborted")
+    producer.flush()
+    node.stop()
+    shutil.copytree(node.data / "orders-0", tmp_path / "old")
+    node.start()
+    producer.abort_transaction(PATIENCE)
+    write(node, "orders", 3)
+    node.stop()
+    replace(node.data / "orders-0", tmp_path / "old")
+    node.settings[ACCEPT] = re.findall(rf"{ACCEPT}=([\w-]+)", refusal(node))[-1]
+    node.start().says("aborts the transactions that are open")
+    producer.begin_transaction()
+    producer.produce("orders", "committed")
+    producer.commit_transaction(PATIENCE)
+    assert until(lambda: node.myelin("topic", "consume", "orders").stdout) == "committed\n"
+
+
+def test_a_log_whose_folder_is_deleted_soon_acknowledges_no_more(own_node: Nodes) -> None:
+    node = own_node(settings={"log.retention.check.interval.ms": 3_600_000})
+    create(node, "orders")
+    write(node, "orders", 37)
+    until_witnessed(node.data, 37)
+    shutil.rmtree(node.data / "orders-0")
+    with wire.Connection(node.kafka_port) as connection:
+        until(lambda: wire.produce(connection, "orders", wire.batch([wire.record(b"x")]))[0] != 0, "a write is refused")
+    node.says("files of this log")
 
 
 def test_an_old_copy_of_a_data_folder_waits_for_a_whole_replica(own_cluster: Clusters, topic: str, tmp_path: Path) -> None:

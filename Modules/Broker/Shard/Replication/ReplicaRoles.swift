@@ -77,6 +77,7 @@ struct ReplicaRoles {
             if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
             return writeLostMarkers(of: partition)
         }
+        guard abortUndecided(of: partition, in: image.leaderEpoch) else { return assignLater(partition) }
         shard.replicator.metrics.visitCount += 1
         stopLeading(partition, because: .notLeader)
         // After an unclean election, new records take the offsets that an unfinished copy was still waiting for.

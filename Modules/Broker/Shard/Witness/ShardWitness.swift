@@ -49,6 +49,8 @@ final class ShardWitness {
         for id in due {
             guard let partition = shard.partitions[id] else { continue }
             partition.scheduled.isWitnessDue = false
+            // Writes to a deleted file succeed, so only this ends their acknowledgement soon.
+            if partition.inspectLog({ $0.lacksActiveFile(on: shard.disk) }) { shard.missingFiles.checkSoon(partition) }
             // A replica that lacks records must still know that after a restart.
             let (known, end) = (table[id], partition.recovery.lostEnd ?? partition.committedEnd)
             // A log that has just been recovered counts less as durable than it has.

@@ -36,6 +36,33 @@ extension ReplicaRoles {
             && (image.inSyncReplicas + image.eligibleLeaderReplicas).contains { $0 != shard.node.id }
     }
 
+    /// Aborts the open transactions of a log that is about to lead without its last committed records. Their markers may
+    /// be among those, and a producer's next marker would then decide the old transaction too.
+    ///
+    /// - Returns: False if the markers cannot be written.
+    func abortUndecided(of partition: Partition, in epoch: LeaderEpoch) -> Bool {
+        let forgone = partition.recovery.forgone.flatMap { $0.election == epoch ? $0.end : nil }
+        let (end, wall) = (partition.log.logEndOffset, shard.wallClock)
+        if let lost = forgone ?? partition.recovery.acceptedEnd, end < lost, !partition.isLeader,
+            !partition.mirror.belongsToSource, !partition.log.openTransactions.isEmpty
+        {
+            do {
+                try partition.withLog { log in
+                    try log.endTransactions(begunBefore: end, committing: { _ in false }, epoch: epoch, at: wall)
+                    try log.writeStaged(on: shard.blockingDisk)
+                }
+            } catch {
+                if let fault = error as? LogFault { shard.noteFault(fault) }
+                return false
+            }
+            shard.logger.warning(
+                "\(partition.folder) aborts the transactions that are open at offset \(end), because their outcomes may "
+                    + "be among its lost records")
+        }
+        partition.recovery.acceptedEnd = nil
+        return true
+    }
+
     /// Asks the controller to elect another replica, or none. An unfinished copy that stays elected tries again.
     func resign(_ partition: Partition) {
         guard let image = shard.image.partition(partition.id), let broker = shard.image.broker(shard.node.id) else {
@@ -79,6 +106,7 @@ package struct ShortenedLog: Sendable {
     /// Lets the shard's replicas lead without their lost records.
     package static func accept(on shard: BrokerShard) {
         for partition in shard.partitions.values where partition.recovery.lostEnd != nil {
+            partition.recovery.acceptedEnd = partition.missingEnd
             partition.recovery.lostEnd = nil
             shard.witness.note(partition)
         }
