@@ -122,7 +122,7 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
     assert values_in(node, "late") == words("newer")
 
     # Disabling a tier removes its objects, but not those of a folder that is newer than the metadata.
-    node.myelin("topic", "alter", "busy", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
+    node.myelin("topic", "alter", "busy", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true", "--yes")
     node.says("they are newer than the metadata")
     until(lambda: ask(node, "tier", "list", "busy")["topics"])
     node.myelin("topic", "restore", "busy", "--as", "busy-old", "--yes")
@@ -161,7 +161,7 @@ def test_a_short_rollback_keeps_the_last_commit(own_node: Callable[..., Node], t
     (store / "owner").write_bytes(owner)
     node.start()
     # No leader has checked this folder yet, because the node waits for its lease.
-    node.myelin("topic", "alter", "retired", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
+    node.myelin("topic", "alter", "retired", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true", "--yes")
     # The log of "uploaded" has the offsets and the epoch of the lost commit, which proves nothing about the records.
     for topic in (*topics, "uploaded", "cached"):
         write(node, topic, words("local", 30))
@@ -177,7 +177,7 @@ def test_a_short_rollback_keeps_the_last_commit(own_node: Callable[..., Node], t
     node.myelin("tier", "flush", "deleted")
     assert values_in(node, "deleted") == words("old") + words("newer") + words("more")
 
-    node.myelin("topic", "alter", "disabled", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
+    node.myelin("topic", "alter", "disabled", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true", "--yes")
     until(lambda: ask(node, "tier", "list", "disabled")["topics"])
     node.myelin("topic", "restore", "disabled", "--as", "stored", "--yes")
     assert values_in(node, "disabled") == words("old") + words("local", 30)

@@ -78,7 +78,7 @@ def test_a_topic_is_uploaded_whole_before_its_deletion(node, topic):
 def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, store, topic):
     fill(node, topic, words("kept"))
     node.myelin(
-        "topic", "alter", topic, "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
+        "topic", "alter", topic, "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true", "--yes")
     until(lambda: not objects(store, topic))
     node.myelin("topic", "alter", topic, "--set", "remote.storage.enable=true")
     node.myelin("tier", "flush", topic)

@@ -13,7 +13,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
         commandName: "alter", abstract: "Changes settings of a topic, a group, a broker or a subscription.",
         discussion: """
             All changes of one call are made, or none. What cannot change while a broker runs is refused. A change that \
-            destroys records says how many and asks; without a terminal it needs --accept.
+            destroys records says how many and asks; without a terminal it needs --accept, or for a topic --yes.
 
             EXAMPLES:
               myelin config alter --topic orders --set retention.ms=86400000

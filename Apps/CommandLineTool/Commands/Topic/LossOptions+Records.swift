@@ -2,7 +2,6 @@
 
 import AdminClient
 import AdminProtocol
-import Settings
 import Text
 
 extension LossOptions {
@@ -41,11 +40,7 @@ extension ConfigChangeOptions {
         if let topic, let fate = try await cluster.describeTopics([topic]).first?.fateOfCopies {
             loss.problem += ". \(fate.dropLast())"
         }
-        // A script consents to the end of a tier with this setting among the changes, as it does in Kafka.
-        let endsTier =
-            loss.name.hasSuffix(":\(TopicSetting.isTiered.name)=false") && !context.terminal.isInteractive
-            && Bool.read(newValues[TopicSetting.tierDeletesOnDisable.name]) == true
-        let isAgreed = topic != nil && confirmation.yes || endsTier
+        let isAgreed = topic != nil && confirmation.yes
         try losses.pass([loss], isDryRun: confirmation.validateOnly, isAgreed: isAgreed, in: context)
     }
 }
