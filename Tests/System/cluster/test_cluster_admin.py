@@ -333,7 +333,7 @@ def test_a_lone_controller_with_an_emptied_folder_is_found(own_cluster):
 
     def found():
         findings = told(cluster, "doctor", "quorum")["findings"]
-        return [one for one in findings if "runs on a new data folder" in one["summary"]]
+        return [one for one in findings if "runs on a new or restored folder" in one["summary"]]
 
     (finding,) = until(found, "the doctor finds it")
     assert (finding["severity"], finding["subject"]) == ("critical", "controller 1")

@@ -58,9 +58,10 @@ extension Doctor {
             guard case .lacksRecords(let end, let known) = trouble else { continue }
             return finding(
                 .quorum, .critical, "controller \(id)",
-                "Controller \(id) runs on a new data folder: it has \(end) records of the metadata log, and broker"
+                "Controller \(id) runs on a new or restored folder: it has \(end) records of the metadata log, and broker"
                     + " \(facts.view.node.id) knows \(known). The missing metadata is lost if it keeps running.",
-                "Stop controller \(id), and give it its old data folder back, or a copy of it.",
+                "Stop controller \(id), and give it its newest data folder back. If that is lost, run"
+                    + " 'myelin-controller recover'.",
                 command: "myelin cluster controllers")
         }
         return nil
@@ -74,7 +75,8 @@ extension Doctor {
             .quorum, .critical, "controllers",
             "Nothing can be changed: \(refusal.description). Records can still be read and written; leaders and in-sync"
                 + " replicas are not known\(memoryAge).\(silent.joined())",
-            "Start the controllers that are down; more than half of the voters must run and reach each other.",
+            "Start the controllers that are down; more than half of the voters must run and reach each other. If"
+                + " they run on folders from a backup, brokers refuse them until you run 'myelin-controller recover'.",
             command: "myelin cluster controllers")
     }
 
@@ -224,8 +226,9 @@ extension Doctor {
                 "There is no leader for \(list(offline, of: topic)): nothing can be read or written there.",
                 brokersToStart(
                     of: topic, offline,
-                    otherwise: "The brokers run, and none is known to have every record:"
-                        + " docs/guides/nodes.md describes the next steps."),
+                    otherwise: "The brokers run, and none is known to have every record. Put their newest folders"
+                        + " back, or accept a loss with 'myelin partition elect-leader --unclean'. See"
+                        + " docs/guides/nodes.md."),
                 command: "myelin partition list --offline")
         }
     }
@@ -361,13 +364,15 @@ extension Doctor {
             let place = facts.view.place(of: loss.partition)
             let age = facts.view.wallClock.rawValue - loss.time.rawValue
             guard loss.cause != .failback else { return failbackFinding(loss, at: place) }
-            let ended = loss.isComplete && loss.lost == nil
+            let ended = loss.isComplete && loss.lost == nil && loss.groups.isEmpty
+            let unproven = "If a disk was replaced or restored, tell the topic's producers and consumers."
+            let afterEnd = loss.acknowledgedEnd == nil ? unproven : "Nothing is to be done."
             return finding(
                 .losses, age < Self.lossNewsMilliseconds && !ended ? .warning : .info, "partition \(place)",
                 "Broker \(loss.electedLeader) was made leader of \(place) by an unclean election, though it may lack records (epoch"
                     + " \(loss.leaderEpoch)). \(extent(of: loss))",
                 loss.awaited.isEmpty
-                    ? ended ? "Nothing is to be done." : "Tell the topic's producers and consumers."
+                    ? ended ? afterEnd : "Tell the topic's producers and consumers."
                     : "\(list(loss.awaited)) may still have them: copy \(place) from there before it is started. Then start it,"
                         + " so that it reports what it had, and tell the topic's users.",
                 command: "myelin topic consume \(InternalTopic.lossManifest.name)")
@@ -385,9 +390,11 @@ extension Doctor {
             sentences.append(
                 "Offsets \(lost.lowerBound) to \(lost.upperBound.rawValue - 1) are lost"
                     + (producers > 0 ? ", of \(producers) producers with an id." : "."))
+        } else if loss.isComplete, loss.acknowledgedEnd != nil, loss.groups.isEmpty {
+            sentences.append("Nothing is lost: no replica that was in sync had more than its \(logEnd) offsets.")
         } else if loss.isComplete {
             sentences.append(
-                "Nothing is lost as far as the replicas' disks can tell: none had more than its \(logEnd) offsets.")
+                "Its log ended at \(logEnd). No replica has later records, or can tell how many there were.")
         }
         if let end = loss.acknowledgedEnd, let lost = loss.lost, end < lost.upperBound {
             sentences.append("From \(end) on nothing was acknowledged with acks=all.")

@@ -221,7 +221,16 @@ extension Doctor {
         guard !facts.strays.isEmpty else { return [] }
         let size = facts.strays.values.reduce(0, +)
         let largest = facts.strays.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? ""
-        return [
+        let elected = Set(facts.view.image.losses().filter { $0.cause == nil }.map(\.partition))
+        let prefixes = Set(elected.map { "\(facts.view.place(of: $0)).\($0.topic)" })
+        let needed = facts.strays.keys.sorted().compactMap { name -> Admin.Finding? in
+            guard prefixes.contains(String(name.dropLast(LogDirectory.straySuffix.count))) else { return nil }
+            return finding(
+                .strayFolders, .warning, broker,
+                "\(name) may have the only copy of records that its partition has lost in an unclean election.",
+                "Compare it with the partition before you delete it.", command: "ls -l \(folder)/\(name)")
+        }
+        return needed + [
             finding(
                 .strayFolders, .info, broker,
                 "\(size >> 20) MiB of \(folder) are in \(facts.strays.count) folders that belong to no partition: what"
