@@ -55,7 +55,7 @@ def test_a_request_that_times_out_is_stored_once_and_in_the_partition_of_java(po
     portal.node.process.send_signal(signal.SIGSTOP)
     try:
         send("21")
-        until(lambda: producer.poll(0.1) >= 0 and errors, "the request has timed out")
+        until(lambda: producer.poll(0) >= 0 and errors, "the request has timed out")
     finally:
         portal.node.process.send_signal(signal.SIGCONT)
     producer.flush(PATIENCE)

@@ -36,8 +36,8 @@ extension ReplicaRoles {
             && (image.inSyncReplicas + image.eligibleLeaderReplicas).contains { $0 != shard.node.id }
     }
 
-    /// Aborts the open transactions of a log that is about to lead without its last committed records. Their markers may
-    /// be among those, and a producer's next marker would then decide the old transaction too.
+    /// Aborts the open transactions of a log that is about to lead without its last committed records. Their markers
+    /// may be among those, and a producer's next marker would then decide the old transaction too.
     ///
     /// - Returns: False if the markers cannot be written.
     func abortUndecided(of partition: Partition, in epoch: LeaderEpoch) -> Bool {
