@@ -6,26 +6,31 @@ import ToolRecords
 struct FileLoad {
     /// What the numbers of records count.
     let noun: String
+    private let columns: [(name: String, type: String)]
     private let input: RereadableInput
     /// Has read nothing yet.
     private let records: RowRecords
 
     /// Reads the file as often as its check takes, and states how it is understood.
     init(
-        _ reader: InputReader, _ options: FileOptions, encoder: RecordEncoder, hasKeyField: Bool,
+        _ reader: InputReader, _ options: FileOptions, encoder: RecordEncoder, readsFields: Bool,
         in context: CommandEnvironment, records: (FileReading) -> RowRecords
     ) async throws {
-        input = try await RereadableInput(reader, copiesPipe: options.format != .jsonl, in: context)
+        input = try await RereadableInput(reader, copiesPipe: !options.format.isLineByLine, in: context)
         let progress = Progress("checking", on: context)
         defer { progress.finish() }
         do {
             let reading = try await Self.survey(input, options.survey(for: encoder.value), progress)
-            noun = reading.noun
+            (noun, columns) = (reading.noun, reading.columns)
             self.records = records(reading)
             progress.finish()
             for note in reading.notes { context.console.tell(note) }
-            if input.isRereadable, !reading.isChecked || !encoder.isEmpty || hasKeyField {
-                try await check(with: encoder, progress)
+            if input.isRereadable, !reading.isChecked || !encoder.isEmpty || readsFields {
+                var recordCount: Int64 = 0
+                try await check(with: encoder) { batch, fraction in
+                    recordCount += Int64(batch.count)
+                    progress.update(fraction, Units.count(recordCount, "record"))
+                }
             }
         } catch let failure as Failure {
             throw Failure(failure.message, advice: failure.advice + ["Nothing was sent."], status: failure.status)
@@ -62,13 +67,18 @@ struct FileLoad {
         return reading
     }
 
-    private func check(with encoder: RecordEncoder, _ progress: Progress) async throws {
+    /// Reads the whole file as if it were sent.
+    func preview(with encoder: RecordEncoder, for topic: String) async throws -> LoadPreview {
+        var preview = LoadPreview(topic: topic, columns: columns)
+        try await check(with: encoder) { batch, _ in preview.add(batch) }
+        return preview
+    }
+
+    private func check(with encoder: RecordEncoder, _ take: ([LineRecord], _ fraction: Double?) -> Void) async throws {
         var encoder = encoder
-        var recordCount: Int64 = 0
         try await read { batch, fraction in
             if let flaw = encoder.encode(batch, noun: noun).flaw { throw flaw }
-            recordCount += Int64(batch.count)
-            progress.update(fraction, Units.count(recordCount, "record"))
+            take(batch, fraction)
         }
     }
 }

@@ -51,6 +51,8 @@ protocol ClusterSession: Sendable {
     func deleteGroups(_ ids: [String], validateOnly: Bool) async throws -> [Admin.GroupOutcome]
 
     func partitions(of topic: String) async throws -> [PartitionIndex]
+    /// After how many milliseconds a topic deletes its records; nil if their age does not matter.
+    func retention(of topic: String) async throws -> Int64?
     func registry(_ options: RegistryOptions, in context: CommandEnvironment) throws -> RegistrySession
     /// Opens a sink for the time of `body`, and waits for every acknowledgement after it.
     ///
@@ -141,6 +143,13 @@ extension NodeSession: ClusterSession {
 
     func partitions(of topic: String) async throws -> [PartitionIndex] {
         try await describe(topic).partitions.map(\.partition)
+    }
+
+    func retention(of topic: String) async throws -> Int64? {
+        let configs = try await describe(topic).configs
+        func value(of name: String) -> String { configs.first { $0.name == name }?.value ?? "" }
+        guard value(of: "cleanup.policy").contains("delete") else { return nil }
+        return Int64(value(of: "retention.ms")).flatMap { $0 < 0 ? nil : $0 }
     }
 
     func registry(_ options: RegistryOptions, in context: CommandEnvironment) throws -> RegistrySession {

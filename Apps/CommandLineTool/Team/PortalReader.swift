@@ -14,6 +14,7 @@ struct PortalReader {
     private let session: TeamSession
     private let topic: String
     private let form: RecordForm
+    private let period: RecordPeriod
     private let printer: RecordPrinter
     private let console: Console
     /// How many more records are wanted.
@@ -24,10 +25,10 @@ struct PortalReader {
     private(set) var isIncomplete = false
 
     init(
-        _ session: TeamSession, topic: String, form: RecordForm, countMax: Int64, printer: RecordPrinter,
-        console: Console
+        _ session: TeamSession, topic: String, form: RecordForm, period: RecordPeriod, countMax: Int64,
+        printer: RecordPrinter, console: Console
     ) {
-        (self.session, self.topic, self.form) = (session, topic, form)
+        (self.session, self.topic, self.form, self.period) = (session, topic, form, period)
         (left, self.printer, self.console) = (countMax, printer, console)
     }
 
@@ -108,18 +109,21 @@ struct PortalReader {
         var cursor: String?
         var next = offsets.lowerBound
         repeat {
-            let page = try await page(of: scan, at: cursor, count: min(left, Int64(offsets.count)))
+            // After a page with records outside the period, small pages could take long to reach the next one in it.
+            let wanted = cursor == nil ? left : Self.pageSize
+            let page = try await page(of: scan, at: cursor, count: min(wanted, Int64(offsets.count)))
             for warning in page.warnings ?? [] { tellOnce(warning) }
             if page.hasOmissions == true { isIncomplete = true }
             let records = page.items.filter { offsets.contains($0.offset) }
             var firstGap: Int64?
             for record in records {
                 if record.offset > next { firstGap = firstGap ?? next }
-                try print(record)
                 next = record.offset + 1
+                guard left > 0, period.contains(Timestamp(record.timestampMilliseconds)) else { continue }
+                try print(record)
+                left -= 1
             }
             try console.flush()
-            left -= Int64(records.count)
             let isAtEnd = page.items.last.map { $0.offset >= offsets.upperBound - 1 } ?? false
             cursor = isAtEnd || left <= 0 ? nil : page.next
             if let firstGap { try await examineGap(at: firstGap, of: partition) }

@@ -135,7 +135,7 @@ extension ProducerRecord {
     /// No less than the record takes in the JSON of a request.
     fileprivate var requestByteCount: Int {
         func encoded(_ bytes: SharedBytes?) -> Int { (bytes?.count ?? 0) * 4 / 3 + 4 }
-        return headers.reduce(100 + encoded(key) + encoded(value)) { $0 + 40 + 6 * $1.key.count + encoded($1.value) }
+        return headers.reduce(150 + encoded(key) + encoded(value)) { $0 + 40 + 6 * $1.key.count + encoded($1.value) }
     }
 }
 
@@ -148,6 +148,6 @@ extension NewBatch.Record {
         let partition = record.partition ?? (record.key == nil ? keylessPartition : nil)
         self.init(
             key: text(record.key), value: text(record.value), headers: headers.isEmpty ? nil : headers,
-            partition: partition?.rawValue)
+            partition: partition?.rawValue, timestampMilliseconds: record.timestamp?.rawValue)
     }
 }

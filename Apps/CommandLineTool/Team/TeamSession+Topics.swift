@@ -50,6 +50,10 @@ extension TeamSession {
         }
     }
 
+    func retention(of topic: String) async throws -> Int64? {
+        try await liveTopic(topic).live.retentionMilliseconds.flatMap { $0 < 0 ? nil : $0 }
+    }
+
     func createTopics(_ topics: [Admin.NewTopic], validateOnly: Bool) async throws -> [Admin.TopicOutcome] {
         try await each(of: topics) {
             try await create($0, validateOnly: validateOnly)

@@ -14,6 +14,20 @@ package enum RecordPlace: Equatable, Sendable {
     case time(Timestamp)
 }
 
+/// The times that records must have. Producers set timestamps, so those of a partition can be in any order.
+package struct RecordPeriod {
+    private var start, end: Timestamp?
+
+    package init(from start: RecordPlace, until end: RecordPlace?) {
+        if case .time(let time) = start { self.start = time }
+        if case .time(let time)? = end { self.end = time }
+    }
+
+    package func contains(_ time: Timestamp) -> Bool {
+        start.map { time >= $0 } != false && end.map { time < $0 } != false
+    }
+}
+
 /// Which records of some partitions are read.
 package struct RecordRange {
     package let starts: [TopicPartition: Offset]

@@ -3,8 +3,12 @@
 /// How the rows of a file are written.
 package enum FileFormat: String, CaseIterable, Sendable {
     case csv, tsv, json, jsonl
+    /// Whole records, as `topic consume --output json` prints them.
+    case records
 
     package var isTable: Bool { self == .csv || self == .tsv }
+    /// Whether each line stands for itself, so that the file needs no survey.
+    package var isLineByLine: Bool { self == .jsonl || self == .records }
 }
 
 /// What separates the whole part of a number from its fraction.
@@ -17,7 +21,8 @@ package struct FileOptions: Sendable {
     package var format: FileFormat
     package var encoding = TextEncoding.utf8
     package var delimiter: UInt8?
-    package var allowsQuotes = true
+    /// Whether quotation marks enclose cells; nil if the user has not said.
+    package var hasQuotes: Bool?
     /// The line with the names of the columns; 0 if there is none.
     package var namesLine: Int64?
     /// Rows that begin after this line are left out.

@@ -89,6 +89,7 @@ extension UInt8 {
     static var carriageReturn: UInt8 { UInt8(ascii: "\r") }
     static var space: UInt8 { UInt8(ascii: " ") }
     static var quote: UInt8 { UInt8(ascii: "\"") }
+    static var apostrophe: UInt8 { UInt8(ascii: "'") }
     static var comma: UInt8 { UInt8(ascii: ",") }
     static var backslash: UInt8 { UInt8(ascii: "\\") }
 

@@ -32,6 +32,10 @@ package struct FileReading {
     package var noun = "line"
     /// Whether the survey has checked every row.
     package var isChecked = false
+    /// Whether each row is a whole record, and not just a value.
+    package var hasWholeRecords = false
+    /// The name and the type of each column of a table.
+    package var columns: [(name: String, type: String)] = []
 }
 
 extension FileOptions {
@@ -39,7 +43,7 @@ extension FileOptions {
     package func survey(for schema: RecordEncoder.Part?) -> any FileSurvey {
         switch format {
         case .csv, .tsv: CSVSurvey(self, fields: schema.map(SchemaFields.init))
-        case .json, .jsonl: JSONSurvey(self)
+        case .json, .jsonl, .records: JSONSurvey(self)
         }
     }
 }

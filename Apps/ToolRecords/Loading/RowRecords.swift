@@ -2,7 +2,6 @@
 
 import MyelinClient
 package import Primitives
-import Text
 
 /// Makes batches of records of the rows of a file.
 package struct RowRecords {
@@ -13,17 +12,19 @@ package struct RowRecords {
     private let noun: String
     /// Has all but the value.
     private let template: ProducerRecord
-    private let keyField: KeyField?
+    private let fields: RowFields
+    private let hasWholeRecords: Bool
+    private var isFirstRow = true
     /// Ends the next batch, so that the rows before a bad one are handed out first.
     private var failure: Failure?
 
     package init(
-        _ reading: FileReading, _ rule: RecordLine, to topic: String, _ partition: PartitionIndex?, keyField: KeyField?
+        _ reading: FileReading, _ rule: RecordLine, to topic: String, _ partition: PartitionIndex?, fields: RowFields
     ) {
         reader = reading.reader
         noun = reading.noun
         template = rule.record(from: [], to: topic, partition)
-        self.keyField = keyField
+        (self.fields, hasWholeRecords) = (fields, reading.hasWholeRecords)
     }
 
     package var blankCount: Int64 { reader.blankCount }
@@ -48,46 +49,36 @@ package struct RowRecords {
         }
         guard !rows.isEmpty else { return nil }
         let bytes = SharedBytes(json)
-        return try rows.map { row throws(Failure) in try record(bytes.slice(row.range), number: row.number) }
-    }
-
-    private func record(_ value: SharedBytes, number: Int64) throws(Failure) -> LineRecord {
-        var record = template
-        record.value = value
-        if let keyField {
-            guard let key = keyField.key(in: value) else {
-                throw Failure("\(noun) \(number) has no value for the key field '\(keyField.name)'")
-            }
-            record.key = key
+        if isFirstRow, !hasWholeRecords, PrintedRecord.isOne(bytes.slice(rows[0].range)) {
+            throw Failure(
+                "\(noun) \(rows[0].number) is a whole record, as `topic consume --output json` prints it",
+                advice: [
+                    "To copy it with its key, headers and time: --input records",
+                    "To store each line as it stands, leave out --input.",
+                ])
         }
-        return LineRecord(line: number, record: record)
-    }
-}
-
-/// The field of a row whose value is the key of its record.
-package struct KeyField: Sendable {
-    let name: String
-    /// Whether a string keeps its quotes, as the encoder of a key schema needs it.
-    private let isJSON: Bool
-
-    package init(_ name: String, isJSON: Bool) {
-        self.name = name
-        self.isJSON = isJSON
-    }
-
-    /// - Parameter row: Valid JSON.
-    func key(in row: SharedBytes) -> SharedBytes? {
-        var cursor = JSONCursor(row)
-        guard cursor.take("{") else { return nil }
-        while case .string(let member)? = try? cursor.readToken(), cursor.take(":"), let place = cursor.skipItem() {
-            guard member.text(in: row) == name else { continue }
-            var value = JSONCursor(row, at: place.lowerBound)
-            switch try? value.readToken() {
-            case .null?: return nil
-            case .string(let string)? where !isJSON: return SharedBytes(string.text(in: row))
-            default: return row.slice(place)
+        isFirstRow = false
+        return try rows.map { row throws(Failure) in
+            do throws(Failure) {
+                return try record(bytes.slice(row.range), number: row.number)
+            } catch {
+                throw Failure("\(noun) \(row.number) \(error.message)", advice: error.advice)
             }
         }
-        return nil
+    }
+
+    private func record(_ row: SharedBytes, number: Int64) throws(Failure) -> LineRecord {
+        var (record, isEncoded) = (template, false)
+        if hasWholeRecords {
+            let printed = try PrintedRecord(row)
+            (record.key, record.value, record.timestamp) = (printed.key, printed.value, printed.timestamp)
+            record.headers = printed.headers + record.headers
+            isEncoded = !printed.isDecoded
+        } else {
+            record.value = row
+            try fields.fill(&record, from: row)
+        }
+        try fields.checkIsRetained(record.timestamp)
+        return LineRecord(line: number, record: record, isEncoded: isEncoded)
     }
 }

@@ -67,6 +67,7 @@ package struct RecordEncoder: Sendable {
     }
 
     private mutating func encode(_ line: LineRecord, noun: String) throws(Failure) -> LineRecord {
+        guard !line.isEncoded else { return line }
         var record = line.record
         if let key, let text = record.key {
             record.key = try encode(text, as: key, called: "the key of \(noun) \(line.line)")

@@ -7,8 +7,12 @@ package import Primitives
 package struct LineRecord: Sendable {
     package let line: Int64
     package let record: ProducerRecord
+    /// Whether the key and the value are bytes to store, whatever schemas there are.
+    let isEncoded: Bool
 
-    package init(line: Int64, record: ProducerRecord) { (self.line, self.record) = (line, record) }
+    package init(line: Int64, record: ProducerRecord, isEncoded: Bool = false) {
+        (self.line, self.record, self.isEncoded) = (line, record, isEncoded)
+    }
 }
 
 extension [LineRecord] {

@@ -2,12 +2,15 @@
 """`topic produce --input` stores all rows of a file or a pipe, or none."""
 
 import json
+import time
 from pathlib import Path
 
 import pytest
 
 from harness.node import Node
+from harness.producer import Producer
 from harness.records import create
+from harness.waiting import PATIENCE
 
 pytestmark = pytest.mark.without_portal
 
@@ -37,3 +40,36 @@ def test_rows_are_checked_and_then_stored_as_json_or_in_the_topic_s_schema(node:
     assert node.myelin("topic", "consume", topic, "--format", "%k %v\\n").stdout.splitlines() == [
         '01067 {"ZIP":"01067","Amount":12.50}', ' {"n":1}', ' {"zip":1067,"amount":12.50}', ' {"zip":2,"amount":3.00}']
     assert "add --input csv" in node.myelin("topic", "produce", topic, "--file", str(sheet)).stderr
+
+
+def test_printed_records_are_copied_whole_and_not_stored_as_values(node: Node, topic: str) -> None:
+    copy, now = f"{topic}-copy", int(time.time() * 1000)
+    create(node, topic)
+    create(node, copy)
+    producer = Producer({"bootstrap.servers": node.bootstrap})
+    for age, (key, value) in enumerate([(b"k", b'{"id": 1}'), (b"\xff", b"\x00\xfe\n"), (None, b""), (b"k", None)]):
+        producer.produce(topic, value, key, headers=[("h", b"\x80"), ("h", None)], timestamp=now - age)
+    assert producer.flush(PATIENCE) == 0
+    printed = node.myelin("topic", "consume", topic, "--output", "json").stdout
+
+    refused = node.myelin("topic", "produce", copy, "--input", "jsonl", input=printed, check=False)
+    assert refused.returncode == 1 and "--input records" in refused.stderr
+    node.myelin("topic", "produce", copy, "--input", "records", input=printed)
+    assert node.myelin("topic", "consume", copy, "--output", "json").stdout == printed.replace(topic, copy)
+
+
+def test_a_dry_run_shows_what_a_load_stores_and_a_period_has_exactly_its_records(node: Node, topic: str) -> None:
+    create(node, topic)
+    load = ("topic", "produce", topic, "--input", "csv", "--timestamp-field", "at")
+    rows = "at,n\n" + "".join(f"2020-01-0{day},{day}\n" for day in (1, 3, 9, 4, 1, 5, 6))
+    assert "retention would delete" in node.myelin(*load, input=rows, check=False).stderr
+    node.myelin("topic", "alter", topic, "--set", "retention.ms=-1")
+
+    preview = json.loads(node.myelin(*load, "--dry-run", "--output", "json", input=rows).stdout)
+    assert preview["recordCount"] == 7 and preview["columns"] == [{"name": "at", "type": "text"}, {"name": "n", "type": "number"}]
+    assert preview["firstRecords"][0] == {"timestamp": 1_577_836_800_000, "key": None, "value": '{"at":"2020-01-01","n":1}'}
+    assert node.myelin("topic", "consume", topic).stdout == ""
+
+    node.myelin(*load, input=rows)
+    period = node.myelin("topic", "consume", topic, "--from", "2020-01-02", "--until", "2020-01-06").stdout
+    assert [json.loads(line)["n"] for line in period.splitlines()] == [3, 4, 5]

@@ -41,6 +41,13 @@ def test_a_team_works_with_its_topics_groups_and_schemas(portal: Portal, tmp_pat
     assert list(map(json.loads, tool("consume", topic, "--from-beginning").splitlines())) == orders
     assert tool("consume", topic, "--from", "-2", "--format", "%p/%o ") == "1/598 1/599 "
 
+    copy = f"{shop.name}.copy"
+    tool("topic", "create", copy, "-p", "1", "--config", "retention.ms=7d")
+    tool("schema", "register", f"{copy}-value", "-", "--type", "avro", input=json.dumps(ORDER))
+    tool("produce", copy, "--input", "records", input=tool("consume", topic, "--from", "-2", "--output", "json"))
+    stored = (portal.node.myelin("consume", name, "--from", "-2", "--raw", "--format", "%T %S ").stdout for name in (topic, copy))
+    assert next(stored) == next(stored)
+
     shop.application("billing").read(topic, 600, "billing", partition=1)
     tool("group", "reset-offsets", group, "--to-earliest")
     assert json.loads(tool("group", "lag", group, "-o", "json"))["groups"][0]["recordLag"] == 0

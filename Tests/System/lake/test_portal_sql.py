@@ -121,6 +121,15 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     assert len(answer["rows"]) == 3 and answer["isCut"]
 
 
+def test_an_export_loads_back_with_its_values(portal, shop, tmp_path):
+    query = "FROM (VALUES (1712238412889, '01067', '=1+1', ''), (7, '10115', $$'tis$$, ' a ')) AS t(id, zip, formula, note)"
+    rows = json.loads(tool(portal, shop.team.account, "sql", query, "--output", "json").stdout)["rows"]
+    (tmp_path / "export.csv").write_text(tool(portal, shop.team.account, "sql", query, "--format", "csv").stdout)
+    copy = shop.team.topic("copy", partitions=1)
+    portal.node.myelin("topic", "produce", copy, "--input", "csv", "--file", str(tmp_path / "export.csv"))
+    assert [list(json.loads(line).values()) for line in portal.node.myelin("topic", "consume", copy).stdout.splitlines()] == rows
+
+
 def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, shop):
     body = json.dumps({"query": ENDLESS})
     # The audit log would merge this failure with the recent ones of the team's account.

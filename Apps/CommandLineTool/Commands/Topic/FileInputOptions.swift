@@ -11,6 +11,12 @@ struct FileInputOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The column or field that has the key.", valueName: "name"))
     var keyField: String?
 
+    @Option(help: ArgumentHelp("The column or field that has the record's time.", valueName: "name"))
+    var timestampField: String?
+
+    @Flag(help: "Checks the file, and shows its columns and first records. Sends nothing.")
+    var dryRun = false
+
     @Flag(help: "Stores rows as JSON even if the topic has a schema.")
     var noSchema = false
 
@@ -20,8 +26,8 @@ struct FileInputOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Between cells. Default: found in the file.", valueName: "character"))
     var delimiter: String?
 
-    @Flag(help: "Quotation marks in cells are ordinary text.")
-    var noQuotes = false
+    @Flag(inversion: .prefixedNo, help: "Whether quotation marks enclose cells, or are ordinary text.")
+    var quotes: Bool?
 
     @Option(help: ArgumentHelp("The line that names the columns; 0 for none.", valueName: "number"))
     var namesLine: Int64?
@@ -44,12 +50,14 @@ struct FileInputOptions: ParsableArguments {
     var recordsIn: String?
 
     func validate() throws {
-        let common = ["--key-field": keyField != nil, "--no-schema": noSchema, "--encoding": encoding != nil]
-        try Self.require(input != nil, "--input", for: common)
+        let common = ["--dry-run": dryRun, "--no-schema": noSchema, "--encoding": encoding != nil]
+        let forValues = ["--key-field": keyField != nil, "--timestamp-field": timestampField != nil]
+        try Self.require(input != nil, "--input", for: common.merging(forValues) { $1 })
+        try Self.require(input != .records, "another --input than records", for: forValues)
         let forTables = [
-            "--delimiter": delimiter != nil, "--no-quotes": noQuotes, "--names-line": namesLine != nil,
+            "--delimiter": delimiter != nil, "--names-line": namesLine != nil,
             "--last-line": lastLine != nil, "--decimal-mark": decimalMark != nil, "--text-column": !textColumn.isEmpty,
-            "--null": !null.isEmpty,
+            "--null": !null.isEmpty, "--quotes": quotes == true, "--no-quotes": quotes == false,
         ]
         try Self.require(input?.isTable == true, "--input csv or --input tsv", for: forTables)
         try Self.require(input == .json, "--input json", for: ["--records-in": recordsIn != nil])
@@ -66,7 +74,7 @@ struct FileInputOptions: ParsableArguments {
         var options = FileOptions(input)
         options.encoding = encoding ?? .utf8
         options.delimiter = delimiterBytes?.first
-        options.allowsQuotes = !noQuotes
+        options.hasQuotes = quotes
         options.namesLine = namesLine
         options.lastLine = lastLine
         options.decimalMark = decimalMark

@@ -149,8 +149,8 @@ struct TopicConsume: ParsableCommand, TeamCommand {
         _ = try choose(among: await portal.partitions(of: topic))
         let printer = RecordPrinter(try form(on: context.terminal), decoder: nil, console: context.console)
         var reader = PortalReader(
-            portal, topic: topic, form: readable ? .plain : .encoded, countMax: max ?? .max, printer: printer,
-            console: context.console)
+            portal, topic: topic, form: readable ? .plain : .encoded, period: period, countMax: max ?? .max,
+            printer: printer, console: context.console)
         do {
             try await reader.print(partitions?.partitions, from: start, until: end)
         } catch  where Task.isCancelled && follow {
@@ -160,7 +160,13 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     }
 
     private var start: RecordPlace { from ?? (follow ? .latest : .earliest) }
-    private var end: RecordPlace? { follow ? nil : until ?? .latest }
+    private var period: RecordPeriod { RecordPeriod(from: start, until: until) }
+
+    /// A record before a time can follow later ones, so a time ends no partition.
+    private var end: RecordPlace? {
+        if case .time? = until { return .latest }
+        return follow ? nil : until ?? .latest
+    }
 
     private func print(
         _ consumer: Consumer, from starts: [TopicPartition: Offset], _ additions: PartitionWatch,
@@ -168,9 +174,10 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     ) async throws {
         var places = starts
         var left = max ?? .max
+        let period = period
         while await !consumer.hasReachedEnd {
             let records = try await consumer.poll()
-            let wanted = records.prefix(Int(left))
+            let wanted = records.filter { period.contains($0.record.timestamp) }.prefix(Int(left))
             try await printer.print(wanted)
             try console.flush()
             left -= Int64(wanted.count)

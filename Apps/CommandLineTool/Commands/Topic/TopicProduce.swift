@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Foundation
 import MyelinClient
 import Primitives
 import RecordBatch
@@ -16,12 +17,14 @@ struct TopicProduce: ParsableCommand, TeamCommand {
             all records are stored together, or none if somebody else has written meanwhile. With --schema each value is \
             JSON, and is stored as Confluent's serializers would store it.
 
-            With --input each row of a CSV or JSON file is one record. The whole file is checked before anything is sent.
+            With --input each row of a CSV or JSON file is one record. The whole file is checked before anything is sent. \
+            --input records copies what `topic consume --output json` prints.
 
             EXAMPLES:
               printf 'k1:v1\\nk2:v2\\n' | myelin topic produce orders --key-separator :
               myelin topic produce orders --file orders.csv --input csv --key-field id
-              myelin topic produce orders --file orders.json --input json
+              myelin topic produce orders --file orders.json --input json --dry-run
+              myelin topic consume orders --output json | myelin topic produce orders-test --input records
               myelin topic produce orders --file /etc/services --compression zstd
               myelin topic produce orders --value hello --value world --key greeting
               myelin topic produce orders --value '{}' --header source=cli --partition 0
@@ -104,6 +107,7 @@ struct TopicProduce: ParsableCommand, TeamCommand {
             throw ValidationError("--input does not go with --value, --key-separator, --raw or --empty-as-null")
         }
         if fileInput.keyField != nil, key != nil { throw ValidationError("Give --key or --key-field, not both") }
+        if fileInput.input == .records, key != nil { throw ValidationError("--input records has its own keys") }
         if fileInput.noSchema, schemaOptions.schema != nil {
             throw ValidationError("Give --schema or --no-schema, not both")
         }
@@ -130,7 +134,10 @@ struct TopicProduce: ParsableCommand, TeamCommand {
         if let format = overlookedFormat {
             context.console.tell("each line is stored as it stands; for one record a row, add --input \(format)")
         }
-        let load = try await load(input, to: partition, encoder, in: context)
+        let load = try await load(input, to: partition, encoder, cluster, in: context)
+        if let load, fileInput.dryRun {
+            return try context.show(await load.preview(with: encoder, for: topic), as: common.output)
+        }
         let noun = load?.noun ?? (value.isEmpty ? "line" : "value")
         // A bar would be drawn over the typing.
         let progress = isTyped ? nil : Progress("producing", on: context)
@@ -240,12 +247,20 @@ struct TopicProduce: ParsableCommand, TeamCommand {
 
     /// Checks the rows of the input; nil without `--input`.
     private func load(
-        _ input: InputReader?, to partition: PartitionIndex?, _ encoder: RecordEncoder, in context: CommandEnvironment
+        _ input: InputReader?, to partition: PartitionIndex?, _ encoder: RecordEncoder,
+        _ cluster: some ClusterSession, in context: CommandEnvironment
     ) async throws -> FileLoad? {
         guard let input, let options = fileInput.options else { return nil }
-        let keyField = fileInput.keyField.map { KeyField($0, isJSON: encoder.key != nil) }
-        return try await FileLoad(input, options, encoder: encoder, hasKeyField: keyField != nil, in: context) {
-            RowRecords($0, rule, to: topic, partition, keyField: keyField)
+        var fields = RowFields()
+        (fields.key, fields.isKeyJSON) = (fileInput.keyField, encoder.key != nil)
+        fields.timestamp = fileInput.timestampField
+        if fields.timestamp != nil || options.format == .records {
+            fields.oldestRetained = try await cluster.retention(of: topic).map {
+                Timestamp(Date.timestamp.rawValue - $0)
+            }
+        }
+        return try await FileLoad(input, options, encoder: encoder, readsFields: !fields.isEmpty, in: context) {
+            RowRecords($0, rule, to: topic, partition, fields: fields)
         }
     }
 

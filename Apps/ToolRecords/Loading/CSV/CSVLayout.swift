@@ -15,11 +15,15 @@ struct CSVLayout {
     private(set) var lastHeadLine: Int64 = 0
     /// How many cells most rows have.
     let cellCount: Int
+    /// Whether the file's writer leaves out the quotes that a cell does not need. Those that remain have a meaning.
+    let quotesSparingly: Bool
+    let hasByteOrderMark: Bool
     private(set) var notes: [String] = []
 
     init(of input: InputBuffer, _ options: FileOptions) throws(Failure) {
         var input = input
         input.skipByteOrderMark()
+        hasByteOrderMark = input.position > 0
         let start = input.bytes.text(in: input.position..<min(input.position + 64, input.bytes.count))
         try Self.checkIsNotJSON(start)
         let declared = Self.declaredDelimiter(in: start)
@@ -31,6 +35,7 @@ struct CSVLayout {
         }
         delimiter = sample.delimiter
         cellCount = sample.cellCount
+        quotesSparingly = sample.quotesSparingly
         if options.format == .tsv, options.delimiter == nil, delimiter != .tab {
             notes.append("the cells are separated by \(CSVSample.name(of: delimiter)), not by tabs")
         }
@@ -44,10 +49,11 @@ struct CSVLayout {
         case nil:
             let header = sample.rows.first { !sample.isTitle($0) } ?? first
             (names, lastHeadLine) = (header.cells, header.line)
+            try checkNames()
+            try sample.checkIsHeader(header)
             if header.line > first.line {
                 notes.append("line \(header.line) has the names of the columns; the lines above it are left out")
             }
-            try checkNames()
         }
     }
 
@@ -66,11 +72,7 @@ struct CSVLayout {
 
     /// Refuses a first row that is probably data. Years are common as names.
     private mutating func checkNames() throws(Failure) {
-        let values = names.filter { name in
-            let bytes = SharedBytes(name)
-            return DecimalMark.allCases.contains { CellNumber(0..<bytes.count, in: bytes, mark: $0) != nil }
-                || TimeText.parts(of: name) != nil
-        }
+        let values = names.filter(\.isNumberOrTime)
         guard let first = values.first else { return }
         let other = values.first { !(1800...2200).contains(Int($0) ?? 0) }
         guard other == nil, values.count < names.count else {
@@ -82,71 +84,5 @@ struct CSVLayout {
                 ])
         }
         notes.append("line \(lastHeadLine) is read as the names of the columns, although it has the year \(first)")
-    }
-}
-
-/// The first rows of a file that are not empty, cut at one delimiter.
-private struct CSVSample {
-    typealias Row = (line: Int64, cells: [String])
-
-    private static let rowCountMax = 100
-    private static let delimiters = Array(",;\t|".utf8)
-
-    let delimiter: UInt8
-    private(set) var rows: [Row] = []
-    /// What ended the sample early.
-    private(set) var failure: Failure?
-    /// How many cells most rows have.
-    private(set) var cellCount = 0
-    /// The share of the rows that have `cellCount` cells.
-    private var regularity = 0.0
-    /// How many columns are left without the empty ones at the end.
-    private var width = 0
-
-    private init(of input: InputBuffer, from firstLine: Int64, delimiter: UInt8, _ options: FileOptions) {
-        self.delimiter = delimiter
-        var scanner = CSVScanner(input, delimiter: delimiter, allowsQuotes: options.allowsQuotes)
-        do {
-            while rows.count < Self.rowCountMax, try scanner.nextRow(), scanner.line <= options.lastLine ?? .max {
-                guard scanner.line >= firstLine, !scanner.cells.allSatisfy(\.isEmpty) else { continue }
-                rows.append((scanner.line, scanner.cells.map { $0.text(in: input.bytes) }))
-            }
-        } catch {
-            failure = error
-        }
-        let groups = Dictionary(grouping: rows, by: \.cells.count)
-        guard let usual = groups.max(by: { ($0.value.count, $0.key) < ($1.value.count, $1.key) }) else { return }
-        cellCount = usual.key
-        regularity = Double(usual.value.count) / Double(rows.count + (failure == nil ? 0 : 1))
-        width = usual.value.map { ($0.cells.lastIndex { !$0.isEmpty } ?? 0) + 1 }.max() ?? 0
-    }
-
-    /// The sample for the given delimiter, or else for the one that makes the most regular table.
-    static func best(of input: InputBuffer, from firstLine: Int64, delimiter: UInt8?, _ options: FileOptions)
-        throws(Failure) -> CSVSample
-    {
-        func sample(_ delimiter: UInt8) -> CSVSample {
-            CSVSample(of: input, from: firstLine, delimiter: delimiter, options)
-        }
-        let expected = sample(delimiter ?? (options.format == .tsv ? .tab : .comma))
-        if delimiter != nil || options.format == .tsv && expected.cellCount > 1 { return expected }
-        let tables = delimiters.map(sample).filter { $0.cellCount > 1 }.sorted { $0.regularity > $1.regularity }
-        guard let best = tables.first else { return expected }
-        guard tables.count == 1 || tables[1].regularity < best.regularity else {
-            throw Failure(
-                "both \(name(of: best.delimiter)) and \(name(of: tables[1].delimiter)) could separate the cells of "
-                    + "line \(best.rows[0].line)",
-                advice: ["Say which does: --delimiter \(name(of: tables[1].delimiter))"])
-        }
-        return best
-    }
-
-    static func name(of delimiter: UInt8) -> String { "'\(String(Unicode.Scalar(delimiter)).printable)'" }
-
-    /// Whether a row above the names is a title or a comment. A spreadsheet pads such a row with empty cells.
-    func isTitle(_ row: Row) -> Bool {
-        guard width > 1, !row.cells[0].isEmpty else { return false }
-        return row.cells.dropFirst().allSatisfy(\.isEmpty) || row.cells.count < width - 1
-            || row.cells[0].hasPrefix("#") && row.cells.count != cellCount
     }
 }

@@ -16,10 +16,11 @@ struct CSVReader: RowReader {
     private var rows: CSVRows
     private let members: [Member]
     private let decimalMark: DecimalMark
+    private let hasGuards: Bool
 
     init(_ rows: CSVRows, _ plan: ColumnPlan) {
         self.rows = rows
-        decimalMark = plan.decimalMark
+        (decimalMark, hasGuards) = (plan.decimalMark, plan.hasGuards)
         members = plan.columns.map { column in
             Member(
                 column: column, prefix: Array("\(JSONValue.string(column.name).text):".utf8),
@@ -43,7 +44,10 @@ struct CSVReader: RowReader {
             let end = json.count
             if end > start { json.append(.comma) }
             json += member.prefix
-            if let cell = rows.cell(member.column.index, in: bytes), try write(cell, in: bytes, member.column, &json) {
+            if let cell = rows.cell(member.column.index, in: bytes) {
+                if try write(hasGuards ? cell.unguarded(in: bytes) : cell, in: bytes, member.column, &json) { continue }
+            } else if member.column.takesEmptyText, rows.hasEmptyText(in: member.column.index) {
+                json += [.quote, .quote]
                 continue
             }
             if let value = member.emptyValue { json += value } else { json.removeLast(json.count - end) }

@@ -17,7 +17,7 @@ struct CSVRows {
     private let namedCount: Int
 
     init(_ input: InputBuffer, _ layout: CSVLayout, _ options: FileOptions) {
-        scanner = CSVScanner(input, delimiter: layout.delimiter, allowsQuotes: options.allowsQuotes)
+        scanner = CSVScanner(input, delimiter: layout.delimiter, allowsQuotes: options.hasQuotes != false)
         self.layout = layout
         lastLine = options.lastLine ?? .max
         nullTexts = options.nullTexts.map { Array($0.utf8) }
@@ -51,6 +51,12 @@ struct CSVRows {
         let cell = scanner.cells[column]
         let isNull = nullTexts.contains { $0.count == cell.range.count && bytes.has($0, at: cell.range.lowerBound) }
         return cell.isEmpty || isNull ? nil : cell
+    }
+
+    /// Whether the current row has `""` in a column, from a writer that leaves a missing value without quotes.
+    func hasEmptyText(in column: Int) -> Bool {
+        layout.quotesSparingly && layout.cellCount > 1 && column < scanner.cells.count
+            && scanner.cells[column].isQuoted && scanner.cells[column].isEmpty
     }
 
     private var repeatsNames: Bool {

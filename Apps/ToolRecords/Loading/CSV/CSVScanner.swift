@@ -25,6 +25,12 @@ struct CSVCell {
         return String(decoding: text, as: UTF8.self)
     }
 
+    /// Without an apostrophe at its start, which marks it as text for a spreadsheet.
+    func unguarded(in bytes: SharedBytes) -> CSVCell {
+        guard bytes[range.lowerBound] == .apostrophe else { return self }
+        return CSVCell(range: range.dropFirst(), isQuoted: isQuoted, isMarkedAsText: true)
+    }
+
     /// Without the spaces inside its quotes either.
     func trimmed(in bytes: SharedBytes) -> Range<Int> {
         var (start, end) = (range.lowerBound, range.upperBound)
@@ -44,6 +50,8 @@ struct CSVScanner {
     private(set) var cells: [CSVCell] = []
     /// The line in which the last row begins.
     private(set) var line: Int64 = 0
+    /// The last row in `input.bytes`, if it has several lines.
+    private(set) var joinedLines: Range<Int>?
     private let delimiter: UInt8
     private let allowsQuotes: Bool
 
@@ -73,6 +81,7 @@ struct CSVScanner {
         // Only the next byte tells whether a carriage return is the whole line end.
         guard position + 1 < bytes.count || input.isComplete else { return false }
         try input.checkEncoding(upTo: position)
+        joinedLines = lineCount > 1 ? input.position..<position : nil
         if position < bytes.count { position += bytes.endsLine(at: position) ? 1 : 2 }
         line = input.line
         input.advance(to: position, lineCount: lineCount)

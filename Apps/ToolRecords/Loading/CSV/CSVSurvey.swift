@@ -9,6 +9,7 @@ struct CSVSurvey: FileSurvey {
     /// Collects the start of the file, until that shows the layout.
     private var start: InputBuffer
     private var table: (layout: CSVLayout, rows: CSVRows)?
+    private var quotes: QuoteEvidence?
     private var profiles: [ColumnProfile] = []
     /// The first row that begins with a word such as `Total`.
     private var total: CellExample?
@@ -32,6 +33,7 @@ struct CSVSurvey: FileSurvey {
         if table == nil, start.isComplete || start.bytes.count >= CSVLayout.sampleByteCount {
             let layout = try CSVLayout(of: start, options)
             table = (layout, CSVRows(start, layout, options))
+            quotes = QuoteEvidence(layout)
             profiles = layout.names.map { _ in ColumnProfile() }
         }
         guard let layout = table?.layout, var rows = table?.rows else { return nil }
@@ -44,10 +46,13 @@ struct CSVSurvey: FileSurvey {
                 "\(total), so the last row seems to sum up the others",
                 advice: ["To leave it out: --last-line \(total.line - 1)", "To load it: --last-line \(total.line)"])
         }
-        let plan = try ColumnPlan(layout, profiles, options, fields: fields)
+        if options.hasQuotes == nil { try quotes?.checkJoinedLines() }
+        let plan = try ColumnPlan(layout, profiles, options, fields: fields, hasGuards: quotes?.hasGuards == true)
         let reader = CSVReader(CSVRows(InputBuffer(options.encoding), layout, options), plan)
         let repeats = rows.repeatedNamesLine.map { ["rows that repeat the names are left out, first line \($0)"] } ?? []
-        return FileReading(reader: reader, notes: layout.notes + repeats + plan.notes, isChecked: true)
+        return FileReading(
+            reader: reader, notes: layout.notes + repeats + plan.notes, isChecked: true,
+            columns: plan.columns.map { ($0.name, $0.kind.rawValue) })
     }
 
     private mutating func add(_ rows: CSVRows) {
@@ -55,6 +60,7 @@ struct CSVSurvey: FileSurvey {
         for column in profiles.indices {
             if let cell = rows.cell(column, in: bytes) { profiles[column].add(cell, in: bytes, line: line) }
         }
+        quotes?.add(rows.scanner)
         let first = rows.scanner.cells[0]
         if total == nil, lastRowLine != nil, case .total? = CellWord(first.range, in: bytes) {
             total = CellExample(first, in: bytes, line: line)

@@ -10,7 +10,8 @@ struct CellNumber {
     private static let groupMarks = ["'", "\u{2019}", "\u{a0}", "\u{202f}"].map { Array($0.utf8) }
 
     private(set) var isNegative = false
-    private(set) var hasPlus = false
+    private var hasPlus = false
+    private var hasSignedExponent = false
     private(set) var hasLeadingZero = false
     /// Whether marks stand between the thousands.
     private(set) var isGrouped = false
@@ -48,7 +49,7 @@ struct CellNumber {
         while (1...3).contains(first.count), !beginsWithZero, range.upperBound - position > 3 {
             if skip(mark == .point ? "," : ".") {
                 dependsOnMark = true
-            } else if bytes[position] < 0x80 && bytes[position] != UInt8(ascii: "'")
+            } else if bytes[position] < 0x80 && bytes[position] != .apostrophe
                 || !Self.groupMarks.contains(where: skip(text:))
             {
                 break
@@ -63,18 +64,29 @@ struct CellNumber {
         }
         let end = position
         if skip("e") || skip("E") {
-            _ = skip("+") || skip("-")
+            hasSignedExponent = skip("+") || skip("-")
             guard (1...3).contains(digits().count) else { return nil }
             exponent = end..<position
         }
         guard position == range.upperBound, !whole.isEmpty || !fraction.isEmpty else { return nil }
     }
 
-    var isWhole: Bool { fraction.isEmpty && exponent.isEmpty }
+    /// Whether it has what no id, code or phone number has.
+    var isQuantity: Bool { isNegative || !fraction.isEmpty || hasSignedExponent }
 
-    /// Whether it is a whole number that 64 bits do not hold.
-    func isLong(in bytes: SharedBytes) -> Bool {
-        whole.count > 18 && isWhole && !isGrouped && Int64((isNegative ? "-" : "") + bytes.text(in: whole)) == nil
+    /// Whether it is like `+4930123`, `12E3` or `192.168.0.1`, or has more digits than 64 bits hold.
+    func mayBeCode(in bytes: SharedBytes) -> Bool {
+        guard !isGrouped else {
+            let parts = bytes.text(in: whole).split(separator: ".")
+            return parts.count == 4 && parts.allSatisfy { UInt8($0) != nil }
+        }
+        return hasPlus || !exponent.isEmpty || whole.count > 18 && Int64(bytes.text(in: whole)) == nil
+    }
+
+    /// Whether it is like `101,205`, whose groups are all numbers of the same length.
+    func mayBeList(in bytes: SharedBytes) -> Bool {
+        guard !isQuantity, dependsOnMark else { return false }
+        return bytes.text(in: whole).split { !$0.isNumber }.allSatisfy { $0.count == 3 && $0.first != "0" }
     }
 
     /// Writes it as JSON, with all its digits but leading zeros.

@@ -5,7 +5,7 @@ import Text
 
 /// The name and the type of each column, decided from all its cells, or by the field of a schema.
 struct ColumnPlan {
-    enum Kind { case text, number, boolean, json }
+    enum Kind: String { case text, number, boolean, json }
 
     struct Column {
         /// Its place in a row.
@@ -14,6 +14,7 @@ struct ColumnPlan {
         var kind = Kind.text
         /// The value of an empty cell; nil to leave the field out.
         var emptyValue: JSONValue? = .some(.null)
+        var takesEmptyText = false
     }
 
     private struct Source {
@@ -30,10 +31,14 @@ struct ColumnPlan {
     private(set) var columns: [Column] = []
     private(set) var decimalMark = DecimalMark.point
     private(set) var notes: [String] = []
+    /// Whether an apostrophe at the start of a cell is dropped.
+    let hasGuards: Bool
 
-    init(_ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions, fields: SchemaFields?)
-        throws(Failure)
-    {
+    init(
+        _ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions, fields: SchemaFields?, hasGuards: Bool
+    ) throws(Failure) {
+        self.hasGuards = hasGuards
+        if hasGuards { notes.append("the apostrophes that protect cells from spreadsheets are dropped") }
         let sources = named(layout, profiles, options).map { index, name in
             let field = fields?.field(for: name)
             let isText =
@@ -46,13 +51,16 @@ struct ColumnPlan {
         }
         if let mark = options.decimalMark {
             decimalMark = mark
-        } else {
+        } else if !hasGuards {
             try findDecimalMark(in: sources, delimiter: layout.delimiter)
+            try checkGrouping(sources.filter { $0.field?.kind == nil && kind(of: $0) == .number })
         }
-        try checkNearlyNumeric(sources.filter { !$0.isText && $0.field?.kind == nil })
+        if !hasGuards { try checkNearlyNumeric(sources.filter { !$0.isText && $0.field?.kind == nil }) }
         columns = sources.map { source in
             var column = Column(index: source.index, name: source.field?.name ?? source.name, kind: kind(of: source))
             if let fields { column.emptyValue = fields.emptyValue(of: source.field) }
+            column.takesEmptyText =
+                column.kind == .text && source.field.map { $0.kind == .string && $0.symbols.isEmpty } != false
             return column
         }
         explainKinds(of: sources)
@@ -64,7 +72,9 @@ struct ColumnPlan {
     private mutating func named(_ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions)
         -> [(index: Int, name: String)]
     {
-        let written = layout.names.map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+        let written = layout.names.map { [hasGuards] name in
+            name.trimmingPrefix(hasGuards ? "'" : "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        }
         let reserved = Set(written.map { $0.lowercased() })
         var counts: [String: Int] = [:]
         var result: [(index: Int, name: String)] = []
@@ -123,6 +133,17 @@ struct ColumnPlan {
         }
     }
 
+    /// The decimal mark of another column does not show what `101,205` is.
+    private func checkGrouping(_ sources: [Source]) throws(Failure) {
+        for source in sources {
+            let numbers = source.profile.numbers(with: decimalMark)
+            guard let cell = numbers.grouped, !numbers.provesGrouping, !numbers.hasQuantity else { continue }
+            throw Failure(
+                "\(cell) in column '\(source.name)', which can be one number or a list",
+                advice: ["For a number: --decimal-mark \(decimalMark.rawValue)", "For a list: --text-column NAME"])
+        }
+    }
+
     /// Refuses columns in which a few cells contradict the numbers, because as text they could not be summed.
     private func checkNearlyNumeric(_ sources: [Source]) throws(Failure) {
         let doubts = sources.compactMap { source -> (name: String, cell: CellExample)? in
@@ -144,7 +165,12 @@ struct ColumnPlan {
     private func kind(of source: Source) -> Kind {
         let profile = source.profile
         let numbers = profile.numbers(with: decimalMark)
-        let isNumeric = numbers.count > 0 && numbers.other == nil && numbers.id == nil
+        // An export guards all text that looks like a number, so one number without a guard shows the column's type.
+        let isNumeric =
+            numbers.count > 0
+            && (hasGuards
+                ? numbers.count + profile.guardedNumberCount == profile.valueCount
+                : numbers.other == nil && numbers.id == nil)
         switch source.field?.kind {
         case .integer?, .number?: return .number
         case .boolean?: return .boolean
@@ -164,6 +190,7 @@ struct ColumnPlan {
         let texts = zip(sources, columns).filter { $1.kind == .text && !$0.isText }.map(\.0)
         explain("words for a missing value are read as empty", in: typed) { $0.missing }
         explain("marks between thousands are dropped", in: typed) { $0.numbers(with: mark).grouped }
+        guard !hasGuards else { return }
         explain("numbers stay text to keep their exact form", in: texts) { profile in
             profile.numbers(with: mark).other == nil ? profile.numbers(with: mark).id : nil
         }

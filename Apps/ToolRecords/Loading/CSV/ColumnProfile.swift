@@ -35,13 +35,14 @@ struct ColumnProfile {
         var proof: CellExample?
         var grouped: CellExample?
         var leadingZero: CellExample?
-        /// A whole number with a plus sign, or beyond 64 bits.
-        var longOrSigned: CellExample?
+        /// Whether a number shows that the marks between its digits stand between thousands, and not in a list.
+        var provesGrouping = false
+        var code: CellExample?
         /// Whether a number is negative or has a fraction, as no id or phone number has.
         var hasQuantity = false
 
         /// A number that shows the column to hold ids, whose exact text matters.
-        var id: CellExample? { leadingZero ?? (hasQuantity ? nil : longOrSigned) }
+        var id: CellExample? { leadingZero ?? (hasQuantity ? nil : code) }
 
         fileprivate mutating func add(_ number: CellNumber?, in bytes: SharedBytes, _ example: () -> CellExample) {
             guard let number else {
@@ -49,10 +50,13 @@ struct ColumnProfile {
                 return
             }
             count += 1
-            if number.isNegative || !number.isWhole { hasQuantity = true }
-            if number.isGrouped, grouped == nil { grouped = example() }
+            if number.isQuantity { hasQuantity = true }
+            if number.isGrouped {
+                grouped = grouped ?? example()
+                provesGrouping = provesGrouping || !number.mayBeList(in: bytes)
+            }
             if number.hasLeadingZero, leadingZero == nil { leadingZero = example() }
-            if longOrSigned == nil, number.hasPlus || number.isLong(in: bytes) { longOrSigned = example() }
+            if code == nil, number.mayBeCode(in: bytes) { code = example() }
         }
     }
 
@@ -63,6 +67,8 @@ struct ColumnProfile {
     /// A number such as `1,234`, whose value depends on the decimal mark.
     private(set) var ambiguous: CellExample?
     private(set) var isMarkedAsText = false
+    /// How many cells are a number of 12 digits or more behind an apostrophe, as Myelin exports it.
+    private(set) var guardedNumberCount: Int64 = 0
     private var withPoint = Numbers()
     private var withComma = Numbers()
 
@@ -85,7 +91,13 @@ struct ColumnProfile {
                 if missing == nil { missing = example() }
                 return
             case .boolean?: booleanCount += 1
-            case .total?, nil: break
+            case .total?, nil:
+                let bare = cell.unguarded(in: bytes)
+                if bare.range != cell.range, bare.range.count >= 12,
+                    CellNumber(bare.range, in: bytes, mark: .point) != nil
+                {
+                    guardedNumberCount += 1
+                }
             }
         }
         valueCount += 1

@@ -11,6 +11,8 @@ struct JSONSurvey: FileSurvey {
     private var scanner: JSONScanner
     /// The paths of the arrays that have objects or arrays as elements.
     private var arrays: [String] = []
+    /// The first two paths that have a value.
+    private var members: [String] = []
     private var lastElement: (path: [String], line: Int64)?
     /// Whether a line has several records, so that its number does not tell them apart.
     private var sharesLines = false
@@ -26,11 +28,14 @@ struct JSONSurvey: FileSurvey {
     }
 
     mutating func advance() throws(Failure) -> FileReading? {
-        guard options.format == .json else { return FileReading(reader: JSONLinesReader(options.encoding)) }
+        guard options.format == .json else {
+            return FileReading(reader: JSONLinesReader(options.encoding), hasWholeRecords: options.format == .records)
+        }
         while let item = try scanner.next() {
             if scanner.documentCount > 1, options.recordsPath == nil { return reading(at: nil) }
-            guard item.isElement else { continue }
             let path = item.path.joined(separator: ".")
+            if members.count < 2, !members.contains(path), item.text != SharedBytes("null") { members.append(path) }
+            guard item.isElement else { continue }
             let isWanted = options.recordsPath.map { $0 == path } ?? (item.text[0] | 0x20 == UInt8(ascii: "{"))
             guard isWanted || item.path.isEmpty else { continue }
             if let lastElement, lastElement.path == item.path {
@@ -55,13 +60,17 @@ struct JSONSurvey: FileSurvey {
         guard let path = arrays.first else {
             return reading(at: nil, notes: ["the input is one object without an array of records, so it is one record"])
         }
-        guard arrays.count == 1 else {
+        if let other = members.first(where: { $0 != path }) {
             throw Failure(
-                "the input has several arrays that could be its records: \(arrays.joined(separator: ", "))",
-                advice: ["Say which: --records-in \(path)", "To store the whole object as one record: --records-in ."])
+                arrays.count > 1
+                    ? "the input has several arrays that could be its records: \(arrays.joined(separator: ", "))"
+                    : "the input has '\(other)' beside the array '\(path)', so it can be one record or several",
+                advice: [
+                    "To store only the elements of the array: --records-in \(path)",
+                    "To store the whole object as one record: --records-in .",
+                ])
         }
-        let note = "the records are the elements of '\(path)'; the rest of the object is left out"
-        return reading(at: path, notes: [note])
+        return reading(at: path, notes: ["the records are the elements of '\(path)'"])
     }
 
     private func reading(at path: String?, notes: [String] = []) -> FileReading {

@@ -9,9 +9,13 @@ package struct NewBatch: APIBody {
         package var headers: [Header]?
         /// Absent: the key's hash decides, as in Kafka's Java client.
         package var partition: Int32?
+        /// Absent: now.
+        package var timestampMilliseconds: Int64?
 
-        package init(key: String?, value: String?, headers: [Header]?, partition: Int32?) {
+        package init(key: String?, value: String?, headers: [Header]?, partition: Int32?, timestampMilliseconds: Int64?)
+        {
             (self.key, self.value, self.headers, self.partition) = (key, value, headers, partition)
+            self.timestampMilliseconds = timestampMilliseconds
         }
     }
 
@@ -33,7 +37,7 @@ package struct NewBatch: APIBody {
     package static let example = NewBatch(records: [
         Record(
             key: "NDcxMQ==", value: "eyJhbW91bnQiOiAxMn0=", headers: [Header(name: "trace", value: "N2YzYQ==")],
-            partition: 0)
+            partition: 0, timestampMilliseconds: 1_772_366_400_000)
     ])
     package static let rules: [String: JSONValue] = ["records": ["maxItems": .number("\(recordCountMax)")]]
 }

@@ -74,7 +74,8 @@ package struct RecordCSV {
         let first = scalars.first { !$0.properties.isWhitespace && !$0.isControl }
         let isFormula = [scalars.first, first].contains { $0.map("=+-@＝＋－＠'\t\r\n".unicodeScalars.contains) == true }
         let mark = isFormula || isConverted(text) ? "'" : ""
-        guard !mark.isEmpty || text.isEmpty || text.utf8.contains(where: ",;\"\t\r\n".utf8.contains) else {
+        let isEmptyOrPadded = text.isEmpty || scalars.first == " " || scalars.last == " "
+        guard !mark.isEmpty || isEmptyOrPadded || text.utf8.contains(where: ",;\"\t\r\n".utf8.contains) else {
             return text
         }
         let parts = text.utf8.split(separator: UInt8(ascii: "\""), omittingEmptySubsequences: false)

@@ -15,7 +15,7 @@ private struct LoadedFile {
 
     init(
         _ bytes: [UInt8], _ options: FileOptions, chunkSize: Int = 1 << 18, schema: RecordEncoder.Part? = nil,
-        keyField: KeyField? = nil
+        fields: RowFields = RowFields()
     ) throws {
         let starts = stride(from: 0, to: bytes.count, by: chunkSize)
         let chunks: [[UInt8]?] = starts.map { Array(bytes[$0...].prefix(chunkSize)) } + [nil]
@@ -27,7 +27,7 @@ private struct LoadedFile {
         }
         let reading = try #require(found)
         (notes, noun) = (reading.notes, reading.noun)
-        var rows = RowRecords(reading, RecordLine(), to: "t", nil, keyField: keyField)
+        var rows = RowRecords(reading, RecordLine(), to: "t", nil, fields: fields)
         for chunk in chunks {
             try rows.append(chunk)
             while let batch = try rows.nextBatch() { records += batch }
@@ -123,6 +123,11 @@ struct CSVLoadingTests {
             ("a;b\n1.5;2,5\n", "the decimal mark is unclear: line 2 has '1.5' in column 'a', but line 2 has '2,5'"),
             ("a,b\nx,2\ny,\"2,2\"\n", "line 3 has '2,2' in column 'b', which can be a number with a decimal comma"),
             ("a;b,c\nx;y,z\n", "both ',' and ';' could separate"),
+            ("tags\nred;blue\ngreen;blue\n", "line 1 has fewer values than line 2"),
+            ("a,b\nw,x,y,z\nw,x,y,z\n", "line 1 has fewer values than line 2"),
+            ("Table 1,,,,Jobs\na,b,c,d,e\nv,w,x,y,z\n", "line 1 should name the columns, but most"),
+            ("a\tb\n1\t\"x\n2\ty\n3\t12\"\n", "line 2 has a quotation mark that joins it"),
+            ("ids,n\n\"101,205\",1.5\n307,2\n", "line 2 has '101,205' in column 'ids', which can be one number or"),
             ("x,1.5\ny,2\n", "line 1 should name the columns"),
             ("a,b\nx,1\ny,2\nTotal,3\n", "line 4 has 'Total'"),
             ("[{\"a\":1}]", "line 1 begins like JSON"), ("PK\u{3}\u{4}", "the input is a workbook"),
@@ -134,13 +139,27 @@ struct CSVLoadingTests {
     func options() throws {
         let file = try LoadedFile("\"x;1.234;5\ny;?!;6\nTotal;1.234;11\n") { options in
             (options.namesLine, options.lastLine, options.decimalMark) = (0, 2, .comma)
-            (options.allowsQuotes, options.nullTexts, options.textColumns) = (false, ["?!"], ["column3"])
+            (options.hasQuotes, options.nullTexts, options.textColumns) = (false, ["?!"], ["column3"])
         }
         #expect(
             file.values == [
                 #"{"column1":"\"x","column2":1234,"column3":"5"}"#, #"{"column1":"y","column2":null,"column3":"6"}"#,
             ])
     }
+
+    @Test(
+        "a cell is reinterpreted only on evidence",
+        arguments: [
+            ("a,b\n12E3,1e-3\n15E2,2E3\n", #"{"a":"12E3","b":1e-3}"#),
+            ("a;b\nx;10.100.200.250\n", #"{"a":"x","b":"10.100.200.250"}"#),
+            ("a;b\nx;1.100.200.950\ny;3,5\n", #"{"a":"x","b":1100200950}"#),
+            ("a,b\n\"101,205\",1.5\n\"1,000\",2\n", #"{"a":101205,"b":1.5}"#),
+            ("People\n\na,b\nx,y\n", #"{"a":"x","b":"y"}"#),
+            ("a,b\n1,\"x\ny,z\"\n2,\"u,v\"\n", #"{"a":1,"b":"x\ny,z"}"#),
+            ("a,b\n\"\",x\n", #"{"a":"","b":"x"}"#), ("\"a\",\"b\"\n\"\",\"x\"\n", #"{"a":null,"b":"x"}"#),
+            ("\u{feff}a,b\n\"'tis, he said\",x\n", #"{"a":"'tis, he said","b":"x"}"#),
+        ])
+    func evidence(text: String, first: String) throws { #expect(try LoadedFile(text).values.first == first) }
 
     @Test("a row beyond the limit is refused")
     func limit() {
@@ -193,7 +212,7 @@ struct JSONLoadingTests {
         let files: [(FileFormat, String)] = [
             (.jsonl, "\u{feff}\(lines)\r\n \n"), (.json, lines), (.json, "\u{feff}\(array)"),
             (.json, try JSONValue(parsing: array).indentedText),
-            (.json, #"{"count": 200, "tags": ["a"], "data": {"items": \#(array), "next": null}}"#),
+            (.json, #"{"errors": [], "data": {"items": \#(array), "next": null}}"#),
         ]
         for (format, text) in files {
             #expect(try LoadedFile(Array(text.utf8), FileOptions(format), chunkSize: chunkSize).values == Self.values)
@@ -204,6 +223,7 @@ struct JSONLoadingTests {
     func wrapped() throws {
         #expect(try LoadedFile(#"{"a":[{}]}"#, as: .json).notes.first?.contains("the elements of 'a'") == true)
         #expect(try LoadedFile(#"{"a":[]}"#, as: .json).notes.first?.hasSuffix("so it is one record") == true)
+        #expect(refusal(#"{"lines":[{}],"id":7}"#, as: .json).hasPrefix("the input has 'id' beside the array 'lines'"))
         let text = #"{"a":[{"n":1}],"b":[{"n":2}]}"#
         #expect(refusal(text, as: .json).hasSuffix("could be its records: a, b"))
         #expect(try LoadedFile(text, as: .json) { $0.recordsPath = "b" }.values == [#"{"n":2}"#])
@@ -232,11 +252,29 @@ struct JSONLoadingTests {
 
     @Test("a field can be the key")
     func keys() throws {
+        var fields = RowFields()
+        fields.key = "k"
         func keys(_ text: String) throws -> [SharedBytes?] {
-            try LoadedFile(Array(text.utf8), FileOptions(.jsonl), keyField: KeyField("k", isJSON: false))
-                .records.map(\.record.key)
+            try LoadedFile(Array(text.utf8), FileOptions(.jsonl), fields: fields).records.map(\.record.key)
         }
         #expect(try keys("{\"a\":{\"k\":0},\"k\":\"x\"}\n{\"k\":7}") == [SharedBytes("x"), SharedBytes("7")])
         #expect(throws: Failure("line 1 has no value for the key field 'k'")) { try keys(#"{"k":null}"#) }
+    }
+
+    @Test("a field can be the timestamp, unless retention would delete the record")
+    func timestamps() throws {
+        var fields = RowFields()
+        (fields.timestamp, fields.oldestRetained) = ("t", Timestamp(1_772_366_400_000))
+        func time(_ value: String) throws -> Timestamp? {
+            try LoadedFile(Array("{\"t\":\(value)}".utf8), FileOptions(.jsonl), fields: fields).records[0].record
+                .timestamp
+        }
+        for value in ["1772366400", "1772366400000", #""2026-03-01T13:00+01:00""#] {
+            #expect(try time(value) == fields.oldestRetained)
+        }
+        for (value, cause) in [("20260301", "'20260301'"), ("null", "no value"), ("1772366399", "retention")] {
+            let failure = #expect(throws: Failure.self) { try time(value) }
+            #expect(failure?.message.contains(cause) == true)
+        }
     }
 }

@@ -121,8 +121,12 @@ extension ProducerRecord {
         let headers = try (record.headers ?? []).map {
             RecordHeader(key: SharedBytes($0.name), value: try bytes($0.value))
         }
+        guard record.timestampMilliseconds ?? 0 >= 0 else {
+            throw TenancyRefusal.invalid(field: "records", "takes no timestamp before 1970", validValue: "")
+        }
         self.init(
             topic: topic, partition: record.partition.map { PartitionIndex($0) }, key: try bytes(record.key),
-            value: try bytes(record.value), headers: headers)
+            value: try bytes(record.value), headers: headers,
+            timestamp: record.timestampMilliseconds.map { Timestamp($0) })
     }
 }
