@@ -2,6 +2,7 @@
 
 import MyelinClient
 package import Primitives
+import Text
 
 /// Makes batches of records of the rows of a file.
 package struct RowRecords {

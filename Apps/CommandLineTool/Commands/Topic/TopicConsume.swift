@@ -5,6 +5,7 @@ import Foundation
 import MyelinClient
 import PortalAPI
 import Primitives
+import RecordBatch
 import SchemaRegistry
 import ToolRecords
 

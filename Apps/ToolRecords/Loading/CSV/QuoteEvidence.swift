@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Primitives
+import Text
 
 /// What the quotation marks of a table show about the program that wrote it.
 struct QuoteEvidence {

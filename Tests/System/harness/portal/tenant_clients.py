@@ -3,7 +3,7 @@
 
 import itertools
 
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
 
 from harness.producer import Producer
 from harness.waiting import briefly, turns_until
@@ -48,9 +48,15 @@ class Application:
     def write(self, topic, records):
         """Takes the arguments of `Producer.produce` for each record, and returns the errors."""
         producer = Producer(self.config)
-        for record in records:
-            producer.produce(topic, **record)
-        return producer.refusals()
+        try:
+            for record in records:
+                producer.produce(topic, **record)
+            return producer.refusals()
+        except KafkaException as error:
+            # An idempotent producer without any right to write gets no id, which is fatal to it.
+            if error.args[0].code() != KafkaError._FATAL and not error.args[0].fatal():
+                raise
+            return [error.args[0]]
 
     def consumer(self, topic, group, partition=None):
         """With a partition, it reads that one and does not join the group."""
