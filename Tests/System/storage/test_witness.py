@@ -4,6 +4,7 @@
 import os
 import re
 import shutil
+import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -15,7 +16,7 @@ from harness.node import Node
 from harness.producer import Producer
 from harness.protocol import wire
 from harness.records import create
-from harness.waiting import PATIENCE, until
+from harness.waiting import PATIENCE, briefly, until
 
 ACCEPT = "myelin.journal.accept.loss"
 Nodes = Callable[..., Node]
@@ -114,6 +115,20 @@ def test_a_log_whose_folder_is_deleted_soon_acknowledges_no_more(own_node: Nodes
     with wire.Connection(node.kafka_port) as connection:
         until(lambda: wire.produce(connection, "orders", wire.batch([wire.record(b"x")]))[0] != 0, "a write is refused")
     node.says("files of this log")
+
+
+def test_a_node_that_is_only_read_writes_no_witness(own_node: Nodes) -> None:
+    node = own_node()
+    create(node, "orders")
+    write(node, "orders", 41)
+    until_witnessed(node.data, 41)
+
+    def stays() -> bool:
+        written = (node.data / "witness").stat().st_mtime_ns
+        assert len(node.myelin("topic", "consume", "orders").stdout.splitlines()) == 41
+        time.sleep(briefly(3))
+        return (node.data / "witness").stat().st_mtime_ns == written
+    until(stays, "the witness stays for three of its intervals")
 
 
 def test_an_old_copy_of_a_data_folder_waits_for_a_whole_replica(own_cluster: Clusters, topic: str, tmp_path: Path) -> None:

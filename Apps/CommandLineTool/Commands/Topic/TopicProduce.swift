@@ -24,7 +24,7 @@ struct TopicProduce: ParsableCommand, TeamCommand {
               printf 'k1:v1\\nk2:v2\\n' | myelin topic produce orders --key-separator :
               myelin topic produce orders --file orders.csv --input csv --key-field id
               myelin topic produce orders --file orders.json --input json --dry-run
-              myelin topic consume orders --output json | myelin topic produce orders-test --input records
+              myelin topic produce orders-test --file printed.jsonl --input records
               myelin topic produce orders --file /etc/services --compression zstd
               myelin topic produce orders --value hello --value world --key greeting
               myelin topic produce orders --value '{}' --header source=cli --partition 0
