@@ -239,6 +239,7 @@ final class CatchUpDriver {
             guard let self, let round, isUnderWay(round) else { return }
             guard case .success(let answer) = answer else { return lost(round) }
             let (start, end) = (answer.response.logStartOffset, answer.response.logEndOffset)
+            guard !hasGoneBack(round, before: answer.response) else { return resign(round.partition) }
             switch answer.response.outcome {
             case .given: continuation(answer)
             case .outOfRange where start > offsets.lowerBound && start < end:
@@ -248,6 +249,19 @@ final class CatchUpDriver {
             case .notHere, .unspecified: lost(round)
             }
         }
+    }
+
+    /// Whether a replica that was out of sync shows that this log has lost committed records, although its witness does
+    /// not, as after a copy of the whole folder. Only the silent replicas are then known to have all of them.
+    private func hasGoneBack(_ round: Round, before peer: Replicas.FetchLogResponse) -> Bool {
+        let partition = round.partition
+        guard round.catchUp.lacksMembers, peer.highWatermark > partition.log.writtenOffset,
+            !partition.settings.writeCaching, let image = shard.image.partition(partition.id)
+        else { return false }
+        partition.recovery.lose(
+            CommittedEnd(peer.highWatermark, epoch: peer.latestEpoch, logStart: peer.logStartOffset))
+        partition.forgoAbandoned(in: shard.image)
+        return shard.roles.mustGiveWay(partition, image)
     }
 
     // MARK: Ending

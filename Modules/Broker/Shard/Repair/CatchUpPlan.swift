@@ -71,6 +71,12 @@ package struct CatchUpPlan: Sendable {
         return since.advanced(byMilliseconds: isNeeded ? Self.memberTimeoutMilliseconds : Self.otherTimeoutMilliseconds)
     }
 
+    /// Whether a replica with every committed record has stayed silent, and no other such replica has answered.
+    package var lacksMembers: Bool {
+        let needed = peers.filter(members.contains)
+        return !needed.isEmpty && needed.allSatisfy { ends[$0] == nil }
+    }
+
     /// Whether some peer's log extends beyond `offset`, so that it may have the damaged records before it.
     package func isPassed(_ offset: Offset) -> Bool { ends.values.contains { $0.logEnd > offset } }
 

@@ -31,6 +31,8 @@ final class MistakeStory {
     private var hasStoppedGracefully = false
     private var changedPath: String?
     private var reading: ReplicaReading<MistakesScene>?
+    /// The end of the damage that the operator has given up in the only replica.
+    private var trimmedEnd = Offset.zero
 
     private var world: World { scene.world }
     private var isBroker: Bool { victim.address.role == .broker }
@@ -173,13 +175,14 @@ final class MistakeStory {
         }
         guard let reading else {
             guard let log = scene.leadingReplica(of: partition) else { return false }
-            reading = ReplicaReading(
-                log.startOffset..<log.highWatermark, of: partition, at: leader, in: scene, by: client)
+            let start = partition.topic == MistakesScene.single ? max(log.startOffset, trimmedEnd) : log.startOffset
+            reading = ReplicaReading(start..<log.highWatermark, of: partition, at: leader, in: scene, by: client)
             return false
         }
         guard reading.isDone || reading.failure != nil else { return false }
         self.reading = nil
         if let failure = reading.failure {
+            guard !passesDamage(of: producers) else { return false }
             world.fail("a healthy partition can be read", "\(failure); \(scene.whatIsMissing)")
         }
         let stored = Dictionary(reading.records.map { ($0.offset, $0.value) }) { first, _ in first }
@@ -188,6 +191,18 @@ final class MistakeStory {
             lost.isEmpty, "each acknowledged record of '\(partition.topic)' is there, or its loss was named",
             "\(partition) lacks \(lost.count) of \(producers.acknowledged.count), from \(lost[0]); \(scene.whatIsMissing)"
         )
+        return true
+    }
+
+    /// Readers of the only replica get an error at its damage, until an operator trims the log past it.
+    private func passesDamage(of producers: ShortLivedProducers) -> Bool {
+        guard repair.mayLoseSingle, producers.partition.topic == MistakesScene.single, scene.lastComplaint != nil,
+            let end = scene.leadingReplica(of: producers.partition)?.log.damages.last?.offsets.upperBound,
+            end > trimmedEnd
+        else { return false }
+        world.tally.situations["remedy: passes named damage", default: 0] += 1
+        trimmedEnd = end
+        producers.acknowledged.removeAll { $0.offset < end }
         return true
     }
 
