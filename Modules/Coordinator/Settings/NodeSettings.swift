@@ -42,7 +42,7 @@ extension BrokerSetting {
         meaning: "Port for /metrics, /healthz and /readyz. 0 lets the system choose.")
     public static let metadataSnapshotBytes = BrokerKey<Int>(
         "myelin.metadata.snapshot.bytes", .long, default: "20971520", .atLeast(65536), .bytes,
-        meaning: "Metadata log bytes after which the state is written as a snapshot and the log before it is dropped.")
+        meaning: "The most metadata log bytes between snapshots. A small cluster takes them sooner.")
     public static let metadataSnapshotRecords = BrokerKey<Int>(
         "myelin.metadata.snapshot.records", .long, default: "100000", .atLeast(1), .count,
         meaning: "Metadata records after which the state is written as a snapshot and the log before it is dropped.")

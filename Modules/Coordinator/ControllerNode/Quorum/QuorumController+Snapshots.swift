@@ -42,6 +42,9 @@ enum FeedSnapshot {
 extension QuorumController {
     // MARK: Taken here
 
+    /// How much of the log is worth its memory. Beyond that, a snapshot is cheaper to keep, to send and to load.
+    private var historyByteCountMax: Int { max(256 << 10, 2 * snapshotByteCount) }
+
     /// Starts a snapshot if one is due. The image is a value, so it is encoded on another thread without blocking.
     ///
     /// - Returns: Whether a snapshot was started.
@@ -59,7 +62,7 @@ extension QuorumController {
         }
         guard
             isSnapshotOverdue || recordCountSinceSnapshot >= snapshotInterval.recordCount
-                || byteCount >= snapshotInterval.byteCount
+                || byteCount >= min(snapshotInterval.byteCount, Int64(historyByteCountMax))
         else { return false }
         // Reset even if the snapshot fails, so that a full disk is not retried after every command.
         recordCountSinceSnapshot = 0
@@ -80,6 +83,7 @@ extension QuorumController {
 
     private func writeSnapshot(_ described: RaftSnapshot, _ bytes: SharedBytes) {
         guard case .encoding(described)? = snapshotJob, failure == nil else { return }
+        snapshotByteCount = bytes.count
         do throws(DiskFault) {
             let file = try store.snapshots.begin(described.position)
             do throws(DiskFault) { try store.disk.write([bytes], to: file, at: 0) } catch {
@@ -120,6 +124,7 @@ extension QuorumController {
             try store.dropPrefix(before: described.position.end, at: time.wallClock)
         } catch { counters.snapshotFaultCount += 1 }
         byteCountAtSnapshot = store.log.byteCount
+        recent.shrink(to: historyByteCountMax)
         step(.snapshotTaken(described))
         return true
     }

@@ -115,6 +115,8 @@ public final class QuorumController {
     var outgoing: OutgoingSnapshot?
     var recordCountSinceSnapshot = 0
     var byteCountAtSnapshot: Int64 = 0
+    /// The size of the last snapshot that this process has written.
+    var snapshotByteCount = 0
     /// Set when a feature level was lowered, so that records of the higher level leave the log, or when the newest
     /// snapshot turned out to be unusable.
     var isSnapshotOverdue = false

@@ -20,10 +20,14 @@ struct RecentEntries {
         entries.append(entry)
         byteCount += entry.byteCount
         end = entry.end
-        guard byteCount > Self.byteCountMax else { return }
         // Drops a quarter at once, to amortize the cost of moving the remaining entries.
+        if byteCount > Self.byteCountMax { shrink(to: Self.byteCountMax / 4 * 3) }
+    }
+
+    /// Drops the oldest entries until at most so many bytes are left.
+    mutating func shrink(to keptByteCount: Int) {
         var count = 0
-        while byteCount > Self.byteCountMax / 4 * 3, count < entries.count {
+        while byteCount > keptByteCount, count < entries.count {
             byteCount -= entries[count].byteCount
             count += 1
         }

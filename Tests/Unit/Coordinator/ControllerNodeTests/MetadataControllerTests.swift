@@ -196,6 +196,15 @@ struct SnapshotFileTests {
         #expect(again.create("more") != nil)
     }
 
+    @Test("a log that has outgrown the state is replaced by a snapshot, long before the limits of the settings")
+    func smallState() throws {
+        let bench = try Bench(SimulatedDisk(seed: 1), settings: [:])
+        #expect(try bench.register() != nil)
+        for index in 0..<2_000 { #expect(bench.create(String(repeating: "t", count: 200) + "\(index)") != nil) }
+        // The first comes after 256 KiB, and the next only when the log has twice the size of that snapshot.
+        #expect((1...2).contains(bench.controller.counters.snapshotCount))
+    }
+
     @Test("a level that goes down is followed by a snapshot at once")
     func lowered() throws {
         let bench = try Bench(SimulatedDisk(seed: 1))
