@@ -72,7 +72,7 @@ struct CSVLayout {
 
     /// Refuses a first row that is probably data. Years are common as names.
     private mutating func checkNames() throws(Failure) {
-        let values = names.filter(\.isNumberOrTime)
+        let values = names.filter(CSVSample.isNumberOrTime)
         guard let first = values.first else { return }
         let other = values.first { !(1800...2200).contains(Int($0) ?? 0) }
         guard other == nil, values.count < names.count else {

@@ -86,7 +86,7 @@ struct CSVSample {
         }
         guard let title = above.last(where: { !$0.cells[0].hasPrefix("#") }) else { return }
         let isSetApart = header.line > title.line + 1
-        let headsValues = filled.contains { 2 * cells(in: $0).count(where: \.isNumberOrTime) > cells(in: $0).count }
+        let headsValues = filled.contains { 2 * cells(in: $0).count(where: Self.isNumberOrTime) > cells(in: $0).count }
         guard !isSetApart, !headsValues else { return }
         throw Failure(
             "line \(title.line) has fewer values than line \(header.line), and either could name the columns",
@@ -96,13 +96,11 @@ struct CSVSample {
                     + Self.name(of: delimiter == .tab ? .comma : .tab),
             ])
     }
-}
 
-extension String {
     /// Whether a cell is a value that no column is likely to be named after.
-    var isNumberOrTime: Bool {
-        let bytes = SharedBytes(self)
+    static func isNumberOrTime(_ cell: String) -> Bool {
+        let bytes = SharedBytes(cell)
         return DecimalMark.allCases.contains { CellNumber(0..<bytes.count, in: bytes, mark: $0) != nil }
-            || TimeText.parts(of: self) != nil
+            || TimeText.parts(of: cell) != nil
     }
 }
