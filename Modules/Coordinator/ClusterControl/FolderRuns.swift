@@ -14,10 +14,13 @@ public struct FolderRuns: Hashable, Sendable, Codable {
     public var epoch: BrokerEpoch
     /// The processes that have started since, oldest first. Each may have registered and crashed before the answer.
     public var attempts: [IncarnationID]
+    /// How many writes of the witness have recorded new offsets since that registration; `.max` if that is unknown.
+    public var revision: Int64
 
-    public init(epoch: BrokerEpoch = BrokerEpoch(-1), attempts: [IncarnationID] = []) {
+    public init(epoch: BrokerEpoch = BrokerEpoch(-1), attempts: [IncarnationID] = [], revision: Int64 = 0) {
         self.epoch = epoch
         self.attempts = attempts
+        self.revision = revision
     }
 
     /// Whether the folder knows nothing of the run that made this registration, although that run kept a witness.
@@ -26,6 +29,11 @@ public struct FolderRuns: Hashable, Sendable, Codable {
             $0.name == MetadataFeature.levelName && $0.levelMax >= MetadataFeature.witness.level
         }
         return keptWitness && known.epoch > epoch && !attempts.contains(known.incarnation)
+    }
+
+    /// Whether the folder is a copy from the run that made this registration, and that run went on to `reported`.
+    func isBehind(_ known: BrokerRecord, revision reported: Int64) -> Bool {
+        epoch == known.epoch && revision < reported
     }
 
     /// Adds a process that is about to register.

@@ -65,6 +65,8 @@ public struct BrokerHeartbeat: ControllerCommand {
     public var proposals: [String: String]?
     /// The broker's `GroupProviders.changes`; nil if there are none.
     public var groupProviders: [GroupProvider.Change]?
+    /// The `FolderRuns.revision` that is durable for this epoch; nil if there is none.
+    public var witnessRevision: Int64?
 
     public init(
         broker: NodeID, epoch: BrokerEpoch, metadataOffset: Offset, wantsFence: Bool = false,
@@ -148,9 +150,10 @@ public struct BrokerHeartbeat: ControllerCommand {
             BrokerStatus(
                 isCaughtUp: isCaughtUp, isFenced: isFenced, shouldShutDown: shouldShutDown,
                 wantsLoads: wantsLoads ? true : nil, timeBounds: state.timeBounds))
-        let contact = BrokerContact(
+        var contact = BrokerContact(
             broker: broker, epoch: epoch, metadataOffset: metadataOffset, departureOffset: departure, loads: loads,
             isFull: isFull ?? false, replicaCountMax: replicaCountMax ?? .max)
+        contact.witnessRevision = witnessRevision ?? 0
         return draft.map { Decision(outcome, $0, contact: contact) } ?? Decision(outcome, contact: contact)
     }
 }

@@ -105,8 +105,11 @@ public struct RegisterBroker: ControllerCommand {
         }
         let epoch = BrokerEpoch(state.nextOffset.rawValue)
         var draft = Draft(state)
-        draft.add(.brokerRegistered(record(epoch, after: known, isFenced: state.image.supports(.severalBrokers))))
-        if let known { resume(after: known, in: &draft) }
+        let departure = known.map { self.departure(of: $0, in: state.sessions) }
+        var registered = record(epoch, after: known, isFenced: state.image.supports(.severalBrokers))
+        registered.followsOrderlyStop = departure == .clean
+        draft.add(.brokerRegistered(registered))
+        if let departure { resume(after: departure, in: &draft) }
         return Decision(.success(epoch), draft, contact: contact(epoch))
     }
 
@@ -114,24 +117,25 @@ public struct RegisterBroker: ControllerCommand {
         BrokerRecord(
             id: id, epoch: epoch, incarnation: incarnation, listeners: listeners, rack: rack,
             features: features.sorted { $0.name < $1.name }, isFenced: isFenced, rpc: rpc, directory: directory,
-            isDraining: known?.isDraining ?? false,
-            followsOrderlyStop: known.map { departure(of: $0) == .clean } ?? false, store: store,
-            region: region?.lowercased(), storeRegion: store == nil ? nil : storeRegion?.lowercased())
+            isDraining: known?.isDraining ?? false, store: store, region: region?.lowercased(),
+            storeRegion: store == nil ? nil : storeRegion?.lowercased())
     }
 
     /// Moves the restarted broker's leaderships to others. At metadata level 1 it keeps them, with the new leader epoch
     /// that every restart requires.
-    private func resume(after known: BrokerRecord, in draft: inout Draft) {
-        guard !draft.image.supports(.severalBrokers) else { return draft.relieve([id], because: departure(of: known)) }
+    private func resume(after departure: Departure, in draft: inout Draft) {
+        guard !draft.image.supports(.severalBrokers) else { return draft.relieve([id], because: departure) }
         for partition in draft.image.partitions(on: id) {
             draft.add(.partitionChanged(PartitionChangeRecord(id: partition, leader: id)))
         }
     }
 
-    private func departure(of known: BrokerRecord) -> Departure {
+    private func departure(of known: BrokerRecord, in sessions: BrokerSessions) -> Departure {
         if let before = known.directory, let directory, before != directory { return .lostData }
         if previousEpoch == known.epoch { return .clean }
-        return runs?.lacks(known) == true ? .lostData : .unclean
+        guard let runs else { return .unclean }
+        let isCopy = runs.lacks(known) || runs.isBehind(known, revision: sessions.witnessRevision(of: known))
+        return isCopy ? .lostData : .unclean
     }
 
     private func contact(_ epoch: BrokerEpoch) -> BrokerContact {

@@ -20,6 +20,8 @@ public struct BrokerContact: Hashable, Sendable {
     public var replicaCountMax: Int
     /// nil if the broker has reported no symptoms.
     package var fitness: FitnessHistory?
+    /// The revision of the witness that is durable in the broker's data folder.
+    package var witnessRevision: Int64 = 0
 
     public init(
         broker: NodeID, epoch: BrokerEpoch, metadataOffset: Offset, departureOffset: Offset? = nil,
@@ -53,6 +55,7 @@ public struct BrokerSessions: Sendable, Equatable {
         var isFull = false
         var replicaCountMax = Int.max
         var fitness: FitnessHistory?
+        var witnessRevision: Int64 = 0
     }
 
     private var sessions: [NodeID: Session] = [:]
@@ -94,7 +97,9 @@ public struct BrokerSessions: Sendable, Equatable {
         if let known = sessions[contact.broker], known.epoch == contact.epoch {
             session.departureOffset = known.departureOffset
             session.hasToldLoads = known.hasToldLoads
+            session.witnessRevision = known.witnessRevision
         }
+        session.witnessRevision = max(session.witnessRevision, contact.witnessRevision)
         if let report = contact.loads {
             session.hasToldLoads = session.hasToldLoads || report.beginsAnew
             for load in report.loads.prefix(LoadReport.loadCountMax) { loads[load.partition] = load }
@@ -125,6 +130,7 @@ public struct BrokerSessions: Sendable, Equatable {
         for (broker, other) in others.sessions {
             var session = sessions[broker].flatMap { $0.epoch == other.epoch ? $0 : nil } ?? other
             session.lastContact = max(session.lastContact, other.lastContact)
+            session.witnessRevision = max(session.witnessRevision, other.witnessRevision)
             if sessions[broker]?.epoch != other.epoch { session.departureOffset = nil }
             sessions[broker] = session
             probes[broker] = others.probes[broker]
@@ -188,6 +194,11 @@ public struct BrokerSessions: Sendable, Equatable {
     /// or this controller does not know yet.
     package func departureOffset(of broker: NodeID, _ epoch: BrokerEpoch) -> Offset? {
         sessions[broker].flatMap { $0.epoch == epoch ? $0.departureOffset : nil }
+    }
+
+    /// The highest revision of its witness that this run of the broker has reported to this controller.
+    package func witnessRevision(of broker: BrokerRecord) -> Int64 {
+        sessions[broker.id].flatMap { $0.epoch == broker.epoch ? $0.witnessRevision : nil } ?? 0
     }
 
     /// Whether every active broker except `leaving` has replayed the log up to `offset`.

@@ -232,6 +232,7 @@ package final class Membership {
         heartbeat.systemTime = shard.systemTime
         heartbeat.symptoms = fitness.symptoms
         heartbeat.proposals = proposals
+        heartbeat.witnessRevision = shard.duties?.witness?.durableRevision(in: epoch)
         let changes = groupProviders.changes(to: shard.image.security)
         heartbeat.groupProviders = changes.isEmpty ? nil : changes
         latestHeartbeat = heartbeat

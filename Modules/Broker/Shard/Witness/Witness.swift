@@ -35,7 +35,9 @@ package struct Witness: Equatable, Sendable {
     package var frame: SharedBytes {
         var writer = ByteWriter(capacity: 64 + 40 * ends.count)
         writer.writeInteger(UInt32(0))
-        for number in [runs.epoch.rawValue, seen.markStart, seen.token, seen.end] { writer.writeInt64(number) }
+        for number in [runs.epoch.rawValue, runs.revision, seen.markStart, seen.token, seen.end] {
+            writer.writeInt64(number)
+        }
         writer.writeInteger(UInt16(runs.attempts.count))
         for attempt in runs.attempts {
             writer.writeInteger(attempt.high)
@@ -79,6 +81,7 @@ package struct Witness: Equatable, Sendable {
         }
         var witness = Witness()
         witness.runs.epoch = BrokerEpoch(try reader.readInt64())
+        witness.runs.revision = try reader.readInt64()
         witness.seen = HistoryPosition(
             markStart: try reader.readInt64(), token: try reader.readInt64(), end: try reader.readInt64())
         for _ in 0..<(try reader.readInteger() as UInt16) {

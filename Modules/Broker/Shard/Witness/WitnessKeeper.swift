@@ -31,6 +31,8 @@ final class WitnessKeeper {
     /// Counts the blocking writes, each of which outdates a submitted one.
     private var generation = 0
     private var isClosed = false
+    /// What the file says after any crash. The controller must not hear of more.
+    private var durableRuns = FolderRuns()
 
     /// Loads the witness. A broker of a cluster durably adds this process to it, which must precede the registration.
     init(shard: BrokerShard) throws(DiskFault) {
@@ -39,7 +41,7 @@ final class WitnessKeeper {
         let known = shard.image.broker(shard.node.id)
         if table.wasDamaged {
             shard.logger.error("\(Witness.file) is damaged, so lost records can go unnoticed")
-            if let known { table.update { $0.runs = FolderRuns(epoch: known.epoch) } }
+            if let known { table.update { $0.runs = FolderRuns(epoch: known.epoch, revision: .max) } }
         }
         guard !shard.node.isStandalone else { return }
         table.update { [incarnation = shard.node.incarnation] in $0.runs.begin(incarnation, after: known) }
@@ -71,6 +73,9 @@ final class WitnessKeeper {
         do throws(DiskFault) { try writeNow() } catch { warn(error) }
         becomeDue()
     }
+
+    /// What a heartbeat reports, so that the controller can tell a copy of the running broker's folder from a crash.
+    func durableRevision(in epoch: BrokerEpoch) -> Int64? { durableRuns.epoch == epoch ? durableRuns.revision : nil }
 
     /// Call this after each publication. Before its registration, the broker may be following outdated metadata.
     func noteMetadata() {
@@ -112,24 +117,25 @@ final class WitnessKeeper {
         let bytes = before == nil ? taken.encoded : taken.frame
         let wanted = Int64(bytes.count) / Self.bytesPerMillisecond
         pauseMilliseconds = min(max(wanted, Self.pauseMillisecondsMin), Self.pauseMillisecondsMax)
-        guard let before else { return try submitReplacement(bytes) }
+        guard let before else { return try submitReplacement(bytes, of: taken.runs) }
         let file = try shard.disk.open(Witness.file, .readWrite)
         defer { shard.disk.close(file) }
         try shard.disk.write([bytes], to: file, at: before.now)
         synchronize(Witness.file) { keeper in
             keeper.byteCounts = (before.now + Int64(bytes.count), before.max)
+            keeper.durableRuns = taken.runs
             keeper.finish()
         }
     }
 
-    private func submitReplacement(_ bytes: SharedBytes) throws(DiskFault) {
+    private func submitReplacement(_ bytes: SharedBytes, of runs: FolderRuns) throws(DiskFault) {
         shard.disk.close(try create(Self.submittedTemporary, with: bytes))
         synchronize(Self.submittedTemporary) { keeper in
             do throws(DiskFault) { try keeper.shard.disk.rename(Self.submittedTemporary, to: Witness.file) } catch {
                 return keeper.fail(error)
             }
             keeper.synchronize("") { keeper in
-                keeper.noteReplaced(by: bytes)
+                keeper.noteReplaced(by: bytes, of: runs)
                 keeper.finish()
             }
         }
@@ -161,13 +167,14 @@ final class WitnessKeeper {
     private func writeNow() throws(DiskFault) {
         generation += 1
         byteCounts = nil
-        let (bytes, disk) = (table.take(isWhole: true).encoded, shard.blockingDisk)
+        let taken = table.take(isWhole: true)
+        let (bytes, disk) = (taken.encoded, shard.blockingDisk)
         let file = try create(Self.blockingTemporary, with: bytes)
         defer { disk.close(file) }
         try disk.synchronize(file)
         try disk.rename(Self.blockingTemporary, to: Witness.file)
         try disk.synchronizeDirectory("")
-        noteReplaced(by: bytes)
+        noteReplaced(by: bytes, of: taken.runs)
     }
 
     // MARK: Both
@@ -184,7 +191,8 @@ final class WitnessKeeper {
         return file
     }
 
-    private func noteReplaced(by bytes: SharedBytes) {
+    private func noteReplaced(by bytes: SharedBytes, of runs: FolderRuns) {
+        durableRuns = runs
         let count = Int64(bytes.count)
         byteCounts = (count, count + max(count, Self.appendedByteCountMin))
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Primitives
 internal import StorageEngine
 internal import Synchronization
@@ -69,6 +70,7 @@ final class WitnessTable: Sendable {
     /// Returns what to write, which then counts as written: everything, or only the ends that have changed.
     func take(isWhole: Bool) -> Witness {
         state.withLock { state in
+            if !state.changedEnds.isEmpty { state.witness.runs.revision.addClamping(1) }
             var taken = state.witness
             if !isWhole { taken.ends = state.changedEnds }
             (state.changedEnds, state.hasChanged) = ([:], false)

@@ -12,8 +12,8 @@ import StorageEngine
 ///
 /// No system can know of a loss whose evidence has gone with it, so these cases are left out or excused:
 /// - Several nodes go back in time together. Only one node's folder is changed.
-/// - The only replica of a partition goes back with its broker's whole folder, to a snapshot of the broker's last run.
-///   That looks exactly like a power cut at the time of the snapshot.
+/// - The only replica of a partition goes back with its broker's whole folder, to a snapshot of the broker's last run,
+///   and a controller has restarted too. That looks exactly like a power cut at the time of the snapshot.
 /// - The only replica loses what it acknowledged just before a crash, and so before its witness was written again.
 /// - A controller lacks only what the brokers learned just before they all crashed. Here the backup is seconds older.
 final class MistakeStory {
@@ -29,6 +29,7 @@ final class MistakeStory {
     /// The victim's process that ran during the backup, if one did.
     private var backedUpLife: Int?
     private var hasStoppedGracefully = false
+    private var hasStoppedController = false
     private var changedPath: String?
     private var reading: ReplicaReading<MistakesScene>?
     /// The end of the damage that the operator has given up in the only replica.
@@ -101,6 +102,7 @@ final class MistakeStory {
             let broker = machine.address.role == .broker ? scene.broker(at: machine.address) : nil
             let isGraceful = broker?.isServing == true && world.streams.process.chance(1, in: 2)
             if machine === victim { hasStoppedGracefully = isGraceful }
+            if machine.address.role == .controller { hasStoppedController = true }
             if let broker, isGraceful { return broker.process.run { broker.stop() } }
             if world.streams.process.chance(1, in: 2) { machine.kill() } else { machine.cutPower() }
         }
@@ -141,7 +143,9 @@ final class MistakeStory {
         world.tally.situations["\(mistake.rawValue) of a \(isBroker ? "broker" : "controller")", default: 0] += 1
         guard repair.mayLoseSingle else { return }
         for producers in scene.producers where producers.partition.topic == MistakesScene.single {
-            if mistake == .olderDisk, backedUpLife == scene.servedLives[victim.address] { producers.acknowledged = [] }
+            if mistake == .olderDisk, hasStoppedController, backedUpLife == scene.servedLives[victim.address] {
+                producers.acknowledged = []
+            }
             let witnessed = hasStoppedGracefully ? producers.lastSuccess : producers.lastSuccess - Self.witnessLag
             producers.acknowledged.removeAll { $0.time > witnessed }
         }

@@ -194,6 +194,24 @@ struct RegistrationTests {
         #expect(deciding[alone].leader == (knowsAttempt ? NodeID(1) : .none))
     }
 
+    @Test("a copy of a running broker's folder has no eligible replica, and a crash keeps them", arguments: [4, 5, 6])
+    func copyOfRunningBroker(revision: Int64) throws {
+        var deciding = try Deciding(brokers: [(1, nil)])
+        let alone = try deciding.partition([1])
+        var heartbeat = BrokerHeartbeat(broker: NodeID(1), epoch: deciding.epoch(of: 1), metadataOffset: Offset(.max))
+        // A repeated heartbeat can arrive after a later one.
+        for reported: Int64 in [5, 3] {
+            heartbeat.witnessRevision = reported
+            _ = try deciding.run(heartbeat).get()
+        }
+        var command = Deciding.registration(1, incarnation: 1)
+        command.runs = FolderRuns(epoch: heartbeat.epoch, attempts: [command.incarnation], revision: revision)
+        deciding.now = deciding.now.advanced(byMilliseconds: 2000)
+        _ = try deciding.run(command).get()
+        try deciding.beat(1)
+        #expect(deciding[alone].leader == (revision < 5 ? .none : NodeID(1)))
+    }
+
     @Test("a broker with another data folder has nothing, even where it was the last one")
     func lostData() throws {
         var deciding = try Deciding(brokers: [])

@@ -15,7 +15,7 @@ struct WitnessTests {
 
     private static var sample: Witness {
         var witness = Witness()
-        witness.runs = FolderRuns(epoch: BrokerEpoch(7), attempts: [IncarnationID(high: 3, low: 4)])
+        witness.runs = FolderRuns(epoch: BrokerEpoch(7), attempts: [IncarnationID(high: 3, low: 4)], revision: 8)
         witness.seen = HistoryPosition(markStart: 5, token: 6, end: 9)
         witness.ends[first] = CommittedEnd(Offset(100), epoch: LeaderEpoch(2), logStart: Offset(40))
         return witness
@@ -23,10 +23,10 @@ struct WitnessTests {
 
     /// Made from docs/contributing/formats/witness.md with Python's `struct`.
     private static let vector: [UInt8] = [
-        0x4d, 0x59, 0x57, 0x49, 0, 1, 0, 0, 0, 0x5a, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0,
-        0, 6, 0, 0, 0, 0, 0, 0, 0, 9, 0, 1, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 1, 0,
-        0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x64, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0x28, 0x12, 0xe1,
-        0xce, 0xed,
+        0x4d, 0x59, 0x57, 0x49, 0, 1, 0, 0, 0, 0x62, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 8, 0, 0, 0, 0, 0, 0,
+        0, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 9, 0, 1, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 4, 0,
+        0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x64, 0, 0, 0, 2, 0, 0, 0, 0, 0,
+        0, 0, 0x28, 0x44, 0x3e, 0xad, 0x51,
     ]
 
     @Test("version 1 has these bytes, and no shorter or flipped ones pass")
