@@ -32,7 +32,7 @@ def write(target: Node | Cluster, topic: str, count: int, value: bytes = b"x") -
 
 def until_witnessed(data: Path, offset: int, index: int = 0) -> None:
     """The tests choose offsets that no other partition ends at."""
-    until(lambda: index.to_bytes(4) + offset.to_bytes(8) in (data / "witness").read_bytes()[38:], "the witness has the offset")
+    until(lambda: index.to_bytes(4) + offset.to_bytes(8) in (data / "witness").read_bytes()[46:], "the witness has the offset")
 
 
 def refusal(node: Node) -> str:
@@ -172,6 +172,34 @@ def test_a_lost_partition_is_copied_or_waits_for_an_unclean_election(own_cluster
     cluster.myelin("partition", "elect-leader", "single", "--unclean", "--yes")
     until(lambda: any("Offsets 0 to 9 are lost" in one["summary"] for one in cluster.findings("losses")), "the loss is named")
     write(cluster, "single", 1)
+
+
+def test_a_snapshot_of_a_running_broker_waits_and_its_open_transaction_is_aborted(own_cluster: Clusters, tmp_path: Path) -> None:
+    cluster = own_cluster(brokers=1, controllers=1)
+    cluster.create("orders", 1, 1)
+    data = Path(cluster.node("broker", 1)["data"])
+    producer = Producer({**cluster.client, "transactional.id": "till", "transaction.timeout.ms": 900_000})
+    producer.init_transactions(PATIENCE)
+    producer.begin_transaction()
+    producer.produce("orders", "aborted")
+    producer.flush()
+    cluster.pause("broker", 1)
+    shutil.copytree(data, tmp_path / "snapshot")
+    cluster.resume("broker", 1)
+    producer.abort_transaction(PATIENCE)
+    write(cluster, "orders", 35)
+    until_witnessed(data, 37)
+    # The next write of the witness proves that this one is durable, so the last heartbeat reports it.
+    write(cluster, "orders", 4)
+    until_witnessed(data, 41)
+    cluster.stop("broker", 1)
+    replace(data, tmp_path / "snapshot")
+    cluster.begin("broker", 1)
+    assert cluster.partitions("orders")[0].leader < 0
+    assert "aborts the transactions" in cluster.myelin("partition", "elect-leader", "--all", "--unclean", "--dry-run").stderr
+    cluster.myelin("partition", "elect-leader", "--all", "--unclean", "--yes")
+    write(cluster, "orders", 2)
+    assert len(until(lambda: cluster.myelin("topic", "consume", "orders").stdout).splitlines()) == 2
 
 
 @pytest.mark.long

@@ -40,15 +40,12 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         try await node.checkNames(of: partitions)
         var outcomes = try await elect(node, validateOnly: true)
-        if !confirmation.validateOnly {
-            let places = outcomes.succeeded.filter(\.changesLeader).map(\.place)
-            if unclean, !places.isEmpty {
-                let list = places.prefix(10).joined(separator: ", ")
-                try context.confirm(
-                    [
-                        "This loses every record of \(list)\(places.count > 10 ? " …" : "") that the new leader does not "
-                            + "have. It cannot be undone."
-                    ], "Elect leaders that may lack records?", unless: confirmation.yes)
+        let loss = unclean ? Self.loss(by: outcomes) : nil
+        if confirmation.validateOnly {
+            if let loss { context.console.note(loss) }
+        } else {
+            if let loss {
+                try context.confirm([loss], "Elect leaders that may lack records?", unless: confirmation.yes)
             }
             outcomes = try await elect(node, validateOnly: false)
         }
@@ -76,6 +73,15 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
                 ]
             })
         try await node.show(outcomes, report, as: common.output, in: context) { .other($0.place) }
+    }
+
+    /// What these unclean elections give up; nil if they change no leader.
+    private static func loss(by outcomes: [Admin.LeaderElectOutcome]) -> String? {
+        let places = outcomes.succeeded.filter(\.changesLeader).map(\.place)
+        guard !places.isEmpty else { return nil }
+        let list = places.prefix(10).joined(separator: ", ") + (places.count > 10 ? " …" : "")
+        return "This loses every record of \(list) that the new leader does not have, and aborts the transactions that "
+            + "are open in its log. It cannot be undone."
     }
 
     /// Elects leaders. As in Kafka's own tool, a partition that already has the requested leader is not a failure.

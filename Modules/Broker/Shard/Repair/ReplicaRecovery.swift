@@ -12,7 +12,7 @@ struct ReplicaRecovery {
     var lostEnd: CommittedEnd?
     /// The end of the lost records that an unclean election of this replica has given up, for its loss manifest.
     var forgone: (election: LeaderEpoch, end: Offset)?
-    /// The same for a loss that the operator of a standalone node has accepted, until the replica leads.
+    /// The end of a loss that the operator of a standalone node has accepted, until the replica leads.
     var acceptedEnd: Offset?
     /// The leader's log end when it compared logs. Everything that earlier leaders acknowledged lies below it. The
     /// epoch never goes back.

@@ -36,14 +36,15 @@ extension ReplicaRoles {
             && (image.inSyncReplicas + image.eligibleLeaderReplicas).contains { $0 != shard.node.id }
     }
 
-    /// Aborts the open transactions of a log that is about to lead without its last committed records. Their markers
-    /// may be among those, and a producer's next marker would then decide the old transaction too.
+    /// Aborts the open transactions of a log that is about to lead after an operator has given up its last records.
+    /// Their markers may be among those. A transaction would then stay open for ever, or its producer's next marker
+    /// would decide it too.
     ///
     /// - Returns: False if the markers cannot be written.
     func abortUndecided(of partition: Partition, in epoch: LeaderEpoch) -> Bool {
-        let forgone = partition.recovery.forgone.flatMap { $0.election == epoch ? $0.end : nil }
         let (end, wall) = (partition.log.logEndOffset, shard.wallClock)
-        if let lost = forgone ?? partition.recovery.acceptedEnd, end < lost, !partition.isLeader,
+        let endsBeforeElection = shard.image.loss(of: partition.id, endingEpoch: partition.log.latestEpoch) != nil
+        if endsBeforeElection || end < partition.recovery.acceptedEnd ?? .zero, !partition.isLeader,
             !partition.mirror.belongsToSource, !partition.log.openTransactions.isEmpty
         {
             do {
