@@ -3,7 +3,6 @@
 internal import Primitives
 package import RegistryClient
 package import SchemaRegistry
-internal import Text
 
 extension RegistryClient {
     /// The versions that hold the schema which a topic's records name by an id; none unless the broker is certain.
@@ -18,23 +17,5 @@ extension RegistryClient {
         isLenient: Bool = false
     ) async throws -> [VersionKey] {
         try await uses(of: id, in: context, asking: [("\(part)-of", topic), ("lenient", "\(isLenient)")])
-    }
-
-    /// The versions that have an id, with the soft-deleted ones.
-    package func uses(of id: SchemaID, in context: ContextName, asking more: [(String, String)] = []) async throws
-        -> [VersionKey]
-    {
-        let query = more + [("deleted", "true")] + (context == .default ? [] : [("subject", "\(context.scope)")])
-        let uses: JSONValue
-        do { uses = try await call("GET", ["schemas", "ids", "\(id)", "versions"], query: query) } catch {
-            guard (error as? RegistryRefusal)?.status == 404 else { throw error }
-            return []
-        }
-        return try JSONFields.elements(of: uses).map(JSONFields.init).compactMap { use in
-            guard let subject = try use.text("subject"), let number: Int32 = try use.integer("version") else {
-                return nil
-            }
-            return VersionKey(SubjectName(subject), number)
-        }
     }
 }

@@ -17,6 +17,24 @@ extension RegistryClient {
         return try answer.map { try SchemaDefinition($0) }
     }
 
+    /// The versions that have an id, with the soft-deleted ones.
+    package func uses(of id: SchemaID, in context: ContextName, asking more: [(String, String)] = []) async throws
+        -> [VersionKey]
+    {
+        let query = more + [("deleted", "true")] + (context == .default ? [] : [("subject", "\(context.scope)")])
+        let uses: JSONValue
+        do { uses = try await call("GET", ["schemas", "ids", "\(id)", "versions"], query: query) } catch {
+            guard (error as? RegistryRefusal)?.status == 404 else { throw error }
+            return []
+        }
+        return try JSONFields.elements(of: uses).map(JSONFields.init).compactMap { use in
+            guard let subject = try use.text("subject"), let number: Int32 = try use.integer("version") else {
+                return nil
+            }
+            return VersionKey(SubjectName(subject), number)
+        }
+    }
+
     /// From the oldest to the latest; empty when there is no such subject.
     ///
     /// - Parameter count: Only so many of the latest ones.

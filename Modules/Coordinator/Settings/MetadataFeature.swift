@@ -136,6 +136,8 @@ public struct MetadataFeature: Sendable {
     public static let subjectStamps = Self(level: 15)
     /// Leaders and controllers take an unset `min.insync.replicas` from the number of a partition's replicas.
     public static let replicaDefaults = Self(level: 15)
+    /// Masked readers get stand-ins for withheld records, which earlier lake workers would take for data.
+    public static let standIns = Self(level: 15)
     /// ACLs that the controller removes at a given time.
     public static let accessExpiry = Self(level: 15)
     /// Each active controller marks the metadata's history.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Settings of topics that make brokers check records against the schema registry (docs/guides/schemas.md).
+internal import Text
+
+/// Settings of topics that say how records are read, and checked against the schema registry (docs/guides/schemas.md).
 let schemaValidationSettings: [TopicSetting] = [
     .keySchemaValidation, .valueSchemaValidation, .keySubjectStrategy, .valueSubjectStrategy, .schemaContext,
-    .schemaValidation, .deadLetterTopic,
+    .schemaValidation, .deadLetterTopic, .keyFormat,
 ]
 
 extension TopicSetting {
@@ -23,6 +25,12 @@ extension TopicSetting {
         "confluent.value.subject.name.strategy", .string, default: SubjectStrategyChoice.topicName.className,
         SubjectStrategyChoice.allowedValues, link: .validation, needs: [SettingGate(.schemaValidation)],
         meaning: "How the subject of a value's schema is named.")
+    public static let keyFormat = TopicKey<String>(
+        KeyFormat.settingName, .string, default: KeyFormat.auto.rawValue,
+        .oneOfInAnyCase(KeyFormat.allCases.map(\.rawValue)), link: .behaviour,
+        meaning: "How pages, searches, tables and the tool read and write keys. int, long and uuid: in 4, 8 or 16 "
+            + "bytes. schema: by their schema id. auto: the same, but a key of 8 or 16 bytes only by a subject of "
+            + "this topic.")
     public static let schemaContext = TopicKey<String>(
         "confluent.schema.validation.context.name", .string, default: "default", .topicName, link: .reference,
         needs: [SettingGate(.schemaValidation)],

@@ -5,7 +5,7 @@ package import Primitives
 /// Reads JSON (RFC 8259) from untrusted bytes, token by token and in linear time. Tokens are places in those bytes, so
 /// reading allocates nothing.
 ///
-/// It also refuses repeated names and unpaired surrogates, because readers disagree about what they mean (RFC 7493).
+/// It asks for its `JSONDialect` only where strict JSON has a fault, so ordinary documents cost the same in both.
 /// A caller that reads single tokens has to check that the bytes are UTF-8.
 package struct JSONCursor {
     package enum Token {
@@ -24,15 +24,17 @@ package struct JSONCursor {
     package internal(set) var position: Int
     /// The bitwise or of the bytes in strings, and of some after them. Without a high bit, the strings are ASCII.
     var textBits: UInt64 = 0
+    let dialect: JSONDialect
     private let depthMax: Int
     /// How many arrays and objects are open.
     private var depth = 0
     /// Whether the last token has opened an array or object.
     private var hasJustOpened = false
 
-    package init(_ bytes: SharedBytes, at position: Int = 0, depthMax: Int = 64) {
+    package init(_ bytes: SharedBytes, at position: Int = 0, dialect: JSONDialect = .strict, depthMax: Int = 64) {
         self.bytes = bytes
         self.position = position
+        self.dialect = dialect
         self.depthMax = depthMax
     }
 
@@ -54,7 +56,7 @@ package struct JSONCursor {
         case "f": return try read("false", as: .boolean(false))
         case "n": return try read("null", as: .null)
         case "-", "0"..."9": return .number(try readNumber())
-        default: throw expected("a value")
+        default: return .number(try readNonFinite(from: position, or: "a value"))
         }
     }
 
@@ -74,7 +76,7 @@ package struct JSONCursor {
         guard skipSpace() == UInt8(ascii: "\"") else { throw expected("a member's name in double quotes") }
         let start = position
         let name = try readString()
-        guard names.insert(name, of: bytes, into: &object) else {
+        guard names.insert(name, of: bytes, into: &object) || dialect == .lenient else {
             throw JSONFault(.repeatedName(name.text(in: bytes), depth: depth), at: start)
         }
         guard take(":") else { throw expected("':'") }
@@ -140,7 +142,10 @@ package struct JSONCursor {
     mutating func readNumber() throws(JSONFault) -> Range<Int> {
         let start = position
         skip("-")
-        if !skip("0") { try readDigits() }
+        if !skip("0") {
+            guard Self.isDigit(next) else { return try readNonFinite(from: start, or: "a digit") }
+            skipAll(Self.isDigit)
+        }
         if skip(".") { try readDigits() }
         if skip("e") || skip("E") {
             if !skip("+") { skip("-") }
@@ -149,6 +154,18 @@ package struct JSONCursor {
         // Where values may follow each other, `007` or `2026-1` would otherwise pass for several.
         guard !Self.isDigit(next), next != UInt8(ascii: "-") else { throw expected("the end of the number") }
         return start..<position
+    }
+
+    @inline(never)
+    private mutating func readNonFinite(from start: Int, or wanted: StaticString) throws(JSONFault) -> Range<Int> {
+        guard dialect == .lenient else { throw expected(wanted) }
+        for word in ["NaN", "Infinity", "-Infinity"] {
+            let place = start..<start + word.utf8.count
+            guard place.upperBound <= bytes.count, bytes.text(in: place) == word else { continue }
+            position = place.upperBound
+            return place
+        }
+        throw expected(wanted)
     }
 
     @inline(__always)

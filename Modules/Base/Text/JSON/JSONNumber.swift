@@ -123,7 +123,7 @@ extension JSONValue {
     package var comparable: JSONValue {
         switch self {
         case .null, .boolean, .string: self
-        case .number(let text): .number(JSONNumber(text).canonicalText)
+        case .number(let text): isNonFinite ? self : .number(JSONNumber(text).canonicalText)
         case .array(let elements): .array(elements.map(\.comparable))
         case .object(let members):
             .object(

@@ -19,7 +19,7 @@ package struct JSONString {
     ///
     /// - Returns: The number of bytes.
     func unescape(_ bytes: SharedBytes, into buffer: UnsafeMutableBufferPointer<UInt8>) -> Int {
-        var cursor = JSONCursor(bytes, at: content.lowerBound)
+        var cursor = JSONCursor(bytes, at: content.lowerBound, dialect: .lenient)
         var count = 0
         func append(_ byte: UInt8) {
             precondition(count < buffer.count, "a string has more than \(buffer.count) bytes without its escapes")
@@ -99,11 +99,16 @@ extension JSONCursor {
         case "u":
             guard let unit = readCodeUnit() else { break }
             if let scalar = Unicode.Scalar(unit) { return scalar }
+            let end = position
             // Two escapes make one character beyond U+FFFF.
             guard UTF16.isLeadSurrogate(unit), skip("\\"), skip("u"), let trail = readCodeUnit(),
                 UTF16.isTrailSurrogate(trail),
                 let scalar = Unicode.Scalar(0x10000 + UInt32(unit & 0x3ff) << 10 + UInt32(trail & 0x3ff))
-            else { throw JSONFault(.unpairedSurrogate, at: start) }
+            else {
+                guard dialect == .lenient else { throw JSONFault(.unpairedSurrogate, at: start) }
+                position = end
+                return "\u{fffd}"
+            }
             return scalar
         default: break
         }

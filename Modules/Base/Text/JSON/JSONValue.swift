@@ -13,7 +13,7 @@ public enum JSONValue: Sendable {
     case number(String)
     case string(String)
     case array([JSONValue])
-    /// An object, whose member names are unique.
+    /// An object. Its member names are unique, unless it was read in the lenient dialect.
     case object([JSONMember])
 
     /// - Throws: With line and column, if `text` is not one JSON document (RFC 8259), names a member twice, or nests
@@ -32,10 +32,12 @@ public enum JSONValue: Sendable {
         self = try result.get()
     }
 
-    package init(parsing bytes: SharedBytes, depthMax: Int = 64, budget: WorkBudget? = nil) throws(ParseError) {
+    package init(
+        parsing bytes: SharedBytes, dialect: JSONDialect = .strict, depthMax: Int = 64, budget: WorkBudget? = nil
+    ) throws(ParseError) {
         // Most callers copy the bytes, and the strings of the tree are a second copy.
         try budget?.require(steps: bytes.count / 16, bytes: 2 * bytes.count)
-        var cursor = JSONCursor(bytes, depthMax: depthMax)
+        var cursor = JSONCursor(bytes, dialect: dialect, depthMax: depthMax)
         do { self = try cursor.readDocument(budget) } catch { throw error.error(in: bytes) }
     }
 

@@ -34,6 +34,8 @@ package struct RecordSchemas: Sendable {
         case decoded(Decoded)
         /// Text, JSON or bytes to which no schema applies.
         case plain
+        /// A binary key, as people write it in its topic's `KeyFormat`.
+        case formatted(String)
         case failed(DecodingFailure)
     }
 
@@ -68,8 +70,11 @@ package struct RecordSchemas: Sendable {
     private var entries: [SchemaTag: Entry?] = [:]
     private var latest: [RecordPart: Entry] = [:]
     private var missCounts: [RecordPart: Int] = [:]
+    private var ownKeyTags: Set<SchemaTag> = []
     private let embedded = Embedded()
     private let appliesLogicalTypes: Bool
+    /// For `.auto`, the caller has to tell `note(ownKeyTag:)`.
+    package var keyFormat = KeyFormat.schema
 
     /// - Parameter appliesLogicalTypes: False leaves decimals as bytes, and dates and times as numbers.
     package init(appliesLogicalTypes: Bool = true) { self.appliesLogicalTypes = appliesLogicalTypes }
@@ -91,6 +96,9 @@ package struct RecordSchemas: Sendable {
         missCounts[missing.part] = schema == nil ? missCounts[missing.part, default: 0] + 1 : 0
     }
 
+    /// Notes that a subject connects a schema with the topic's keys.
+    package mutating func note(ownKeyTag tag: SchemaTag) { ownKeyTags.insert(tag) }
+
     /// Sets the schema for parts that name none. With another writer's schema, Avro and Protobuf can show a value under
     /// the wrong name, so a caller with masks must not set those.
     package mutating func note(latest schema: ParsedSchema?, of part: RecordPart) {
@@ -108,6 +116,14 @@ package struct RecordSchemas: Sendable {
     package func read(_ part: RecordPart, _ content: SharedBytes, header: SharedBytes?, _ budget: WorkBudget?)
         -> Reading
     {
+        if part == .key, header == nil {
+            if let text = keyFormat.text(of: content) { return .formatted(text) }
+            if let tag = SchemaTag(startOf: content),
+                !keyFormat.decodes(content, isSchemaOfTopic: ownKeyTags.contains(tag))
+            {
+                return .plain
+            }
+        }
         let latest = latest[part]
         let framing = embedded.cache.withLock {
             RecordFraming(of: content, header: header, cache: &$0, latest: latest?.schema)
@@ -181,6 +197,6 @@ package struct RecordSchemas: Sendable {
     /// Whether a part whose tag names no schema is more likely a number or a UUID. Ids stay far below 2^24.
     private static func isBinaryNumber(_ part: RecordPart, _ content: SharedBytes, _ tag: SchemaTag) -> Bool {
         if case .id(let id) = tag, !(1..<1 << 24).contains(id.rawValue) { return true }
-        return part == .key && (content.count == 8 || content.count == 16)
+        return part == .key && KeyFormat.mayBeBinary(content)
     }
 }

@@ -18,4 +18,14 @@ extension SubjectName {
         let (topic, rest) = (Substring(name.utf8[..<hyphen]), Substring(name.utf8[hyphen...].dropFirst()))
         return RecordPart(rawValue: String(rest)) != nil || exists(String(topic)) ? String(topic) : name
     }
+
+    /// Whether its name connects it with the keys of a topic, as `orders-key` and `orders-com.example.Id` do.
+    ///
+    /// - Parameter topics: The topic, and those whose records it holds.
+    package func describesKeys(ofAny topics: [String]) -> Bool {
+        let owner = topic { _ in true }
+        guard owner != name, name != RecordPart.value.subject(of: owner).name else { return false }
+        // A link puts its prefix before the name of a mirror, and the source's subjects into a context.
+        return topics.contains { $0 == owner || context != .default && $0.hasSuffix(".\(owner)") }
+    }
 }

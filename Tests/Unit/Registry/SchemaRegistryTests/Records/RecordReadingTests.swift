@@ -17,6 +17,7 @@ import Text
         switch schemas.read(part, SharedBytes(Array(bytes)), header: header, WorkBudget()) {
         case .decoded(let decoded): decoded.readable(WorkBudget()).text
         case .plain: "plain"
+        case .formatted(let text): text
         case .failed(let failure): failure.reason
         }
     }
