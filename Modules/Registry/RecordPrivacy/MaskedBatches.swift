@@ -10,6 +10,8 @@ package struct TopicMask: Hashable, Sendable {
     package var scope: SchemaScope
     /// Whether a key loses only its masked fields, whatever the record's value holds.
     package var showsKeys = false
+    /// Whether the reader gets a stand-in for a withheld record. Otherwise the caller has to account for it.
+    package var hasStandIns = false
     /// Whether the work ends before a tombstone that would lose its key.
     package var keepsDeletions = false
     /// The same for the delete events and tombstones of a captured table, whose readers build a table from any topic.
@@ -47,9 +49,9 @@ package struct MaskedBatches: Sendable {
     package var inputByteCount = 0
     /// The offset after the last of these batches; nil if there is none.
     package var nextOffset: Offset?
-    /// The records in `bytes`, without transaction markers.
+    /// The records in `bytes`, without transaction markers and stand-ins.
     package var recordCount = 0
-    /// The records that could not be decoded, and are left out.
+    /// The records that could not be decoded, and are left out or have stand-ins.
     package var withheldCount = 0
     /// Their offsets, ascending. For a batch that cannot be read at all, this is its whole range.
     package var withheldOffsets: [Range<Offset>] = []

@@ -29,12 +29,13 @@ struct MaskedRecord {
 
     /// What a `TopicMask` asks for beside its fields.
     struct Terms {
-        let needsTags, showsKeys, keepsDeletions, keepsRowDeletions, awaitsSubject: Bool
+        let needsTags, showsKeys, keepsDeletions, keepsRowDeletions, awaitsSubject, hasStandIns: Bool
 
         init(_ mask: TopicMask) {
             (needsTags, showsKeys, keepsDeletions) = (mask.fields.isEmpty, mask.showsKeys, mask.keepsDeletions)
             keepsRowDeletions = mask.keepsRowDeletions
             awaitsSubject = mask.awaitsSubject
+            hasStandIns = mask.hasStandIns
         }
     }
 
@@ -96,7 +97,8 @@ struct MaskedRecord {
     private mutating func maskValue() throws(SubjectReader.Gap) {
         guard let value = record.value else { return try checkColumns() }
         let header = Inspection.schemaHeader(for: .value, of: record)
-        guard header != nil || !value.isEmpty else { return }
+        // The dead letter of a stand-in has to keep the headers that say why it is one.
+        guard header != nil || !value.isEmpty && !(record.isStandIn && record.key == nil) else { return }
         let masked: SharedBytes?
         if let part = try inspection.walk(tagged: value, header: header, as: .value, from: .bare) {
             (masked, valueHeader) = (part.bytes, part.header)
@@ -152,7 +154,7 @@ struct MaskedRecord {
             return !key.isText || !key.array.contains(UInt8(ascii: "{"))
         }
         guard case .missingSchema = gap else { return false }
-        return Inspection.isImplausible(tag) || (key.count == 8 || key.count == 16) && !inspection.plans.distrustsIDs
+        return Inspection.isImplausible(tag) || KeyFormat.mayBeBinary(key) && !inspection.plans.distrustsIDs
     }
 
     /// - Returns: Nil if the key stays.

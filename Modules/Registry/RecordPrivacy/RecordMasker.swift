@@ -142,15 +142,16 @@ package final class RecordMasker {
         guard !header.isEmpty else {
             return Piece(bytes: batch.payload.isEmpty ? batch.bytes : Batch.withoutRecords(header).bytes)
         }
-        guard var records = try? Records(batch, using: decompressor) else { return unreadable(batch) }
+        guard var records = try? Records(batch, using: decompressor) else { return unreadable(batch, terms) }
         records.headerCountMax = Self.headerCountMax
         var (piece, rewriter, isChanged) = (Piece(bytes: batch.bytes), BatchRewriter(header), false)
         let (stepCountMax, byteCountMax) = (
             stepCount + Self.batchStepCountMax, Self.batchByteCountMax + batch.bytes.count
         )
+        var lastUnaffordable: Record?
         while true {
             let next: Record?
-            do { next = try records.next() } catch { return unreadable(batch) }
+            do { next = try records.next() } catch { return unreadable(batch, terms) }
             guard let record = next else { break }
             stepCount += ((record.key?.count ?? 0) + (record.value?.count ?? 0)) / 16
             let isAffordable = stepCount < stepCountMax && rewriter.uncompressedByteCount < byteCountMax
@@ -160,8 +161,13 @@ package final class RecordMasker {
                 isChanged = isChanged || masked.isChanged
             } else {
                 piece.withhold(record.offset)
+                guard terms.hasStandIns else { continue }
+                let standIn = Record.standIn(at: record.offset, record.timestamp)
+                if isAffordable { rewriter.keep(changed: standIn) } else { lastUnaffordable = standIn }
             }
         }
+        // One stand-in bounds the size. It is the last record, so a reader gets it wherever in the batch it begins.
+        if let lastUnaffordable { rewriter.keep(changed: lastUnaffordable) }
         if rewriter.isEmpty {
             piece.bytes = Batch.withoutRecords(header).bytes
         } else if isChanged || piece.withheldCount > 0 {
@@ -199,12 +205,15 @@ package final class RecordMasker {
         return !value.isEmpty
     }
 
-    private func unreadable(_ batch: Batch) -> Piece {
+    private func unreadable(_ batch: Batch, _ terms: MaskedRecord.Terms) -> Piece {
         // It may have been decompressed up to the limit, so the call ends after it.
         stepCount += Self.callStepCountMax
         let header = batch.header
+        var rewriter = BatchRewriter(header)
+        if terms.hasStandIns { rewriter.keep(changed: .standIn(at: header.lastOffset, header.maxTimestamp)) }
+        let shown = rewriter.isEmpty ? Batch.withoutRecords(header) : rewriter.build(as: .none, using: compressor)
         return Piece(
-            bytes: Batch.withoutRecords(header).bytes, withheldCount: max(Int(header.recordCount), 0),
+            bytes: shown.bytes, withheldCount: max(Int(header.recordCount), 0),
             withheldOffsets: [header.baseOffset..<max(header.baseOffset, header.nextOffset)])
     }
 }

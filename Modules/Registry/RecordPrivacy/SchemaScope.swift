@@ -145,6 +145,13 @@ extension SchemaScope {
         }
     }
 
+    /// Whether the schema of a key's tag is only under subjects that are named after other topics, or after values.
+    func isOfOtherTopics(keyTag tag: SchemaTag, in image: RegistryImage) -> Bool {
+        let (topics, own) = (withOrigins.map(\.topic), withOrigins.flatMap { $0.subjects(of: .key, in: image) })
+        let holders = ((try? versions(tagged: tag, of: .key, in: image)) ?? []).map(\.subject)
+        return !holders.contains { own.contains($0) || $0.topic() == $0.name || $0.describesKeys(ofAny: topics) }
+    }
+
     /// All versions that may describe this part of the topic's records, soft-deleted ones included.
     func versionsInAnyContext(of part: RecordPart, in image: RegistryImage) -> [SchemaVersion] {
         Set(subjects(of: part, in: image) + image.contexts.map { subject(of: part, in: $0) }).sorted()

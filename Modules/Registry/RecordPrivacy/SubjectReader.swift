@@ -83,6 +83,8 @@ package final class SubjectReader: Sendable {
     private let hasPlainKeys: Bool
     /// Whether another replica may be read by an earlier release, which misses some subjects and reports no gap.
     private let hasEarlierPeers: Bool
+    /// The answers of `mayFitByChance`. It is asked only about tags that have a schema.
+    private let chanceTags = Mutex<[SchemaTag: Bool]>([:])
     /// As many as threads have ever read at once.
     private let idle = Mutex<[Loan]>([])
 
@@ -278,6 +280,9 @@ package final class SubjectReader: Sendable {
             decoded = Self.binaryScalar(bytes)
         }
         if let text = decoded?.text, text != bytes { reading.subjects.append(text) }
+        if isDecoded, header == nil, mayFitByChance(key: bytes), let number = Self.binaryScalar(bytes) {
+            reading.subjects.append(number.text)
+        }
         return reading
     }
 
@@ -326,7 +331,10 @@ package final class SubjectReader: Sendable {
     private func walk(
         _ part: RecordPart, of record: Record, _ inspection: Inspection, isBelowData: Bool = false, gap: inout Gap?
     ) -> Bool {
-        guard let content = part == .key ? record.key : record.value else { return false }
+        // The dead letter of a stand-in is about nobody.
+        guard let content = part == .key ? record.key : record.value, content != Record.standInValue else {
+            return false
+        }
         let header = Inspection.schemaHeader(for: part, of: record)
         inspection.begin(notingValues: true)
         let start = isBelowData ? EventPaths(inspection).state(ofData: EventBinding.dataName) : .bare
@@ -365,7 +373,20 @@ package final class SubjectReader: Sendable {
     private func isBinary(key: SharedBytes, despite gap: Gap) -> Bool {
         guard let tag = Inspection.tag(leading: key) else { return false }
         if case .missingSchema = gap, Inspection.isImplausible(tag) { return true }
-        return hasPlainKeys && (key.count == 8 || key.count == 16)
+        return hasPlainKeys && KeyFormat.mayBeBinary(key)
+    }
+
+    /// Whether a key that its tag has decoded may be a number or a UUID, because only other topics have that schema.
+    private func mayFitByChance(key: SharedBytes) -> Bool {
+        guard KeyFormat.mayBeBinary(key), case .registry(let image, let scope) = schemas,
+            let tag = Inspection.tag(leading: key)
+        else { return false }
+        return chanceTags.withLock { known in
+            if let answer = known[tag] { return answer }
+            let answer = scope.isOfOtherTopics(keyTag: tag, in: image)
+            known[tag] = answer
+            return answer
+        }
     }
 
     /// Whether bytes begin like a JSON object, array or string. A number needs no decoding.
@@ -417,9 +438,13 @@ package final class SubjectReader: Sendable {
         guard let event = try? JSONWalk(inspection).document(in: content), EventBinding.isStructured(event) else {
             return Reading(gap: EventBinding.announcesStructured(record.headers) ? .undecodable : nil)
         }
-        guard let found = event[attribute], found != .null else { return Reading() }
-        var reading = readWhole(SharedBytes(found.stringValue ?? found.text), header: nil, inspection)
-        if hasEarlierPeers { reading.gap = .ambiguous }
+        guard case .object(let members) = event else { return Reading() }
+        var reading = Reading()
+        for member in members where member.name == attribute && member.value != .null {
+            let whole = readWhole(SharedBytes(member.value.stringValue ?? member.value.text), header: nil, inspection)
+            reading.subjects += whole.subjects
+            reading.gap = hasEarlierPeers ? .ambiguous : reading.gap ?? whole.gap
+        }
         return reading
     }
 }

@@ -221,9 +221,9 @@ def test_records_that_cannot_be_masked_leave_letters_without_content_and_erased_
     copy = Derived(masked_reader(portal, shop, orders.topic).team, "copy", f"SELECT id FROM {orders.topic}")
     assert [row["id"] for row in copy.rows(3)] == [0, 2, 5]
     assert not orders.writer.write(orders.topic, [garbage])
-    several, last = (dict(letter.headers()) for letter in copy.letters(2))
-    assert b"2 records, from offset 3 to 4" in several["myelin.dead.letter.reason"]
-    assert (last["myelin.dead.letter.error"], last["myelin.dead.letter.offset"]) == (b"WithheldRecords", b"6")
+    letters = [dict(letter.headers()) for letter in copy.letters(3)]
+    assert [letter["myelin.dead.letter.offset"] for letter in letters] == [b"3", b"4", b"6"]
+    assert all(b"cannot mask" in letter["myelin.dead.letter.reason"] for letter in letters)
     assert "canary" not in content(copy.reader, copy.dead_letter_topic)
 
 

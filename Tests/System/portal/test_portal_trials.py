@@ -151,7 +151,7 @@ def test_a_masked_field_stays_masked_under_a_new_name(portal, form):
 
 def test_a_proposal_learns_nothing_of_a_record_that_the_brokers_withhold(portal):
     team = Team(portal, maskedFields=["email"])
-    write(team, [b'{"id": 1, "id": 1, "cents": 5}', tag(team.register(json_schema(), format="JSON")) + b'{"cents": 5, "cents": 5}'])
+    write(team, [b'{"id": 1, "cents": 5,}', tag(team.register(json_schema(), format="JSON")) + b'{"cents": 5,}'])
     for guess in (5, 6):
         answer = trial(team, format="JSON", schema=json_schema(cents={"const": guess}))
         assert outcome(answer) == ("unknown", 0, 2) and "the masks hide whole were not tried (2)" in evidence(answer)

@@ -66,8 +66,9 @@ def avro_sales(shop: Shop, topic: str, numbers: range, schema: str = SCHEMA) -> 
     return [serialize({"sum": number, "card": CARD}, SerializationContext(topic, MessageField.VALUE)) for number in numbers]
 
 
-def sums(messages: list[Any]) -> list[int]:
-    return [json.loads(message.value())["sum"] for message in messages]
+def sums(messages: list[Any]) -> list[int | None]:
+    """None stands for a stand-in."""
+    return [None if "myelin.withheld" in dict(message.headers() or []) else json.loads(message.value())["sum"] for message in messages]
 
 
 @pytest.mark.parametrize(("protocol", "codec"), [("classic", "none"), ("consumer", "zstd")])
@@ -98,7 +99,7 @@ def test_partitions_that_take_many_steps_or_fetches_arrive_whole_and_in_order(sh
         assert sums([message for message in messages if message.partition() == partition]) == list(range(300))
 
 
-def test_transactions_hold_and_consumers_pass_withheld_records(shop: Shop, topic: str) -> None:
+def test_transactions_hold_and_consumers_get_stand_ins_for_withheld_records(shop: Shop, topic: str) -> None:
     shop.offer(topic)
     producer = links.transactional(shop, topic)
     for values, commits in (([sale(1), UNDECODABLE], True), ([sale(2)], False), ([sale(3)], True)):
@@ -106,7 +107,7 @@ def test_transactions_hold_and_consumers_pass_withheld_records(shop: Shop, topic
     unknown_schema = b"\0" + struct.pack(">i", 999_999) + CARD.encode()
     for value in (UNDECODABLE, unknown_schema, sale(4), UNDECODABLE):
         links.produce(shop, topic, [value])
-    assert sums(consume(shop, topic, **{"isolation.level": "read_uncommitted"})) == [1, 2, 3, 4]
+    assert sums(consume(shop, topic, **{"isolation.level": "read_uncommitted"})) == [1, None, 2, 3, None, None, 4, None]
 
     shop.myelin("acl", "allow", "--user", "crm", "--operation", "write", "--transactional-id", f"{topic}-crm")
 
@@ -116,7 +117,7 @@ def test_transactions_hold_and_consumers_pass_withheld_records(shop: Shop, topic
         own.begin_transaction()
         own.send_offsets_to_transaction([TopicPartition(topic, 0, 11)], consumer.consumer_group_metadata(), PATIENCE)
         own.commit_transaction(PATIENCE)
-    assert sums(consume(shop, topic, commit_in_a_transaction)) == [1, 3, 4]
+    assert sums(consume(shop, topic, commit_in_a_transaction)) == [1, None, 3, None, None, 4, None]
     until(lambda: links.committed(shop, topic, topic) == {0: 11} == links.ends(shop, topic))
 
     with closing(KafkaConsumer(**logins.python_settings(shop.address, "SCRAM-SHA-512", "crm", PASSWORD))) as python:
@@ -128,14 +129,15 @@ def test_transactions_hold_and_consumers_pass_withheld_records(shop: Shop, topic
     shop.says("that cannot be masked")
 
 
-@pytest.mark.parametrize("cause", ["withheld", "dead letters"])
-def test_librdkafka_passes_many_fetches_of_empty_batches_without_an_error(shop: Shop, topic: str, cause: str) -> None:
-    if cause == "withheld":
-        shop.offer(topic)
+@pytest.mark.parametrize("reader", ["masked", "full"])
+def test_librdkafka_passes_many_fetches_of_empty_batches_without_an_error(shop: Shop, topic: str, reader: str) -> None:
+    links.create(shop, f"{topic}.dead", 1)
+    settings = {"myelin.schema.validation": "id", "myelin.schema.dead.letter.topic": f"{topic}.dead"}
+    if reader == "masked":
+        shop.offer(topic, settings)
         client, batch_count, fetch_bytes = shop.crm, 15, 1
     else:
-        links.create(shop, f"{topic}.dead", 1)
-        links.create(shop, topic, 1, {"myelin.schema.validation": "id", "myelin.schema.dead.letter.topic": f"{topic}.dead"})
+        links.create(shop, topic, 1, settings)
         # So many empty batches are a range of a file.
         client, batch_count, fetch_bytes = shop.client, 600, 20_000
     links.produce(shop, topic, [UNDECODABLE] * batch_count, settings={"batch.num.messages": 1})

@@ -97,7 +97,8 @@ package final class Masking {
         let entries = runs.map { masks.entry(of: $0.partition.topic, in: shard.image, shard.configs) }
         let items = zip(runs, entries).map { run, entry in
             guard case .masked(var mask) = entry else { return MaskingPass.Item(run: run, mask: nil) }
-            if !run.needsDeletions {
+            if run.isForShareGroup {
+                mask.hasStandIns = false
                 mask.keepsDeletions = false
                 mask.keepsRowDeletions = false
             }

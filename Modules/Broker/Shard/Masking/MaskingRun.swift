@@ -13,8 +13,9 @@ package struct MaskingRun: Sendable {
     let room: Int
     /// The partition has the records below this, as far as the read knows.
     let logEnd: Offset
-    /// False for a share group, whose members cannot build a table from their share of the records.
-    var needsDeletions = true
+    /// The members of a share group cannot build a table from their share of the records, so they need no deletions.
+    /// A withheld record goes to another member or becomes a dead letter, so they need no stand-ins either.
+    var isForShareGroup = false
 
     package init(
         _ records: FetchedRecords, of partition: PartitionID, until nextOffset: Offset, room: Int = .max,
@@ -26,7 +27,7 @@ package struct MaskingRun: Sendable {
 
     package init(_ delivery: ShareWatch.Delivery, of partition: PartitionID) {
         self.init(.bytes(delivery.bytes), of: partition, until: delivery.records.last?.offsets.upperBound ?? .zero)
-        needsDeletions = false
+        isForShareGroup = true
     }
 }
 

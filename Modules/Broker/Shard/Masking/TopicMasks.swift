@@ -46,6 +46,7 @@ struct TopicMasks {
             ([topic] + origins).allSatisfy { keys(of: $0) == .visible }
             && !CopyGraph(of: image).entries(of: topic).contains(.anyDeadLetters)
         mask.awaitsSubject = origins.isEmpty && !mask.scope.hasForeignIDs
+        mask.hasStandIns = image.supports(.standIns)
         mask.keepsRowDeletions = keys(of: topic) != .bestEffort
         mask.keepsDeletions = mask.keepsRowDeletions && PartitionSettings(configs, topic: topic).compacts
         if image.supports(.knownColumns) {

@@ -76,7 +76,7 @@ extension SharePartitionDriver {
         reply: @escaping (Result<Found, DeadLetterFailure>) -> Void
     ) {
         var run = MaskingRun(.bytes(batches), of: key.partition, until: end)
-        run.needsDeletions = false
+        run.isForShareGroup = true
         shard.masking.mask([run], byteCountMax: .max, for: client, charging: nil) { [self] results in
             var masked: [Offset: Record] = [:]
             guard case .bytes(let bytes) = results[0].records else {

@@ -67,6 +67,10 @@ package final class StreamWriter {
                     lines.skip()
                     continue
                 }
+                guard !record.isStandIn else {
+                    lines.skip(error: "The broker cannot mask this record. Ask the owner of the input.")
+                    continue
+                }
                 guard try composer.maybeCompose(asItIs: record) else { return end = .missingSchema }
                 lines.append(composer.row)
             }

@@ -54,6 +54,6 @@ package struct CapturedRow: Hashable, Sendable {
         guard let content, JSONWalk.isLikeDocument(content) else { return nil }
         let parts = cache.split(content)
         let text = parts.map { content[$0.payload] } ?? content
-        return (try? JSONValue(parsing: text.array, budget: WorkBudget(.record))).map { ($0, parts?.schema) }
+        return (try? JSONValue(record: text, budget: WorkBudget(.record))).map { ($0, parts?.schema) }
     }
 }

@@ -49,8 +49,6 @@ struct JSONWalk {
         case envelope, source, transaction
     }
 
-    private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
-
     /// In Base64: `{` before a quote or white space, and `[` before `{` or white space.
     private static let base64Openings = ["ey", "ew", "W3", "Wy", "Ww"].map { Array($0.utf8) }
 
@@ -58,14 +56,10 @@ struct JSONWalk {
 
     init(_ inspection: Inspection) { self.inspection = inspection }
 
-    /// - Throws: also if an object names a member twice, since readers disagree about which one counts.
+    /// The tree has every occurrence of a repeated name, since readers disagree about which one counts.
     func document(in bytes: SharedBytes) throws(DecodeError) -> JSONValue {
         guard inspection.budget.spend(bytes: bytes.count) else { throw .unreadable }
-        var text = bytes.array
-        if text.starts(with: Self.byteOrderMark) { text.removeFirst(Self.byteOrderMark.count) }
-        do {
-            return try JSONValue(parsing: text, budget: inspection.budget)
-        } catch { throw .unreadable }
+        do { return try JSONValue(record: bytes, budget: inspection.budget) } catch { throw .unreadable }
     }
 
     /// `pass` for a whole key or value, which may be a change event or a CloudEvent.
@@ -106,6 +100,7 @@ struct JSONWalk {
         case .null, .boolean: return nil
         case .number(let text):
             guard inspection.notesValues || state == .bare else { return nil }
+            guard !value.isNonFinite else { return state == .bare && inspection.isMasking ? .hole : nil }
             let scalar =
                 Int64(text).map(Scalar.integer) ?? (inspection.isPlainlyVisible(state) ? nil : Scalar(number: text))
             return scalar.map { inspection.keeps($0, in: state) } == false ? .hole : nil
@@ -192,8 +187,14 @@ struct JSONWalk {
         case .source: return below(path: ["source", member.name], columns: [])
         case .transaction: return below(path: ["transaction", member.name], columns: [])
         case .element where member.name == "value":
-            guard let name = JSONValue.object(members)["key"]?.stringValue else { break }
-            return below(member.name, as: .data, from: below(name, as: .attribute, from: state))
+            // Both names may be repeated, which makes the work quadratic.
+            guard inspection.budget.spend(steps: members.count / 4) else { return .matched }
+            var next: PathState?
+            for key in members where key.name == "key" && next != .matched {
+                guard let name = key.value.stringValue else { continue }
+                next = below(member.name, as: .data, from: below(name, as: .attribute, from: state))
+            }
+            if let next { return next }
         case .data where members.count == 1 && inspection.markingSynonyms != nil && member.name.hasSuffix(".Value"):
             // Decoded Avro has each row of a change event below the name of its type.
             return below(member.name, as: .own(isShadowed: true), from: state)

@@ -42,6 +42,21 @@ struct BatchTests {
         #expect(masked.withheldOffsets == [Offset(5)..<Offset(7)])
     }
 
+    @Test("a stand-in has nothing of its record, and stands for a whole batch that cannot be read")
+    func standIns() throws {
+        topic.hasStandIns = true
+        var flood = sale
+        flood.headers = Array(repeating: RecordHeader(key: .empty, value: nil), count: 70_000)
+        let unreadable = Record(key: "SECRET", json: "card=SECRET", ["h": SharedBytes("SECRET")])
+        let masked = topic.mask([Batch(of: [unreadable, sale]), Batch(of: [flood, sale], at: 2)], "card")
+        let records = try masked.records
+        #expect(records.map(\.offset.rawValue) == [0, 1, 3] && records.map(\.isStandIn) == [true, false, true])
+        #expect(masked.withheldCount == 3 && !masked.bytes.string.contains("SECRET"))
+        let letter = Record(value: records[0].value, ["cause": SharedBytes("x")])
+        #expect(try topic.mask(letter, "card")?.headers == letter.headers)
+        #expect(topic.subjects(.field("buyer"), of: letter) == [])
+    }
+
     @Test("a batch without a masked field stays as it is")
     func unchanged() {
         let batch = Batch(of: [Record(json: #"{ "sum": 5.0 }"#), Record(json: nil)], codec: .zstd)

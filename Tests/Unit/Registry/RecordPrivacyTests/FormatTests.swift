@@ -224,7 +224,13 @@ struct JSONMaskTests {
             (#"{"a":"eyJjYXJkIjox"}"#, #"{"a":null}"#),
             (#"{"a":"eyes","b":"Wyoming"}"#, #"{"a":"eyes","b":"Wyoming"}"#),
             (#"{"id":"eyJxSQEnoh"}"#, #"{"id":"eyJxSQEnoh"}"#), ("[7,true]", "[null,true]"),
-            (#"{"card":1,"card":2}"#, nil), (#"{"n":1} S"#, nil), ("S", nil),
+            (#"{"n":1} S"#, nil), ("S", nil),
+            (#"{"card":1,"n":1,"card":2,"n":2}"#, #"{"card":null,"n":1,"card":null,"n":2}"#),
+            (#"{"a":{"card":1},"a":2}"#, #"{"a":{"card":null},"a":2}"#),
+            (#"[{"key":"a","key":"card","value":1}]"#, #"[{"key":"a","key":"card","value":null}]"#),
+            (#"{"card":NaN,"n":-Infinity}"#, #"{"card":null,"n":-Infinity}"#), ("NaN", "null"),
+            (#"{"card":"\ud83d","a":"x\ud83d"}"#, "{\"card\":null,\"a\":\"x\u{fffd}\"}"),
+            (#"{"a":"[NaN,{\"card\":1}]"}"#, #"{"a":"[NaN,{\"card\":null}]"}"#),
         ] as [(String, String?)])
     func plain(value: String, masked: String?) throws {
         #expect(try topic.mask(Record(json: value), "card")?.value?.string == masked)

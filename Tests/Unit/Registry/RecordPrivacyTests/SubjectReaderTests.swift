@@ -188,10 +188,23 @@ struct SubjectReaderTests {
 
     @Test(
         "a value that could hide the field is undecodable",
-        arguments: ["buyer=ann", #"{"a":"{\"buyer\":"}"#, #"{"a":1,"a":2}"#])
+        arguments: ["buyer=ann", #"{"a":"{\"buyer\":"}"#])
     func undecodable(value: String) {
         #expect(topic.subjects(.field("buyer"), of: Record(key: "ann", json: value)) == nil)
         #expect(topic.subjects(.field("buyer"), of: Record(key: "ann", json: nil)) == [])
+    }
+
+    @Test("every occurrence of a repeated name is a subject, and NaN is none")
+    func lenient() {
+        let value = #"{"buyer":"ann","text":"\ud83d","buyer":NaN,"buyer":"bob"}"#
+        #expect(topic.subjects(.field("buyer"), of: Record(json: value)) == ["ann", "bob"])
+    }
+
+    @Test("a numeric key is a subject although it fits another topic's schema", arguments: ["other-key", "sales-key"])
+    func numberLikeTag(subject: String) {
+        topic.register(.avro, #""long""#, under: SubjectName(subject))
+        let subjects = topic.subjects(.key, of: Record(key: [0, 0, 0, 0, 1, 0x81, 0x82, 3], value: nil))
+        #expect(subjects?.contains("25264643") == (subject == "other-key"))
     }
 
     @Test("a renamed field is found in old records, but not the same number in another kind of event")

@@ -15,6 +15,7 @@ final class Topic {
     var showsKeys = false
     var keepsDeletions = false
     var keepsRowDeletions = false
+    var hasStandIns = false
     var knownColumns: String?
 
     @discardableResult
@@ -51,6 +52,7 @@ final class Topic {
         (mask.showsKeys, mask.keepsDeletions) = (showsKeys, keepsDeletions)
         mask.keepsRowDeletions = keepsRowDeletions
         mask.knownColumns = knownColumns
+        mask.hasStandIns = hasStandIns
         return masker.mask(
             SharedBytes(joining: batches.map(\.bytes)), by: mask, registry: image, isLatest: isLatest,
             byteCountMax: byteCountMax)

@@ -84,10 +84,13 @@ extension FetchResponse {
         }
     }
 
-    fileprivate func offsets() throws -> [Int64] {
+    fileprivate func offsets(ofStandIns: Bool = false) throws -> [Int64] {
         try batches.flatMap { batch in
             var records = try Records(batch, using: Decompressor())
-            return try records.remaining().map(\.offset.rawValue)
+            return try records.remaining().filter {
+                ($0.headers.first?.key == SharedBytes("myelin.withheld")) == ofStandIns
+            }
+            .map(\.offset.rawValue)
         }
     }
 }
@@ -189,12 +192,12 @@ struct MaskedReadTests {
         #expect(try reader.answer().batches.isEmpty && !reader.hasSeenCard && numbers.waitingByteCount == 0)
     }
 
-    @Test("gets past a record that cannot be masked, which is counted")
+    @Test("gets a stand-in for a record that cannot be masked, which is counted")
     func withheld() throws {
         try write(sale, "card \(card)", sale, "{\(card)")
         let reader = Reader(cluster)
         let response = try reader.ask(fetch())
-        #expect(try response.offsets() == [0, 2] && response.batches.last?.header.nextOffset == Offset(4))
+        #expect(try response.offsets() == [0, 2] && response.offsets(ofStandIns: true) == [1, 3])
         #expect(!reader.hasSeenCard && numbers.topics["sales"]?.withheldCount == 2)
     }
 
@@ -249,7 +252,7 @@ struct MaskedReadTests {
         #expect(try Reader(cluster).ask(fetch()).offsets() == [0])
         cluster.publish([.configSet(.topic("sales"), name: TopicSetting.hasForeignSchemaIDs.name, value: "true")])
         let reader = Reader(cluster)
-        #expect(try reader.ask(fetch()).offsets() == [] && !reader.hasSeenCard)
+        #expect(try reader.ask(fetch()).offsets(ofStandIns: true) == [0] && !reader.hasSeenCard)
         #expect(numbers.topics["sales"]?.withheldCount == 1)
     }
 
@@ -261,7 +264,7 @@ struct MaskedReadTests {
         cluster.publish([
             .link(.linkSet(Link(name: "west", source: ["kafka:9092"], topics: ["sales"]))), .link(.mirrorSet(mirror)),
         ])
-        #expect(try Reader(cluster).ask(fetch()).offsets() == [])
+        #expect(try Reader(cluster).ask(fetch()).offsets(ofStandIns: true) == [0])
         #expect(portalsContext() == nil && isForeignToPortal("sales") && isForeignToPortal("sales.unmirrored"))
         note(added: [LinkedSchemaIDs.same])
         #expect(try Reader(cluster).ask(fetch()).offsets() == [0])
