@@ -5,7 +5,7 @@ package import Primitives
 package import RecordBatch
 package import RecordPrivacy
 package import SchemaRegistry
-internal import Text
+package import Text
 
 /// Turns the batches of one topic into lines for DuckDB: one row for each record, without its masked fields.
 ///
@@ -18,6 +18,9 @@ package final class RowWriter {
         package var context: ContextName?
         /// Whether it has records of other topics, whose masks its own subject must not interpret.
         package var holdsCopies = false
+        /// The topics whose records it holds.
+        package var origins: [String] = []
+        package var keyFormat = KeyFormat.auto
 
         package init() {}
     }

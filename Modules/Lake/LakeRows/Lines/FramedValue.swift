@@ -61,7 +61,8 @@ extension TablePlans {
         default:
             let start = Self.envelopeStart
             guard value.count > start.count, value.slice(from: 0, count: start.count) == start,
-                let document = try? JSONRow.document(in: value), ChangeEvent(document) != nil
+                let document = (try? JSONRow.document(in: value)) ?? JSONRow.plainDocument(in: value),
+                ChangeEvent(document) != nil
             else { return nil }
             return FramedValue(source: schemalessEnvelope, payload: value, document: document)
         }

@@ -192,7 +192,9 @@ final class RowComposer {
 
     // MARK: Keys and headers
 
-    /// What `_key` has for a key with a schema; nil for any other. It overwrites the line.
+    /// A key as the schema that it seems to name reads it; nil for any other. It overwrites the line.
+    ///
+    /// `_key_hash` is made of this, whatever `_key` shows, so that no setting parts a key from its earlier rows.
     private func text(ofKeyOf record: Record) throws(SubjectReader.Gap) -> SharedBytes? {
         guard let key = record.key, key.count <= Row.byteCountMax else { return nil }
         guard let (tag, header) = MaskedTopic.tag(of: .key, key, in: record) else {
@@ -218,7 +220,20 @@ final class RowComposer {
         return (try? JSONRow.document(in: json))?.stringValue.map { SharedBytes($0) }
     }
 
-    private func write(key: SharedBytes, _ text: SharedBytes?, of record: Record) {
+    /// What `_key` has, unless it has the key as it is stored.
+    private func shown(key: SharedBytes, decoded: SharedBytes?, of record: Record) -> SharedBytes? {
+        let format = plans.home.keyFormat
+        // A table without hashes tells its keys apart by `_key`.
+        guard decoded != nil || format.isBinary, plans.hasher?.hashesKeys != false else { return decoded }
+        let named = MaskedTopic.tag(of: .key, key, in: record)
+        guard named?.header == nil else { return decoded }
+        if let text = format.text(of: key) { return SharedBytes(text) }
+        guard let tag = named?.tag else { return decoded }
+        return format.decodes(key, isSchemaOfTopic: plans.isOfKeys(tag)) ? decoded : nil
+    }
+
+    private func write(key: SharedBytes, _ decoded: SharedBytes?, of record: Record) {
+        let text = shown(key: key, decoded: decoded, of: record)
         if let text {
             let start = line.count
             line.append(keys.key)
@@ -317,14 +332,48 @@ final class RowComposer {
             _ = line.append(string: document)
             line.append(",")
         }
+        guard !needsColumns || maybeWriteColumns(of: document) || maybeWriteColumns(ofLenient: document),
+            line.count <= Row.byteCountMax
+        else {
+            line.rewind(to: start)
+            row.forgetValue()
+            sampler.lacking = nil
+            return false
+        }
+        isMisfit = row.error != nil
+        return true
+    }
+
+    private func maybeWriteColumns(of document: SharedBytes) -> Bool {
+        let start = line.count
         var walk = InferredRow(plans.inferredPlan, document, into: row, lack: sampler.lack)
-        guard !needsColumns || (try? walk.run()) != nil, line.count <= Row.byteCountMax else {
+        guard (try? walk.run()) != nil else {
             line.rewind(to: start)
             row.forgetValue()
             return false
         }
         if walk.lacksColumns { sampler.lacking = document }
-        isMisfit = row.error != nil
+        return true
+    }
+
+    /// For a document that the walk has refused. `NaN` stands for a missing number, but an infinite one is a value.
+    private func maybeWriteColumns(ofLenient document: SharedBytes) -> Bool {
+        guard let tree = (try? JSONValue(record: document, budget: WorkBudget(.record)))?.withUniqueNames(),
+            maybeWriteColumns(of: SharedBytes(tree.standardized.text))
+        else { return false }
+        func hasInfinity(_ value: JSONValue) -> Bool {
+            switch value {
+            case .array(let elements): elements.contains(where: hasInfinity)
+            case .object(let members): members.contains { hasInfinity($0.value) }
+            default: value.isNonFinite && value != .number("NaN")
+            }
+        }
+        let columns = plans.columns
+        let isRead = Cell(tree).objectMembers.contains { member in
+            hasInfinity(member.value)
+                && (!columns.isClosed || columns.fields.contains { ColumnName.field(of: $0.name) == member.name })
+        }
+        if isRead, row.error == nil { row.error = "The value has an infinite number, which no column holds." }
         return true
     }
 

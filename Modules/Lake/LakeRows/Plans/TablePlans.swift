@@ -23,8 +23,10 @@ final class TablePlans {
     private var unmaskedReader: MaskedTopic?
     private(set) var columns: TableColumns
     private var sources: [Key: SourceSchema] = [:] {
-        didSet { lastValue = nil }
+        didSet { (lastValue, lastKey) = (nil, nil) }
     }
+    /// The last answer of `isOfKeys`.
+    private var lastKey: (tag: SchemaTag, isOwn: Bool)?
     /// From `sources`. Most values have the schema of the one before, and need no lookup.
     private var lastValue: (tag: SchemaTag, source: SourceSchema)?
     private var compiledColumns: InferredPlan?
@@ -42,7 +44,11 @@ final class TablePlans {
     /// Whether that version is Protobuf, and the masker applies it to values without a schema id.
     private(set) var masksUntaggedProtobuf = false
     var home = RowWriter.Home() {
-        didSet { if home != oldValue { hasher?.forgetSchemas() } }
+        didSet {
+            guard home != oldValue else { return }
+            hasher?.forgetSchemas()
+            lastKey = nil
+        }
     }
     var hasher: RecordHasher? {
         didSet { hasher?.follow(columns) }
@@ -159,6 +165,16 @@ final class TablePlans {
         let rules = part == .key ? .first : columns.rules
         let isOlder = rules != .first && tag != latestTag && .guid(schema.version.guid) != latestTag
         return keep(SourceSchema(schema, readBy: isOlder ? latest?.schema : nil, rules), as: key)
+    }
+
+    /// Whether a subject connects the schema of a tag with the topic's keys.
+    func isOfKeys(_ tag: SchemaTag) -> Bool {
+        if let lastKey, lastKey.tag == tag { return lastKey.isOwn }
+        let version = (try? source(tagged: tag, of: .key))?.schema?.version
+        let holders = version.map { registry.versions(withID: $0.id, in: $0.subject.context) } ?? []
+        let isOwn = holders.contains { $0.subject.describesKeys(ofAny: [topic] + home.origins) }
+        lastKey = (tag, isOwn)
+        return isOwn
     }
 
     /// - Returns: Nil if the record gets no columns, because its whole payload is masked, or because its masks

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import RecordPrivacy
 internal import SchemaRegistry
 internal import Text
@@ -43,7 +44,7 @@ struct Cell {
         case .object(let members): return members.flatMap { Cell($0.value).scalars(depth: depth) }
         case .string(let text):
             guard depth < MaskedTopic.embeddingCountMax else { return [json] }
-            if text.utf8.contains(UInt8(ascii: "{")), let inner = try? JSONValue(parsing: text) {
+            if text.utf8.contains(UInt8(ascii: "{")), let inner = try? JSONValue(record: SharedBytes(text)) {
                 return Cell(inner).scalars(depth: depth + 1)
             }
             return [json]

@@ -64,7 +64,9 @@ package struct RowDifference {
         if old == new || old == .null || history == .sameMasks && old == "" { return true }
         switch (old, new) {
         case (.string(let text), .string(let left)):
-            guard let document = try? JSONValue(parsing: text), let kept = try? JSONValue(parsing: left) else {
+            guard let document = try? JSONValue(record: SharedBytes(text)),
+                let kept = try? JSONValue(record: SharedBytes(left))
+            else {
                 return false
             }
             return isKept(document, as: kept)

@@ -13,7 +13,7 @@ package import Text
 /// - SeeAlso: docs/reference/tables.md
 package final class RowMasker {
     /// Raise it when the masker hides more than before. Every masked table is then checked once.
-    package static let version = 1
+    package static let version = 2
     /// The members that carry the values of hidden columns, so that keys and headers lose their copies, and `_rest`.
     private static let hiddenName = "myelinhiddenvalues", restName = "myelinrest"
     private static let error = JSONValue.string("The record has an error, whose text and bytes may have masked fields.")
@@ -130,7 +130,7 @@ package final class RowMasker {
         }
         if raw != nil {
             line.append(Self.cell(record.value, own[.value], own[.valueBytes]))
-            guard row.isInferred, let masked = record.value.flatMap({ try? JSONRow.document(in: $0) }) else {
+            guard row.isInferred, let masked = record.value.flatMap(JSONRow.plainDocument) else {
                 return line
             }
             return line + InferredCells(hidden: hidden).members(of: row.line, row.layout.fields, in: masked)

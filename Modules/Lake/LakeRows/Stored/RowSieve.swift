@@ -185,7 +185,9 @@ package struct RowSieve: Sendable {
             case .number(let text): reading.words.append(SharedBytes(text))
             case .string(let text):
                 reading.words.append(SharedBytes(text))
-                if depth < 4, text.first == "{" || text.first == "[", let inner = try? JSONValue(parsing: text) {
+                if depth < 4, text.first == "{" || text.first == "[",
+                    let inner = try? JSONValue(record: SharedBytes(text))
+                {
                     add(inner, depth: depth + 1)
                 }
             case .array(let elements): for element in elements { add(element, depth: depth) }

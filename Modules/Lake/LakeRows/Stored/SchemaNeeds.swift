@@ -26,6 +26,6 @@ package struct SchemaNeeds: Sendable {
         }
         guard isValueDecoded, let value = record.value else { return tags }
         if let found = MaskedTopic.tag(of: .value, value, in: record) { return tags + [found.tag] }
-        return (try? JSONRow.document(in: value)) == nil ? nil : tags
+        return JSONRow.plainDocument(in: value) == nil ? nil : tags
     }
 }

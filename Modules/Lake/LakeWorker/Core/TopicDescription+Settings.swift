@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import LakeRows
 internal import RecordPrivacy
 internal import Settings
+internal import Text
 
 extension Admin.TopicDescription {
     func setting(_ name: String) -> String? { configs.first { $0.name == name }?.value }
@@ -15,6 +16,8 @@ extension Admin.TopicDescription {
             SchemaScope(topic: name, contextSetting: $0).context
         }
         home.holdsCopies = mirror != nil || setting(CopyOrigin.settingName)?.isEmpty == false
+        home.keyFormat = KeyFormat(setting: setting(KeyFormat.settingName))
+        home.origins = CopyOrigin.list(setting(CopyOrigin.settingName)).map(\.topic)
         return home
     }
 }

@@ -116,7 +116,7 @@ struct InferredColumnTests {
 
     @Test("anything but a JSON object stays in _value, without an error")
     func others() throws {
-        #expect(try table.cells("hello", "[1]", #"{"a":1,"a":2}"#, #"{"b":1"#) == ["{}", "{}", "{}", "{}"])
+        #expect(try table.cells("hello", "[1]", "[NaN]", #"{"b":1"#) == ["{}", "{}", "{}", "{}"])
         #expect(table.columns == "")
     }
 
