@@ -97,9 +97,7 @@ package struct RecordFilter: Sendable {
         if let key, read(.key)?.hasText(budget, where: { key.matches($0, budget) }) != true { return false }
         guard readsValues else { return true }
         let value = read(.value)
-        if let field {
-            guard let value, budget.releasing({ field.matches(value, &findings, budget) }) else { return false }
-        }
+        if let field, !budget.releasing({ field.matches(value, &findings, budget) }) { return false }
         guard let text else { return true }
         func has(_ bytes: SharedBytes) -> Bool { text.occurs(in: bytes, budget) }
         return value?.hasText(budget, where: has) == true || read(.key)?.hasText(budget, where: has) == true
@@ -128,15 +126,17 @@ package struct RecordFilter: Sendable {
 }
 
 struct KeyCondition: Sendable {
-    /// As typed, without its quotation marks, and as a binary key is stored and shown.
+    /// As typed, without its quotation marks, and as a binary key, number or UUID is stored and shown.
     private let spellings: [SharedBytes]
     /// A key that is JSON matches whatever its escapes, its spaces and the order of its members.
     private let documents: [JSONValue]
 
     init(_ text: String) {
         let (bytes, document) = (ByteText.unescaped(text), JSONValue(document: SharedBytes(text)))
-        let texts = [text, document?.stringValue ?? text, ByteText.escaped(bytes)]
-        spellings = Array(Set(texts.map { SharedBytes($0) } + [SharedBytes(bytes)]))
+        let binary =
+            [bytes] + KeyFormat.allCases.compactMap { $0.key(from: text)?.array }.filter { !ByteText.isText($0) }
+        let texts = [text, document?.stringValue ?? text] + binary.map(ByteText.escaped)
+        spellings = Array(Set(texts.map { SharedBytes($0) } + binary.map { SharedBytes($0) }))
         documents = [.string(text)] + (document.map { [$0.comparable] } ?? [])
     }
 

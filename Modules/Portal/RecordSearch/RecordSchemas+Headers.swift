@@ -19,7 +19,7 @@ extension RecordSchemas {
         -> Reading
     {
         guard let bytes else { return .plain }
-        if part == .key, Self.isPlain(key: bytes, headers: headers) { return .plain }
+        if part == .key, !keyFormat.isBinary, Self.isPlain(key: bytes, headers: headers) { return .plain }
         return read(part, bytes, header: Self.header(of: part, among: headers), budget)
     }
 

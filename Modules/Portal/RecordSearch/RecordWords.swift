@@ -82,7 +82,8 @@ struct RecordWords {
         func shown(_ bytes: SharedBytes?, _ decoded: RecordSchemas.Decoded?) -> (value: JSONValue, format: JSONValue) {
             guard let bytes else { return (.null, .null) }
             if let decoded { return (decoded.value, .string(decoded.format.rawValue.lowercased())) }
-            if let json = JSONValue(document: bytes, budget) { return (json, "json") }
+            // The export is strict JSON, so what only the lenient dialect reads is there as text.
+            if let json = JSONValue(document: bytes, budget), json == json.standardized { return (json, "json") }
             let all = bytes.array
             return ByteText.isText(all)
                 ? (.string(String(decoding: all, as: UTF8.self)), "text") : (.string(Base64.encode(all)), "base64")

@@ -12,7 +12,8 @@ extension ShownPart {
     /// A key or a value without masks.
     init(_ bytes: SharedBytes, _ reading: RecordSchemas.Reading, _ budget: WorkBudget) {
         guard case .decoded(let decoded) = reading else {
-            self.init(encoded: .text(bytes))
+            let shown = if case .formatted(let text) = reading { SharedBytes(text) } else { bytes }
+            self.init(encoded: .text(shown))
             return
         }
         let isConnect = decoded.connectSchema != nil
@@ -37,6 +38,7 @@ extension ShownPart {
         }
         switch reading {
         case .failed: return nil
+        case .formatted(let text): self.init(encoded: .text(SharedBytes(text)))
         case .plain: self.init(encoded: .blanked(bytes) { JSONValue(whole: bytes, budget).map { marked($0) } })
         case .decoded(let decoded):
             if let schema = decoded.connectSchema {

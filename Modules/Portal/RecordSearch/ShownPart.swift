@@ -57,10 +57,10 @@ extension JSONValue {
 
     /// The same for any JSON value.
     init?(whole bytes: SharedBytes, _ budget: WorkBudget?) {
-        guard budget?.spend(text: bytes.count) != false else { return nil }
-        var text = bytes.array
-        if text.starts(with: [0xef, 0xbb, 0xbf]) { text.removeFirst(3) }
-        guard let value = try? JSONValue(parsing: text, budget: budget) else { return nil }
+        guard budget?.spend(text: bytes.count) != false, let value = try? JSONValue(record: bytes, budget: budget)
+        else {
+            return nil
+        }
         self = value
     }
 

@@ -126,6 +126,13 @@ struct FieldComparison: Sendable {
         return operand.cannotOccur(in: bytes, budget)
     }
 
+    /// Whether it names `_tombstone`, which every record has, as in a table.
+    var isOfTombstone: Bool { path.count == 1 && path[0] == "_tombstone" }
+
+    func finding(isTombstone: Bool, _ budget: WorkBudget) -> Finding {
+        `operator` == .exists && !isTombstone ? .compared : finding(at: .boolean(isTombstone), budget)
+    }
+
     /// Nil if the value has no fields.
     func finding(hasTwoForms: Bool, _ budget: WorkBudget, in document: (_ isPlain: Bool) -> JSONValue?) -> Finding? {
         // The plain form has also the fields that a record leaves out.

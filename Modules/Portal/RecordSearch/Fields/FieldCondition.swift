@@ -92,25 +92,30 @@ struct FieldCondition: Sendable {
     /// Whether the text can hardly be meant as anything but a condition.
     var comparesFigures: Bool { comparisons.contains(where: \.comparesFigures) }
 
-    func matches(_ value: ShownPart, _ findings: inout FieldFindings, _ budget: WorkBudget) -> Bool {
+    /// - Parameter value: Nil for a tombstone.
+    func matches(_ value: ShownPart?, _ findings: inout FieldFindings, _ budget: WorkBudget) -> Bool {
         var (plain, encoded) = (JSONValue??.none, JSONValue??.none)
         func document(isPlain: Bool) -> JSONValue? {
-            if isPlain, let form = value.plain {
+            if isPlain, let form = value?.plain {
                 if plain == nil { plain = .some(form.document(budget)) }
                 return plain ?? nil
             }
-            if encoded == nil { encoded = .some(value.encoded.document(budget)) }
+            if encoded == nil { encoded = .some(value?.encoded.document(budget)) }
             return encoded ?? nil
         }
         var (anyHolds, allHold) = (false, true)
         // Every comparison is made, so that a flaw in one is not hidden by the result of another.
         for (index, comparison) in comparisons.enumerated() {
             if beginsAlternative[index] { (anyHolds, allHold) = (anyHolds || allHold, true) }
-            if findings[index] >= .compared, comparison.cannotMatch(value, budget) {
+            let finding: FieldFindings.Finding?
+            if comparison.isOfTombstone {
+                finding = comparison.finding(isTombstone: value == nil, budget)
+            } else if let value, findings[index] < .compared || !comparison.cannotMatch(value, budget) {
+                finding = comparison.finding(hasTwoForms: value.plain != nil, budget, in: document)
+            } else {
                 allHold = false
                 continue
             }
-            let finding = comparison.finding(hasTwoForms: value.plain != nil, budget, in: document)
             if let finding, finding > .unseen {
                 findings.note(finding, at: index)
             } else if findings[index] <= .absent(others: "") {

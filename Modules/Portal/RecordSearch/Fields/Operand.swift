@@ -24,7 +24,7 @@ struct Operand: Sendable {
         }
     }
 
-    /// JSON has no infinite numbers, so Avro and Protobuf show them as words.
+    /// JSON has no infinite numbers, so Avro, Protobuf and Python write them as words.
     private static let infinities = ["Infinity": "1e99999", "-Infinity": "-1e99999"]
 
     let typed: String
@@ -105,6 +105,7 @@ struct Operand: Sendable {
     func equality(with value: JSONValue, _ budget: WorkBudget) -> Finding {
         switch value {
         case .null: return isNull ? .matched : .null
+        case .number(let text) where value.isNonFinite && texts[0] == text.lowercased(): return .matched
         case .string(let text):
             guard budget.spend(steps: text.utf8.count / 4) else { return .unseen }
             if texts.contains(text.lowercased()) && (value != maskedValue || typed.contains("•")) { return .matched }
@@ -137,7 +138,7 @@ struct Operand: Sendable {
             guard let number, budget.spend(steps: text.utf8.count / 4) else {
                 return .otherKind("numbers, such as 2500 or 12.5")
             }
-            return finding(JSONNumber(text), number)
+            return text == "NaN" ? .null : finding(JSONNumber(Self.infinities[text] ?? text), number)
         case .string(let text):
             guard value != maskedValue, budget.spend(steps: text.utf8.count / 4) else { return .masked }
             if let finding = timeOrder(of: text, among: orders) { return finding }

@@ -22,7 +22,7 @@ package struct RecordCSV {
     package init(for rows: some Sequence<RecordFields>) {
         columns = RecordColumns(of: rows, countMax: RecordFields.countMax)
         let names = columns.names.map { (Self.leading + Self.trailing).contains($0) ? "value.\($0)" : $0 }
-        add((Self.leading + names + Self.trailing).map(Self.cell))
+        add((Self.leading + names + Self.trailing).map { Self.cell($0) })
     }
 
     /// - Parameter value: It is written only if the columns do not have all of it.
@@ -34,8 +34,8 @@ package struct RecordCSV {
         func count(_ fields: [RecordFields.Field?]) -> Int { fields.count { $0 != nil && $0?.kind != .null } }
         let isComplete = fields.map { $0.isComplete && count($0.all) == count(cells) } ?? false
         add(
-            [time, "\(partition)", Self.figure("\(offset)"), Self.cell(key)] + cells.map(Self.cell(of:))
-                + [Self.cell(isComplete ? nil : value), Self.cell(headers)])
+            [time, "\(partition)", Self.figure("\(offset)"), Self.cell(json: key)] + cells.map(Self.cell(of:))
+                + [Self.cell(json: isComplete ? nil : value), Self.cell(json: headers)])
     }
 
     /// Any table, such as the result of a query, by the same rules.
@@ -47,11 +47,13 @@ package struct RecordCSV {
                 case .boolean: value.text
                 case .number(let text): figure(text)
                 case .string(let text): cell(text)
-                case .array, .object: cell(value.text)
+                case .array, .object: cell(json: value.text)
                 }
             }
         }
-        return ([columns.map(cell)] + lines).reduce(into: "\u{feff}") { $0 += $1.joined(separator: ",") + "\r\n" }
+        return ([columns.map { cell($0) }] + lines).reduce(into: "\u{feff}") {
+            $0 += $1.joined(separator: ",") + "\r\n"
+        }
     }
 
     private mutating func add(_ cells: [String]) { text += cells.joined(separator: ",") + "\r\n" }
@@ -59,21 +61,28 @@ package struct RecordCSV {
     private static func cell(of field: RecordFields.Field?) -> String {
         guard let field, field.kind != .null else { return "" }
         if field.kind == .json, field.text == "true" || field.text == "false" { return field.text }
-        return field.kind == .number ? figure(field.text) : cell(field.text)
+        return field.kind == .number ? figure(field.text) : cell(field.text, marksJSON: field.kind != .json)
     }
 
+    /// A marked text always has quotation marks, so their absence tells a long number from one.
     private static func figure(_ number: String) -> String {
-        number.utf8.drop { $0 == 0x2d }.prefix { $0 &- 0x30 < 10 }.count > digitCountMax ? cell(number) : number
+        number.utf8.drop { $0 == 0x2d }.prefix { $0 &- 0x30 < 10 }.count > digitCountMax ? "'\(number)" : number
     }
 
     /// An apostrophe marks a text that a spreadsheet would take for something else. A text that begins with one gets
     /// another, so that a program can always take the first off.
-    package static func cell(_ text: String?) -> String {
+    package static func cell(_ text: String?) -> String { cell(text, marksJSON: true) }
+
+    /// For a cell that may stand for an object or an array. A text that only looks like one is marked.
+    private static func cell(json: String?) -> String { cell(json, marksJSON: false) }
+
+    private static func cell(_ text: String?, marksJSON: Bool) -> String {
         guard let text else { return "" }
         let scalars = text.unicodeScalars
         let first = scalars.first { !$0.properties.isWhitespace && !$0.isControl }
         let isFormula = [scalars.first, first].contains { $0.map("=+-@＝＋－＠'\t\r\n".unicodeScalars.contains) == true }
-        let mark = isFormula || isConverted(text) ? "'" : ""
+        let isLikeJSON = marksJSON && "[{".utf8.contains(text.utf8.first ?? 0) && (try? JSONValue(parsing: text)) != nil
+        let mark = isFormula || isLikeJSON || isConverted(text) ? "'" : ""
         let isEmptyOrPadded = text.isEmpty || scalars.first == " " || scalars.last == " "
         guard !mark.isEmpty || isEmptyOrPadded || text.utf8.contains(where: ",;\"\t\r\n".utf8.contains) else {
             return text

@@ -39,9 +39,9 @@ package struct RecordFields: Sendable {
     ///   - lengthMax: The characters to which each text is cut.
     ///   - envelope: The whole value. Its fields follow the row of a change event, or stand for any other value's.
     package init?(of value: String, lengthMax: Int = .max, envelope: String? = nil, _ budget: WorkBudget) {
-        guard case .object(let members)? = JSONValue(document: SharedBytes(value), budget), !members.isEmpty else {
-            return nil
-        }
+        let document = JSONValue(document: SharedBytes(value), budget)
+        guard case .object(let members)? = document?.withUniqueNames(), !members.isEmpty else { return nil }
+        isComplete = document == .object(members)
         var names: Set<String> = []
         func add(_ members: [JSONMember], below parent: String, depth: Int) {
             for member in members {

@@ -26,6 +26,48 @@ private func search(_ filter: RecordFilter, in records: [Record], schema: Parsed
 
 private func record(_ value: String) -> Record { Record(timestamp: Timestamp(1), key: nil, value: SharedBytes(value)) }
 
+@Suite("Unusual records")
+struct UnusualRecordTests {
+    private static let number: SharedBytes = [0, 0, 0, 0, 1, 0x81, 0x82, 3]
+
+    @Test(
+        "a condition sees every occurrence of a name, numbers that are not finite, and tombstones",
+        arguments: [
+            ("n = 1", [0]), ("n = 2", [0]), ("n > 1", [0, 2]), ("n = 0", []), ("n = NaN", [1]), ("a = x", [1, 2]),
+            ("_tombstone = true", [3]), ("_tombstone", [3]), ("_tombstone = false", [0, 1, 2, 4]),
+            ("n = 1 or _tombstone = true", [0, 3]),
+        ] as [(String, [Int64])])
+    func conditions(field: String, offsets: [Int64]) {
+        let values = [#"{"n":1,"n":2}"#, #"{"n":NaN,"a":"x"}"#, #"{"n":Infinity,"a":"x","b":"\ud83d"}"#]
+        let records = values.map(record) + [Record(timestamp: Timestamp(1), value: nil), record("")]
+        #expect(search(RecordFilter(field: field), in: records).offsets == offsets)
+    }
+
+    @Test("a number finds its binary key, but not a text with the same bytes")
+    func binaryKeys() {
+        let keys: [SharedBytes] = [[0, 0, 0x12, 0x67], [0, 0, 0, 0, 0, 0, 0x12, 0x67], SharedBytes("abcd")]
+        let records = keys.map { Record(timestamp: Timestamp(1), key: $0, value: nil) }
+        #expect(search(RecordFilter(key: "4711"), in: records).offsets == [0, 1])
+        #expect(search(RecordFilter(key: "1633837924"), in: records).offsets == [])
+    }
+
+    @Test(
+        "a key of eight bytes is shown by its topic's format, or by a schema of its topic",
+        arguments: [
+            (KeyFormat.auto, false, #"\x00\x00\x00\x00\x01\x81\x82\x03"#), (.auto, true, "-24705"),
+            (.schema, false, "-24705"), (.long, true, "25264643"),
+        ])
+    func shownKeys(format: KeyFormat, isOwn: Bool, text: String) throws {
+        var schemas = RecordSchemas()
+        let missing = try #require(schemas.missing(.id(SchemaID(1)), for: .key))
+        schemas.note(try ParsedSchema(.avro, SchemaSource(#""long""#)), for: missing)
+        if isOwn { schemas.note(ownKeyTag: missing.tag) }
+        schemas.keyFormat = format
+        let stored = Record(timestamp: Timestamp(1), key: Self.number, value: nil)
+        #expect(RecordTexts(stored, schemas, through: nil, WorkBudget(.record)).key?.encoded == text)
+    }
+}
+
 @Suite("Comparisons of fields")
 struct ComparisonTests {
     private let sales = [
@@ -230,7 +272,8 @@ struct RecordTableTests {
             (#""=1+1""#, #""'=1+1""#), (#"" @SUM(A1)""#, #""' @SUM(A1)""#), (#""-x""#, #""'-x""#),
             (#""'a""#, #""''a""#),
             (#""007""#, #""'007""#), (#""12E3""#, #""'12E3""#), (#""1-Mar""#, #""'1-Mar""#), (#""TRUE""#, #""'TRUE""#),
-            ("4006381333931", #""'4006381333931""#), ("-12.50", "-12.50"), ("true", "true"), ("null", ""),
+            (#""[1]""#, #""'[1]""#), ("[1]", "[1]"), (#""4006381333931""#, #""'4006381333931""#),
+            ("4006381333931", "'4006381333931"), ("-12.50", "-12.50"), ("true", "true"), ("null", ""),
             (#""""#, #""""#), (#""2027-01-31""#, "2027-01-31"), (#""R-7""#, "R-7"), (#""a\"\nb""#, "\"a\"\"\nb\""),
         ])
     func cells(value: String, cell: String) {

@@ -67,6 +67,7 @@ struct MaskedRecordTests {
             ("$.items[*].price", #"{"items":[{"price":"S"}],"price":"P"}"#), ("/items/0/a", #"{"items":[{"a":"S"}]}"#),
             ("customer.*", #"{"customer":{"a":"S"},"id":"P"}"#), ("*mail*", #"{"workEmails":"S","mai":"P"}"#),
             ("email", #"{"payload":"{\"email\":\"S\",\"id\":\"P\"}"}"#), ("email", #"{"cut":"{\"email\":\"S"}"#),
+            ("email", #"{"email":"S","id":"P","email":"S","n":NaN}"#),
             ("@", #"{"@":"S","_":"P"}"#), ("email", "\u{feff}" + #"{"email":"S","id":"P"}"#),
         ])
     func hiding(entry: String, record: String) throws {
@@ -77,7 +78,7 @@ struct MaskedRecordTests {
 
     @Test(
         "text in which no field can be located is hidden",
-        arguments: ["ann@example.com", "email=S", #"{"email":"S""#, #"{"id":1,"id":2}"#, #""S""#, #"["S"]"#])
+        arguments: ["ann@example.com", "email=S", #"{"email":"S""#, #""S""#, #"["S"]"#])
     func unreadable(text: String) {
         #expect(shown(text, masking: "email")?.filter { !#"[""]"#.contains($0) } == "•••")
         #expect(shown(text) == text)

@@ -143,6 +143,8 @@ struct DerivedPlanner: SubjectService {
             SchemaScope(topic: topic.name, contextSetting: $0).context
         }
         source.home.holdsCopies = try await store.read { try !topic.origins.isEmpty || $0.regions.mirror(topic) != nil }
+        source.home.keyFormat = KeyFormat(setting: live.settings[KeyFormat.settingName])
+        source.home.origins = topic.origins.map(\.topic)
         source.inference = try await inference(for: topic, request)
         return BoundInput(named: named, live: live, sample: sample, source: source)
     }

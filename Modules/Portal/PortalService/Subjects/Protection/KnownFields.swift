@@ -86,7 +86,7 @@ struct KnownFields: Sendable {
         for (name, value) in headers {
             // A mask finds an attribute of a CloudEvent with and without the prefix of its header.
             let place = [name] + (name.hasPrefix("ce_") ? [String(name.dropFirst(3))] : [])
-            let document = value.flatMap { try? JSONValue(parsing: $0.array, budget: budget) }
+            let document = value.flatMap { try? JSONValue(record: $0, budget: budget) }
             add([place] + Self.paths(in: document, at: place, budget), ofValue: false, isOwn: true)
         }
         for (part, content) in [(RecordPart.key, record.key), (.value, record.value)] {
@@ -99,7 +99,7 @@ struct KnownFields: Sendable {
                 if decoded.connectSchema != nil { place.append("payload") }
                 document = decoded.value
             } else {
-                document = try? JSONValue(parsing: content.array, budget: budget)
+                document = try? JSONValue(record: content, budget: budget)
             }
             var found = Self.paths(in: document, at: place, budget)
             if document?["specversion"] != nil { found += found.filter { $0.count == 1 }.map { ["ce_\($0[0])"] } }
@@ -133,7 +133,7 @@ struct KnownFields: Sendable {
             }
         case .array(let elements): return elements.flatMap { paths(in: $0, at: place, budget) }
         case .string(let text) where text.first == "{" || text.first == "[":
-            return paths(in: try? JSONValue(parsing: text, budget: budget), at: place, budget)
+            return paths(in: try? JSONValue(record: SharedBytes(text), budget: budget), at: place, budget)
         case .null, .boolean, .number, .string: return []
         }
     }

@@ -65,11 +65,14 @@ struct RecordScan {
     }
 
     private mutating func find() async throws -> FoundRecords {
+        let (environment, topic) = (registry.environment, topic)
+        async let keyFormat = environment.keyFormat(of: topic)
         let bounds = try await registry.environment.within(.question) {
             [topic, query, registry] in
             try await ScanBounds(of: topic.name, query, in: registry.environment)
         }
         warnings = bounds.warnings
+        sieve.schemas.keyFormat = await keyFormat
         try? await masks.prepare()
         partitions = bounds.ranges.map {
             PartitionScan($0.partition, $0.offsets, isBackward: query.isNewestFirst, count: query.count)
@@ -207,6 +210,7 @@ struct RecordScan {
         do {
             let known = try await masks.lookUp(missing, in: registry, until: deadline + clock.duration(of: .question))
             sieve.schemas.note(known?.schema, encrypting: known?.encrypted, for: missing)
+            if known?.isOfKeys == true { sieve.schemas.note(ownKeyTag: missing.tag) }
             if let encrypted = known?.encrypted { blindSpots.note(encrypted, of: missing.part) }
             // Binary keys, and small binary numbers, often look like tags.
             if known == nil, missing.part == .value, missing.tag != .id(SchemaID(rawValue: 0)) {

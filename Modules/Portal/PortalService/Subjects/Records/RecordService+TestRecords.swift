@@ -100,7 +100,15 @@ extension RecordService {
             throw TenancyRefusal.invalid(field: "value", rule, validValue: "")
         }
         let schemas = try await writingSchemas(of: topic, for: account)
+        let keyFormat = try await self.environment(topic.environment).keyFormat(of: topic)
         func bytes(_ text: String?, _ part: RecordPart) async throws -> SharedBytes? {
+            if let text, part == .key, keyFormat.isBinary {
+                guard let key = keyFormat.key(from: text) else {
+                    throw TenancyRefusal.invalid(
+                        field: "key", "is not in the topic's format '\(keyFormat)'", validValue: "")
+                }
+                return key
+            }
             guard let text, let schema = schemas[part] else { return text.map { SharedBytes($0) } }
             return try await WorkLane.run { try schema.encoded(text, as: part, $0) }
         }

@@ -83,7 +83,7 @@ package struct InferenceService: SubjectService {
             guard let value = record.value else { continue }
             if !record.hasMasks {
                 shape.add(SharedBytes(value))
-            } else if let document = try? JSONValue(parsing: value, budget: budget) {
+            } else if let document = try? JSONValue(record: SharedBytes(value), budget: budget) {
                 shape.add(SharedBytes(withNullForMasked(document).text))
             }
             budget.renew()

@@ -7,6 +7,7 @@ internal import Primitives
 internal import RegistryClient
 package import SchemaRegistry
 package import Tenancy
+internal import Settings
 internal import Text
 internal import Transport
 
@@ -179,8 +180,9 @@ package struct VisibleRegistry: Sendable {
         return SensitiveTag.masks(of: schema, version.definition).isEmpty ? schema : nil
     }
 
-    /// A schema with the masks for the fields that it tags as sensitive or may have renamed.
-    typealias TaggedSchema = (schema: ParsedSchema, masks: [String], encrypted: EncryptedFields?)
+    /// A schema with the masks for the fields that it tags as sensitive or may have renamed, and whether a subject
+    /// connects it with the topic's keys.
+    typealias TaggedSchema = (schema: ParsedSchema, masks: [String], encrypted: EncryptedFields?, isOfKeys: Bool)
 
     /// The schema that a record of `topic` names; nil unless it is under a subject that the account may read.
     ///
@@ -198,7 +200,9 @@ package struct VisibleRegistry: Sendable {
     }
 
     private func schema(_ tag: SchemaTag, of part: RecordPart, in topic: OwnedTopic) async throws -> TaggedSchema? {
-        for key in try await versions(tagged: tag, of: part, in: topic) {
+        let holders = try await versions(tagged: tag, of: part, in: topic)
+        let isOfKeys = holders.contains { $0.subject.describesKeys(ofAny: [topic.name] + topic.origins.map(\.topic)) }
+        for key in holders {
             // An alias can lead to another subject's version.
             guard let version = try await visibleVersion(key), version.subject == key.subject else { continue }
             let schema =
@@ -206,7 +210,7 @@ package struct VisibleRegistry: Sendable {
                 ? try await parseOwn(version) : try await parse(version.definition, in: version.subject.context)
             let renamed = try await suspects(in: version, of: topic)
             let masks = SensitiveTag.masks(of: schema, version.definition) + renamed
-            return (schema, masks, EncryptedFields(of: schema, version.definition))
+            return (schema, masks, EncryptedFields(of: schema, version.definition), isOfKeys)
         }
         return nil
     }
