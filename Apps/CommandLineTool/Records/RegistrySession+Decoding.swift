@@ -8,8 +8,14 @@ import WireProtocol
 
 extension RegistrySession {
     /// A decoder that takes its schemas from one context of this registry.
-    func decoder(in context: ContextName, as form: DecodingSession.Form, console: Console) -> DecodingSession {
-        DecodingSession(form, console: console) {
+    func decoder(of keys: TopicKeys, in context: ContextName, as form: DecodingSession.Form, console: Console)
+        -> DecodingSession
+    {
+        DecodingSession(form, keys: keys.format, console: console) { id in
+            // A key is printed as it is stored unless the registry confirms its schema.
+            let holders = try? await client.uses(of: id, in: context)
+            return holders?.contains { $0.subject.describesKeys(ofAny: keys.topics) } ?? false
+        } lookUp: {
             try await lookUp($0, for: SubjectName($1, in: context), in: context)
         }
     }

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import MyelinClient
 import Primitives
+import ToolRecords
 import WireProtocol
 
 /// A command on a team's topics, records or groups. One method that takes `some ClusterSession` can serve both ways.
@@ -51,8 +52,11 @@ protocol ClusterSession: Sendable {
     func deleteGroups(_ ids: [String], validateOnly: Bool) async throws -> [Admin.GroupOutcome]
 
     func partitions(of topic: String) async throws -> [PartitionIndex]
+    func settings(of topic: String) async throws -> [String: String]
     /// After how many milliseconds a topic deletes its records; nil if their age does not matter.
     func retention(of topic: String) async throws -> Int64?
+    /// The types of the fields in a topic's latest records.
+    func knownTypes(of topic: String) async throws -> KnownTypes
     func registry(_ options: RegistryOptions, in context: CommandEnvironment) throws -> RegistrySession
     /// Opens a sink for the time of `body`, and waits for every acknowledgement after it.
     ///
@@ -145,11 +149,14 @@ extension NodeSession: ClusterSession {
         try await describe(topic).partitions.map(\.partition)
     }
 
+    func settings(of topic: String) async throws -> [String: String] {
+        Dictionary(try await describe(topic).configs.map { ($0.name, $0.value ?? "") }) { $1 }
+    }
+
     func retention(of topic: String) async throws -> Int64? {
-        let configs = try await describe(topic).configs
-        func value(of name: String) -> String { configs.first { $0.name == name }?.value ?? "" }
-        guard value(of: "cleanup.policy").contains("delete") else { return nil }
-        return Int64(value(of: "retention.ms")).flatMap { $0 < 0 ? nil : $0 }
+        let settings = try await settings(of: topic)
+        guard settings["cleanup.policy"]?.contains("delete") == true else { return nil }
+        return settings["retention.ms"].flatMap { Int64($0) }.flatMap { $0 < 0 ? nil : $0 }
     }
 
     func registry(_ options: RegistryOptions, in context: CommandEnvironment) throws -> RegistrySession {

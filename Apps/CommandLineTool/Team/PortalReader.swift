@@ -4,6 +4,7 @@ import PortalAPI
 import Primitives
 import RecordBatch
 import SchemaRegistry
+import Text
 import ToolRecords
 
 /// Prints a topic's committed records as the portal shows them to the account: decoded and masked.
@@ -23,6 +24,7 @@ struct PortalReader {
     private var topicID: String?
     /// Whether a record was cut or left out. Standard error has the cause.
     private(set) var isIncomplete = false
+    var keyFormat = KeyFormat.auto
 
     init(
         _ session: TeamSession, topic: String, form: RecordForm, period: RecordPeriod, countMax: Int64,
@@ -144,11 +146,13 @@ struct PortalReader {
             tellOnce("Some records are too large for the portal, and were cut.")
         }
         if view.format == "binary" { tellOnce("The portal writes binary values as text, with escapes such as \\x00.") }
+        let binaryKey = view.key.flatMap(keyFormat.key(from:))
         let record = Record(
             offset: Offset(view.offset), timestamp: Timestamp(view.timestampMilliseconds),
-            key: view.key.map { SharedBytes($0) }, value: view.value.map { SharedBytes($0) },
+            key: binaryKey ?? view.key.map { SharedBytes($0) }, value: view.value.map { SharedBytes($0) },
             headers: view.headers.sorted(by: <).map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
         var found = FoundRecord(topic: topic, partition: PartitionIndex(view.partition), record: record)
+        if binaryKey != nil { found.keyText = view.key }
         if let format = view.format.flatMap({ SchemaFormat(rawValue: $0.uppercased()) }) {
             found.markValueDecoded(from: format, encrypting: view.encryptedFields ?? [])
         }

@@ -50,6 +50,8 @@ extension TeamSession {
         }
     }
 
+    func settings(of topic: String) async throws -> [String: String] { try await liveTopic(topic).live.settings }
+
     func retention(of topic: String) async throws -> Int64? {
         try await liveTopic(topic).live.retentionMilliseconds.flatMap { $0 < 0 ? nil : $0 }
     }

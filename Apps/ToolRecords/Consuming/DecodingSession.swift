@@ -3,7 +3,7 @@
 import Primitives
 import RecordBatch
 package import SchemaRegistry
-import Text
+package import Text
 
 /// Fetches the schemas that `RecordSchemas` needs for one topic, and reports the records that stay undecoded.
 package final class DecodingSession {
@@ -27,11 +27,16 @@ package final class DecodingSession {
     /// Without a tag, it asks for the subject's latest version.
     package typealias Lookup = (SchemaTag?, _ subject: String) async throws -> Answer
 
+    /// Whether a subject connects a schema with the topic's keys.
+    package typealias KeyCheck = (SchemaID) async throws -> Bool
+
     private static let keyHeader = SharedBytes(SchemaTag.keyHeader)
     private static let valueHeader = SharedBytes(SchemaTag.valueHeader)
 
     private let form: Form
     private let lookUp: Lookup
+    private let isOfKeys: KeyCheck
+    private var checkedKeyIDs: Set<SchemaID> = []
     private let console: Console
     private var schemas: RecordSchemas
     private var partsWithLatest: Set<RecordPart> = []
@@ -39,16 +44,24 @@ package final class DecodingSession {
     private var hasToldOfFailure = false
     private var toldNotes: Set<String> = []
 
-    package init(_ form: Form, console: Console, lookUp: @escaping Lookup) {
+    package init(
+        _ form: Form, keys keyFormat: KeyFormat, console: Console, isOfKeys: @escaping KeyCheck,
+        lookUp: @escaping Lookup
+    ) {
+        self.isOfKeys = isOfKeys
         self.form = form
         self.console = console
         self.lookUp = lookUp
         schemas = RecordSchemas(appliesLogicalTypes: form != .encoded)
+        schemas.keyFormat = keyFormat
     }
 
     func decode(_ stored: FoundRecord) async throws -> FoundRecord {
         var found = stored
-        if let key = stored.record.key { found.decodedKey = try await decode(.key, key, of: stored) }
+        if let key = stored.record.key {
+            found.decodedKey = try await decode(.key, key, of: stored)
+            if found.decodedKey == nil { found.keyText = schemas.keyFormat.text(of: key) }
+        }
         if let value = stored.record.value { found.decodedValue = try await decode(.value, value, of: stored) }
         return found
     }
@@ -61,9 +74,16 @@ package final class DecodingSession {
         let header = found.record.headers.last { $0.key == (part == .key ? Self.keyHeader : Self.valueHeader) }?.value
         var encryptedNames: [String] = []
         if let tag = SchemaTag(startOf: header ?? bytes) {
+            let isBareKey = part == .key && header == nil
+            guard !isBareKey || schemas.keyFormat.decodes(bytes, isSchemaOfTopic: true) else { return nil }
             if let missing = schemas.missing(tag, for: part) {
                 let known = try await fetch(tag, part, of: found.topic)
                 schemas.note(known?.schema, encrypting: known?.encrypted, for: missing)
+            }
+            if isBareKey, KeyFormat.mayBeBinary(bytes), schemas.schema(tag) != nil, case .id(let id) = tag,
+                checkedKeyIDs.insert(id).inserted, try await isOfKeys(id)
+            {
+                schemas.note(ownKeyTag: tag)
             }
             let clearText = schemas.clearTextField(in: bytes, header: header)
             if clearText == nil { encryptedNames = schemas.encryptedFields(tag)?.names ?? [] }
@@ -86,7 +106,7 @@ package final class DecodingSession {
             }
             note(.tooLarge, of: part, in: found)
         case .failed(let failure): note(failure, of: part, in: found)
-        case .plain: break
+        case .plain, .formatted: break
         }
         return nil
     }

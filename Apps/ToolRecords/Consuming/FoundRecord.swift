@@ -10,6 +10,8 @@ package struct FoundRecord: Sendable {
     package let topic: String
     package let partition: PartitionIndex
     package let record: Record
+    /// A binary key, as people write it in its topic's `KeyFormat`.
+    package var keyText: String?
     var decodedKey: DecodedPart?
     var decodedValue: DecodedPart?
 
@@ -36,7 +38,8 @@ extension FoundRecord {
     /// The stored bytes are always there, so that a program can copy the record; what a schema makes of them is added.
     package var document: JSONValue {
         guard case .object(let stored) = storedDocument else { preconditionFailure("a record has fields") }
-        return .object(stored + (decodedKey?.fields(of: "key") ?? []) + (decodedValue?.fields(of: "value") ?? []))
+        let key = decodedKey?.fields(of: "key") ?? keyText.map { [JSONMember("keyDecoded", .string($0))] } ?? []
+        return .object(stored + key + (decodedValue?.fields(of: "value") ?? []))
     }
 
     /// Text where the bytes are UTF-8, else base64; the encoding says which.

@@ -11,10 +11,18 @@ package struct RecordFormat: Sendable {
         8601, %S and %K length of value and key (-1 for null), %% a percent sign; \\n, \\t, \\\\ and \\xHH as in C.
         """
     package static let values = RecordFormat(pieces: [.value, .text([0x0a])])
+    package static let verbose = RecordFormat(
+        pieces: [
+            .partition, .text([UInt8(ascii: "/")]), .offset, gap, .date, gap, .key, gap, .headers, gap, .tombstone,
+        ]
+            + values.pieces)
+    private static let gap = Piece.text(Array("  ".utf8))
 
     private enum Piece: Sendable {
         case text([UInt8])
         case value, key, offset, partition, topic, headers, timestamp, date, valueSize, keySize
+        /// A word in place of a null value.
+        case tombstone
     }
 
     private let pieces: [Piece]
@@ -96,7 +104,10 @@ package struct RecordFormat: Sendable {
             switch piece {
             case .text(let bytes): result += bytes
             case .value: result += Self.content(found.decodedValue?.bytes ?? record.value, isSafe)
-            case .key: result += Self.name(found.decodedKey?.bytes ?? record.key, isSafe)
+            case .key:
+                result += Self.name(
+                    found.decodedKey?.bytes ?? found.keyText.map { SharedBytes($0) } ?? record.key, isSafe)
+            case .tombstone: if record.value == nil { result += "(tombstone)".utf8 }
             case .offset: result += "\(record.offset)".utf8
             case .partition: result += "\(found.partition)".utf8
             case .topic: result += found.topic.utf8

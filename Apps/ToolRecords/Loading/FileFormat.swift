@@ -29,6 +29,7 @@ package struct FileOptions: Sendable {
     package var lastLine: Int64?
     package var decimalMark: DecimalMark?
     package var textColumns: [String] = []
+    package var knownTypes = KnownTypes()
     /// A cell with one of these texts counts as empty.
     package var nullTexts: [String] = []
     /// The dotted path of the JSON array that has the records, or `.` for the outermost values.

@@ -6,7 +6,8 @@ import Text
 
 /// The fields of a row that give its record a key and a timestamp.
 package struct RowFields: Sendable {
-    package var key: String?
+    /// The key of several fields is a JSON object.
+    package var keys: [String] = []
     /// Whether a key that is a string keeps its quotes, as the encoder of a key schema needs it.
     package var isKeyJSON = false
     package var timestamp: String?
@@ -15,17 +16,22 @@ package struct RowFields: Sendable {
 
     package init() {}
 
-    package var isEmpty: Bool { key == nil && timestamp == nil }
+    package var isEmpty: Bool { keys.isEmpty && timestamp == nil }
 
     /// - Parameter row: Valid JSON.
     /// - Throws: A sentence that lacks the row as its subject.
     func fill(_ record: inout ProducerRecord, from row: SharedBytes) throws(Failure) {
-        if let key {
-            guard let value = Self.value(of: key, in: row, isJSON: isKeyJSON) else {
-                throw Failure("has no value for the key field '\(key)'")
+        var parts: [SharedBytes] = []
+        for name in keys {
+            guard let value = Self.value(of: name, in: row, isJSON: isKeyJSON || keys.count > 1) else {
+                throw Failure("has no value for the key field '\(name)'")
             }
-            record.key = value
+            if keys.count > 1 {
+                parts.append(SharedBytes((parts.isEmpty ? "{" : ",") + JSONValue.string(name).text + ":"))
+            }
+            parts.append(value)
         }
+        if !keys.isEmpty { record.key = keys.count > 1 ? SharedBytes(joining: parts + [SharedBytes("}")]) : parts[0] }
         if let timestamp {
             let text = Self.value(of: timestamp, in: row, isJSON: false).map { $0.text(in: 0..<$0.count) }
             guard let time = text.flatMap(Self.time), time.rawValue >= 0 else {
@@ -55,18 +61,20 @@ package struct RowFields: Sendable {
         }
     }
 
+    /// Of a repeated name, the last one counts, as in a table.
     private static func value(of name: String, in row: SharedBytes, isJSON: Bool) -> SharedBytes? {
-        var cursor = JSONCursor(row)
+        var cursor = JSONCursor(row, dialect: .lenient)
+        var last: Range<Int>?
         guard cursor.take("{") else { return nil }
         while case .string(let member)? = try? cursor.readToken(), cursor.take(":"), let place = cursor.skipItem() {
-            guard member.text(in: row) == name else { continue }
-            var value = JSONCursor(row, at: place.lowerBound)
-            switch try? value.readToken() {
-            case .null?: return nil
-            case .string(let string)? where !isJSON: return SharedBytes(string.text(in: row))
-            default: return row.slice(place)
-            }
+            if member.text(in: row) == name { last = place }
         }
-        return nil
+        guard let last else { return nil }
+        var value = JSONCursor(row, at: last.lowerBound, dialect: .lenient)
+        switch try? value.readToken() {
+        case .null?: return nil
+        case .string(let string)? where !isJSON: return SharedBytes(string.text(in: row))
+        default: return row.slice(last)
+        }
     }
 }

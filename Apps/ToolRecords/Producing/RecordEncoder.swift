@@ -3,7 +3,7 @@
 import MyelinClient
 import Primitives
 package import SchemaRegistry
-import Text
+package import Text
 
 /// Turns keys and values that are JSON into what Confluent's deserializers read.
 package struct RecordEncoder: Sendable {
@@ -23,6 +23,8 @@ package struct RecordEncoder: Sendable {
 
     package var key: Part?
     package var value: Part?
+    /// The format of keys without a schema.
+    package var keyFormat = KeyFormat.auto
     /// Whether Avro is read only in its JSON encoding, and not also as people write it.
     package var isAvroJSON = false
     /// If undecided, the records read so far may decide it.
@@ -30,7 +32,7 @@ package struct RecordEncoder: Sendable {
 
     package init() {}
 
-    package var isEmpty: Bool { key == nil && value == nil }
+    package var isEmpty: Bool { key == nil && value == nil && !keyFormat.isBinary }
 
     /// The records up to the first one that does not fit its schema, and what is wrong with that one.
     ///
@@ -71,6 +73,13 @@ package struct RecordEncoder: Sendable {
         var record = line.record
         if let key, let text = record.key {
             record.key = try encode(text, as: key, called: "the key of \(noun) \(line.line)")
+        } else if keyFormat.isBinary, let text = record.key {
+            guard let key = keyFormat.key(from: text.text(in: 0..<text.count)) else {
+                throw Failure(
+                    "the key of \(noun) \(line.line) is not in the format '\(keyFormat)', which the topic's "
+                        + "\(KeyFormat.settingName) names")
+            }
+            record.key = key
         }
         if let value, let text = record.value {
             record.value = try encode(text, as: value, called: "\(noun) \(line.line)")

@@ -42,6 +42,18 @@ def test_rows_are_checked_and_then_stored_as_json_or_in_the_topic_s_schema(node:
     assert "add --input csv" in node.myelin("topic", "produce", topic, "--file", str(sheet)).stderr
 
 
+def test_a_further_file_keeps_the_topic_s_types_and_the_format_of_its_keys(node: Node, topic: str) -> None:
+    node.myelin("topic", "create", topic, "--partitions", "1", "--set", "myelin.key.format=long")
+    load = ("topic", "produce", topic, "--input", "csv", "--key-field", "id")
+    node.myelin(*load, input="id,zip,total\n4711,01067,5\n")
+    assert "stay text as in the topic" in node.myelin(*load, input="id,zip,total\n7,10115,NA\n").stderr
+    assert "is not in the format 'long'" in node.myelin("topic", "produce", topic, "--key", "x", "--value", "1", check=False).stderr
+    node.myelin("topic", "produce", topic, "--key", "7", "--value", "", "--empty-as-null")
+    assert node.myelin("topic", "consume", topic, "--format", "%K %k %v\\n").stdout.splitlines() == [
+        '8 4711 {"id":4711,"zip":"01067","total":5}', '8 7 {"id":7,"zip":"10115","total":null}', "8 7 "]
+    assert node.myelin("topic", "consume", topic, "--from", "-1", "--verbose").stdout.endswith("  7    (tombstone)\n")
+
+
 def test_printed_records_are_copied_whole_and_not_stored_as_values(node: Node, topic: str) -> None:
     copy, now = f"{topic}-copy", int(time.time() * 1000)
     create(node, topic)

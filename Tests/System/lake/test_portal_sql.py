@@ -122,7 +122,9 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
 
 
 def test_an_export_loads_back_with_its_values(portal, shop, tmp_path):
-    query = "FROM (VALUES (1712238412889, '01067', '=1+1', ''), (7, '10115', $$'tis$$, ' a ')) AS t(id, zip, formula, note)"
+    query = """
+        SELECT *, 1712238412889 AS time, '1712238412889' AS code, {'a': [id]} AS nested, '{"a":1}' AS text
+        FROM (VALUES (1712238412889, '01067', '=1+1', ''), (7, '10115', $$'tis$$, ' a ')) AS t(id, zip, formula, note)"""
     rows = json.loads(tool(portal, shop.team.account, "sql", query, "--output", "json").stdout)["rows"]
     (tmp_path / "export.csv").write_text(tool(portal, shop.team.account, "sql", query, "--format", "csv").stdout)
     copy = shop.team.topic("copy", partitions=1)

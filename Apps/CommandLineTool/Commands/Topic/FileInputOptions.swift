@@ -8,8 +8,8 @@ struct FileInputOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Each row becomes a JSON record, or one in the topic's schema.", valueName: "format"))
     var input: FileFormat?
 
-    @Option(help: ArgumentHelp("The column or field that has the key.", valueName: "name"))
-    var keyField: String?
+    @Option(help: ArgumentHelp("The column or field that has the key. Several make a JSON object.", valueName: "name"))
+    var keyField: [String] = []
 
     @Option(help: ArgumentHelp("The column or field that has the record's time.", valueName: "name"))
     var timestampField: String?
@@ -51,7 +51,7 @@ struct FileInputOptions: ParsableArguments {
 
     func validate() throws {
         let common = ["--dry-run": dryRun, "--no-schema": noSchema, "--encoding": encoding != nil]
-        let forValues = ["--key-field": keyField != nil, "--timestamp-field": timestampField != nil]
+        let forValues = ["--key-field": !keyField.isEmpty, "--timestamp-field": timestampField != nil]
         try Self.require(input != nil, "--input", for: common.merging(forValues) { $1 })
         try Self.require(input != .records, "another --input than records", for: forValues)
         let forTables = [

@@ -114,7 +114,9 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let registry = raw ? nil : try registryOptions.session(node, in: context)
         let decoding: DecodingSession.Form = readable ? .readable : avroJson ? .encoded : .standard
-        let decoder = registry?.decoder(in: ContextName(schemaContext), as: decoding, console: context.console)
+        let keys = try await TopicKeys(of: topic, in: node)
+        let decoder = registry?.decoder(
+            of: keys, in: ContextName(schemaContext), as: decoding, console: context.console)
         defer { decoder?.reportUndecoded() }
         let printer = RecordPrinter(try form(on: context.terminal), decoder: decoder, console: context.console)
         let chosen = try choose(among: await node.partitions(of: topic))
@@ -152,6 +154,7 @@ struct TopicConsume: ParsableCommand, TeamCommand {
         var reader = PortalReader(
             portal, topic: topic, form: readable ? .plain : .encoded, period: period, countMax: max ?? .max,
             printer: printer, console: context.console)
+        reader.keyFormat = try await TopicKeys(of: topic, in: portal).format
         do {
             try await reader.print(partitions?.partitions, from: start, until: end)
         } catch  where Task.isCancelled && follow {
@@ -203,7 +206,7 @@ struct TopicConsume: ParsableCommand, TeamCommand {
     private var recordFormat: RecordFormat {
         get throws {
             if let format { return try RecordFormat(format) }
-            return verbose ? try RecordFormat("%p/%o  %d  %k  %h  %v\\n") : .values
+            return verbose ? .verbose : .values
         }
     }
 

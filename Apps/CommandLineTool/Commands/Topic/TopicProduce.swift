@@ -5,6 +5,7 @@ import Foundation
 import MyelinClient
 import Primitives
 import RecordBatch
+import Text
 import ToolRecords
 
 struct TopicProduce: ParsableCommand, TeamCommand {
@@ -106,7 +107,7 @@ struct TopicProduce: ParsableCommand, TeamCommand {
         if fileInput.input != nil, !value.isEmpty || keySeparator != nil || raw || emptyAsNull {
             throw ValidationError("--input does not go with --value, --key-separator, --raw or --empty-as-null")
         }
-        if fileInput.keyField != nil, key != nil { throw ValidationError("Give --key or --key-field, not both") }
+        if !fileInput.keyField.isEmpty, key != nil { throw ValidationError("Give --key or --key-field, not both") }
         if fileInput.input == .records, key != nil { throw ValidationError("--input records has its own keys") }
         if fileInput.noSchema, schemaOptions.schema != nil {
             throw ValidationError("Give --schema or --no-schema, not both")
@@ -127,6 +128,7 @@ struct TopicProduce: ParsableCommand, TeamCommand {
         let usesTopicSchema = fileInput.input != nil && !fileInput.noSchema
         var encoder = try await schemaOptions.encoder(
             from: registryOptions, defaultingTo: usesTopicSchema ? topic : nil, cluster, in: context)
+        if !raw { encoder.keyFormat = try await TopicKeys(of: topic, in: cluster).format }
         let input =
             try value.isEmpty ? file.map { try InputReader(path: $0) } ?? InputReader(context.input()) : nil
         let isTyped = value.isEmpty && file == nil && context.terminal.isInteractive
@@ -250,9 +252,15 @@ struct TopicProduce: ParsableCommand, TeamCommand {
         _ input: InputReader?, to partition: PartitionIndex?, _ encoder: RecordEncoder,
         _ cluster: some ClusterSession, in context: CommandEnvironment
     ) async throws -> FileLoad? {
-        guard let input, let options = fileInput.options else { return nil }
+        guard let input, var options = fileInput.options else { return nil }
+        if options.format.isTable, encoder.value == nil {
+            do { options.knownTypes = try await cluster.knownTypes(of: topic) } catch {
+                try Task.checkCancellation()
+                context.console.tell("the topic's records cannot be read, so the file alone decides the types")
+            }
+        }
         var fields = RowFields()
-        (fields.key, fields.isKeyJSON) = (fileInput.keyField, encoder.key != nil)
+        (fields.keys, fields.isKeyJSON) = (fileInput.keyField, encoder.key != nil)
         fields.timestamp = fileInput.timestampField
         if fields.timestamp != nil || options.format == .records {
             fields.oldestRetained = try await cluster.retention(of: topic).map {

@@ -22,8 +22,12 @@ struct ColumnPlan {
         let name: String
         let profile: ColumnProfile
         let field: FieldTree?
-        /// Whether the user, the file or the schema rules out numbers.
+        /// What the topic's records have in this field.
+        let known: Kind?
+        /// Whether the user, the file, the topic or the schema rules out numbers.
         let isText: Bool
+        /// Whether cells that are objects and arrays in JSON stand for these.
+        let mayBeNested: Bool
     }
 
     private static let shownNameCountMax = 8
@@ -41,10 +45,16 @@ struct ColumnPlan {
         if hasGuards { notes.append("the apostrophes that protect cells from spreadsheets are dropped") }
         let sources = named(layout, profiles, options).map { index, name in
             let field = fields?.field(for: name)
+            // An export shows its types itself.
+            let known = hasGuards ? nil : options.knownTypes.kinds[name]
+            var profile = profiles[index]
+            if known == .number, options.knownTypes.quantities.contains(name) { profile.assumeQuantities() }
             let isText =
                 field?.kind.map { $0 != .number && $0 != .integer }
-                ?? (options.textColumns.contains(name) || profiles[index].isMarkedAsText)
-            return Source(index: index, name: name, profile: profiles[index], field: field, isText: isText)
+                ?? (options.textColumns.contains(name) || profile.isMarkedAsText || known == .text)
+            return Source(
+                index: index, name: name, profile: profile, field: field, known: known, isText: isText,
+                mayBeNested: layout.hasByteOrderMark || known == .json)
         }
         if let unknown = options.textColumns.first(where: { name in !sources.contains { $0.name == name } }) {
             throw Failure("the table has no column '\(unknown)'", advice: ["It has \(Self.list(sources.map(\.name)))."])
@@ -149,12 +159,15 @@ struct ColumnPlan {
         let doubts = sources.compactMap { source -> (name: String, cell: CellExample)? in
             let numbers = source.profile.numbers(with: decimalMark)
             let otherCount = source.profile.valueCount - numbers.count
-            guard let other = numbers.other, numbers.id == nil, numbers.count > 1 else { return nil }
+            guard let other = numbers.other, numbers.id == nil else { return nil }
+            if source.known == .number { return (source.name, other) }
+            guard numbers.count > 1 else { return nil }
             return otherCount == 1 || 20 * otherCount <= numbers.count ? (source.name, other) : nil
         }
         guard let first = doubts.first else { return }
+        let isKnown = sources.contains { $0.name == first.name && $0.known == .number }
         throw Failure(
-            "\(first.cell) in column '\(first.name)', which otherwise has numbers",
+            "\(first.cell) in column '\(first.name)', which \(isKnown ? "has numbers in the topic" : "otherwise has numbers")",
             advice: doubts.dropFirst().prefix(Self.shownNameCountMax).map { "Also, \($0.cell) in column '\($0.name)'." }
                 + [
                     "To keep a column as text: --text-column NAME. To read such a cell as empty: --null TEXT",
@@ -165,9 +178,9 @@ struct ColumnPlan {
     private func kind(of source: Source) -> Kind {
         let profile = source.profile
         let numbers = profile.numbers(with: decimalMark)
-        // An export guards all text that looks like a number, so one number without a guard shows the column's type.
+        // An export quotes all text that looks like a number, so one number without quotes shows the column's type.
         let isNumeric =
-            numbers.count > 0
+            (numbers.count > 0 || hasGuards && profile.hasLongNumber || source.known == .number)
             && (hasGuards
                 ? numbers.count + profile.guardedNumberCount == profile.valueCount
                 : numbers.other == nil && numbers.id == nil)
@@ -180,7 +193,11 @@ struct ColumnPlan {
         case .timestamp?: return isNumeric && !numbers.hasQuantity ? .number : .text
         case nil where source.isText: return .text
         case nil where isNumeric: return .number
-        case nil: return profile.booleanCount > 0 && profile.booleanCount == profile.valueCount ? .boolean : .text
+        case nil where profile.valueCount == 0: return source.known == .boolean ? .boolean : .text
+        case nil where profile.booleanCount == profile.valueCount: return .boolean
+        case nil:
+            let isNested = source.mayBeNested && profile.documentCount == profile.valueCount && profile.missing == nil
+            return isNested ? .json : .text
         }
     }
 
@@ -191,6 +208,13 @@ struct ColumnPlan {
         explain("words for a missing value are read as empty", in: typed) { $0.missing }
         explain("marks between thousands are dropped", in: typed) { $0.numbers(with: mark).grouped }
         guard !hasGuards else { return }
+        let kept = sources.filter { source in
+            let count = max(source.profile.numbers(with: mark).count, source.profile.booleanCount)
+            return source.known == .text && count > 0 && count == source.profile.valueCount
+        }
+        if !kept.isEmpty {
+            notes.append("in \(Self.list(kept.map(\.name))), cells stay text as in the topic's records")
+        }
         explain("numbers stay text to keep their exact form", in: texts) { profile in
             profile.numbers(with: mark).other == nil ? profile.numbers(with: mark).id : nil
         }

@@ -63,18 +63,25 @@ struct ColumnProfile {
     /// Of the cells that are neither empty nor a word for a missing value.
     private(set) var valueCount: Int64 = 0
     private(set) var booleanCount: Int64 = 0
+    /// The cells that are an object or an array in JSON.
+    private(set) var documentCount: Int64 = 0
     private(set) var missing: CellExample?
     /// A number such as `1,234`, whose value depends on the decimal mark.
     private(set) var ambiguous: CellExample?
     private(set) var isMarkedAsText = false
     /// How many cells are a number of 12 digits or more behind an apostrophe, as Myelin exports it.
     private(set) var guardedNumberCount: Int64 = 0
+    /// Whether one of those has no quotation marks, which an export puts around every text that it guards.
+    private(set) var hasLongNumber = false
     private var withPoint = Numbers()
     private var withComma = Numbers()
 
     var isEmpty: Bool { valueCount == 0 && missing == nil }
 
     func numbers(with mark: DecimalMark) -> Numbers { mark == .point ? withPoint : withComma }
+
+    /// Counts the topic's numbers like cells of the file, so that they refute the doubt that a cell is a code.
+    mutating func assumeQuantities() { (withPoint.hasQuantity, withComma.hasQuantity) = (true, true) }
 
     mutating func add(_ cell: CSVCell, in bytes: SharedBytes, line: Int64) {
         func example() -> CellExample { CellExample(cell, in: bytes, line: line) }
@@ -92,11 +99,11 @@ struct ColumnProfile {
                 return
             case .boolean?: booleanCount += 1
             case .total?, nil:
-                let bare = cell.unguarded(in: bytes)
-                if bare.range != cell.range, bare.range.count >= 12,
-                    CellNumber(bare.range, in: bytes, mark: .point) != nil
-                {
+                if cell.isGuardedNumber(in: bytes) {
                     guardedNumberCount += 1
+                    if !cell.isQuoted { hasLongNumber = true }
+                } else if documentCount == valueCount, cell.isDocument(in: bytes) {
+                    documentCount += 1
                 }
             }
         }
@@ -104,5 +111,17 @@ struct ColumnProfile {
         if cell.isMarkedAsText { isMarkedAsText = true }
         withPoint.add(point, in: bytes, example)
         withComma.add(comma, in: bytes, example)
+    }
+}
+
+extension CSVCell {
+    /// Whether it is a number of 12 digits or more behind an apostrophe.
+    func isGuardedNumber(in bytes: SharedBytes) -> Bool {
+        let bare = unguarded(in: bytes).range
+        return bare != range && bare.count >= 12 && CellNumber(bare, in: bytes, mark: .point)?.hasLeadingZero == false
+    }
+
+    fileprivate func isDocument(in bytes: SharedBytes) -> Bool {
+        "{[".utf8.contains(bytes[range.lowerBound]) && (try? JSONValue(parsing: text(in: bytes))) != nil
     }
 }

@@ -5,8 +5,8 @@ import Text
 
 /// What the quotation marks of a table show about the program that wrote it.
 struct QuoteEvidence {
-    /// What begins a formula, or the apostrophe itself.
-    private static let guardedStarts = Array("=+-@'".utf8)
+    /// What begins a formula or JSON, or the apostrophe itself.
+    private static let guardedStarts = Array("=+-@{['".utf8)
 
     private let layout: CSVLayout
     /// The first row that would also be several whole rows, if its quotation marks were text.
@@ -29,7 +29,7 @@ struct QuoteEvidence {
             if cell.isQuoted, !escapesByQuotes, !isDoubtful { escapesByQuotes = needsQuotes(cell, in: bytes) }
             guard bytes[cell.range.lowerBound] == .apostrophe else { continue }
             if !cell.isQuoted {
-                hasBareApostrophe = true
+                if cell.isGuardedNumber(in: bytes) { hasGuardedCell = true } else { hasBareApostrophe = true }
             } else if !hasGuardedCell, cell.range.count > 1 {
                 hasGuardedCell =
                     Self.guardedStarts.contains(bytes[cell.range.lowerBound + 1])

@@ -50,7 +50,7 @@ struct JSONLinesReader: RowReader {
     mutating func writeRow(to json: inout [UInt8]) throws(Failure) -> Int64? {
         while let end = try lineEnd() {
             let (text, line) = (input.bytes.slice(input.position..<end), input.line)
-            var cursor = JSONCursor(text)
+            var cursor = JSONCursor(text, dialect: .lenient)
             let isBlank = cursor.isAtEnd
             if !isBlank {
                 guard (try? cursor.checkValue(&names)) != nil, cursor.isAtEnd else {

@@ -54,7 +54,7 @@ struct JSONScanner {
             case .name, .nameOrEnd:
                 guard next == "\"" else { throw unexpected("a member's name in double quotes") }
                 guard let name = try readValue() else { return nil }
-                path.append((try? JSONValue(parsing: name))?.stringValue ?? "")
+                path.append((try? JSONValue(parsing: name, dialect: .lenient))?.stringValue ?? "")
                 expectation = .colon
             case .value, .valueOrEnd:
                 let (line, isElement, isDocument) = (input.line, closers.last == "]", closers.isEmpty)
@@ -106,7 +106,7 @@ struct JSONScanner {
     /// - Returns: Nil if the value may go on in input that has not arrived.
     private mutating func readValue() throws(Failure) -> SharedBytes? {
         let (bytes, start) = (input.bytes, input.position)
-        var cursor = JSONCursor(bytes, at: start)
+        var cursor = JSONCursor(bytes, at: start, dialect: .lenient)
         let checked = try? cursor.checkValue(&names)
         if checked == nil {
             names = JSONNames()
@@ -136,7 +136,7 @@ extension InputBuffer {
     func jsonFailure(upTo end: Int, advice: [String] = []) -> Failure {
         do { try checkEncoding(upTo: end) } catch { return error }
         do {
-            _ = try JSONValue(parsing: bytes.slice(position..<end))
+            _ = try JSONValue(parsing: bytes.slice(position..<end), dialect: .lenient)
             return Failure("line \(line) is not valid JSON", advice: advice)
         } catch {
             // The error's path is `line 2, column 7`, counted from the start of the value.

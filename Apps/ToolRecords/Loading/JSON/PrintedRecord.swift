@@ -20,11 +20,14 @@ struct PrintedRecord {
             throw Failure(
                 "is not a record as `topic consume --output json` prints it", advice: ["For values: --input jsonl"])
         }
-        (key, value) = (try Self.bytes("key", in: json), try Self.bytes("value", in: json))
+        let storedKey = try Self.bytes("key", in: json)
+        value = try Self.bytes("value", in: json)
         timestamp = json["timestamp"].flatMap { Int64($0.text) }.flatMap { $0 < 0 ? nil : Timestamp($0) }
         isDecoded =
             json["valueSchema"]?["guid"] == JSONValue.null
             && json["valueDecoded"] == json["value"]?.stringValue.flatMap { try? JSONValue(parsing: $0) }
+        // The encoder takes the key of such a record as people write it.
+        key = isDecoded ? json["keyDecoded"]?.stringValue.map { SharedBytes($0) } ?? storedKey : storedKey
         for header in printedHeaders {
             headers.append(
                 RecordHeader(

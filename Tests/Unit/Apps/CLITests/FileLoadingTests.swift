@@ -98,6 +98,33 @@ struct CSVLoadingTests {
             ])
     }
 
+    @Test(
+        "a column starts from the type that the topic has",
+        arguments: [
+            (#""01067""#, "10115", #""10115""#), (#""yes""#, "true", #""true""#), ("1", "NA", "null"),
+            ("1", "01067", #""01067""#), ("1", "12E3", #""12E3""#), ("0.5", "12E3", "12E3"), ("true", "NA", "null"),
+            ("[]", "[1]", "[1]"), ("[]", "x", #""x""#), (#""•••""#, "7", "7"), ("null", "7", "7"),
+        ])
+    func knownTypes(stored: String, cell: String, value: String) throws {
+        let file = try LoadedFile("id,a\n1,\(cell)\n") { $0.knownTypes.add(SharedBytes(#"{"a":\#(stored)}"#)) }
+        #expect(file.values == [#"{"id":1,"a":\#(value)}"#])
+    }
+
+    @Test("a word in a column that has numbers in the topic is refused")
+    func wordAmongKnownNumbers() {
+        let failure = #expect(throws: Failure.self) {
+            try LoadedFile("id,a\n1,open\n") { $0.knownTypes.add(SharedBytes(#"{"a":1}"#)) }
+        }
+        #expect(failure?.message == "line 2 has 'open' in column 'a', which has numbers in the topic")
+    }
+
+    @Test("an export shows which long numbers and which JSON are text")
+    func exports() throws {
+        let row = #"'1712238412889,"'1712238412889","{""a"":[1]}","'{""a"":[1]}""#
+        let file = try LoadedFile("\u{feff}n,code,tags,text\r\n\(row)\r\n")
+        #expect(file.values == [#"{"n":1712238412889,"code":"1712238412889","tags":{"a":[1]},"text":"{\"a\":[1]}"}"#])
+    }
+
     @Test("amounts with a unit stay text, and a note says so")
     func units() throws {
         let file = try LoadedFile("price,share,street\n$5,7.5 %,1 Main St\n")
@@ -241,7 +268,7 @@ struct JSONLoadingTests {
     @Test(
         "what is broken is refused with its line",
         arguments: [
-            (FileFormat.json, "[{},\n{\"a\":\nNaN}]", "line 3 is not valid JSON"),
+            (FileFormat.json, "[{},\n{\"a\":\nnan}]", "line 3 is not valid JSON"),
             (.json, "[{},\n]", "line 2 is not valid JSON"), (.json, "[{}\n{}]", "line 2 is not valid JSON"),
             (.json, "[{},\n{}", "the input ends in line 2"), (.json, " ", "the input has no JSON"),
             (.jsonl, "{}\n\n{} x\n", "line 3 is not valid JSON"), (.jsonl, "[{}]", "line 1 is an array of objects"),
@@ -253,12 +280,24 @@ struct JSONLoadingTests {
     @Test("a field can be the key")
     func keys() throws {
         var fields = RowFields()
-        fields.key = "k"
+        fields.keys = ["k"]
         func keys(_ text: String) throws -> [SharedBytes?] {
             try LoadedFile(Array(text.utf8), FileOptions(.jsonl), fields: fields).records.map(\.record.key)
         }
         #expect(try keys("{\"a\":{\"k\":0},\"k\":\"x\"}\n{\"k\":7}") == [SharedBytes("x"), SharedBytes("7")])
         #expect(throws: Failure("line 1 has no value for the key field 'k'")) { try keys(#"{"k":null}"#) }
+        fields.keys = ["k", "n"]
+        #expect(try keys(#"{"n":1,"k":"a/b","n":2}"#) == [SharedBytes(#"{"k":"a/b","n":2}"#)])
+    }
+
+    @Test("what common producers write is stored as it stands", arguments: [1, 2, 1_000])
+    func lenient(chunkSize: Int) throws {
+        let values = [#"{"a":NaN,"a":-Infinity}"#, #"{"b":"\ud83d"}"#]
+        for (format, text) in [
+            (FileFormat.jsonl, values.joined(separator: "\n")), (.json, "[\(values[0]),\(values[1])]"),
+        ] {
+            #expect(try LoadedFile(Array(text.utf8), FileOptions(format), chunkSize: chunkSize).values == values)
+        }
     }
 
     @Test("a field can be the timestamp, unless retention would delete the record")
