@@ -36,11 +36,6 @@ struct QueriedTable {
         return "(SELECT \(columns.joined(separator: ",")) FROM \(rows))"
     }
 
-    /// Whether a column has an overflow column, or one within it has.
-    func isMerged(_ name: String) -> Bool {
-        fields.first { $0.name == name }?.type != stored.first { $0.name == name }?.type
-    }
-
     /// - Parameter value: The expression for one of the siblings.
     private static func merged(_ field: IcebergField, among siblings: [IcebergField], _ value: (IcebergField) -> String)
         -> String

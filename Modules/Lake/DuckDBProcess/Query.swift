@@ -214,8 +214,9 @@ extension QueryResult {
             switch cells[index] {
             // DuckDB writes the float 0.1 as the double 0.10000000149011612.
             case .number(let text) where type == "FLOAT": cells[index] = .number(Float(text)?.description ?? text)
-            // Inferred amounts have this type, whose scale says nothing about them.
-            case .number(let text) where type == "DECIMAL(38,9)": cells[index] = .number(Self.withoutPadding(text))
+            // Inferred amounts and their products have such a type, whose scale says nothing about them.
+            case .number(let text) where type.hasPrefix("DECIMAL(38,") && text.drop(while: { $0 != "." }).count > 4:
+                cells[index] = .number(Self.withoutPadding(text))
             case .string(let text) where type.hasPrefix("TIMESTAMP"): cells[index] = .string(Self.standardTime(text))
             default: break
             }

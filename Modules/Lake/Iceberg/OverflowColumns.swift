@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Iceberg cannot turn a column of integers into one of decimals. So a number that its column cannot hold goes into an
-// *overflow column* beside it, whose comment names that column. Each row has its number in one of the two.
+// Version 0.6.0 put a number that its column could not hold into an *overflow column*, whose comment names that column.
+// A worker joins them when it takes such a table. Until its rewrite is over, queries read them as one.
 extension IcebergField {
     private static let overflowPrefix = "Numbers that do not fit the column "
 

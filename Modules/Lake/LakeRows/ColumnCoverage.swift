@@ -7,20 +7,9 @@ internal import Primitives
 ///
 /// It looks only at a table's metadata, so it also covers what workers of earlier releases have written.
 package enum ColumnCoverage {
-    /// For each field with several columns besides overflow columns, their paths.
+    /// For each field with several columns, their paths.
     package static func splits(in schema: IcebergSchema) -> [[String]] {
         splits(among: schema.merged.fields.filter { OwnColumn($0) == nil }, below: "")
-    }
-
-    /// For each column with overflow columns, its path and theirs.
-    package static func overflows(in schema: IcebergSchema) -> [[String]] {
-        func overflows(among fields: [IcebergField], below prefix: String) -> [[String]] {
-            fields.flatMap { field in
-                let paths = ([field] + field.overflows(among: fields)).map { prefix + $0.name }
-                return paths.count > 1 ? [paths] : overflows(among: field.type.children, below: paths[0] + ".")
-            }
-        }
-        return overflows(among: schema.fields, below: "")
     }
 
     /// For each inferred column whose field's name belongs to another column, the path of that column and its own.

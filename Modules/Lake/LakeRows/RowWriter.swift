@@ -90,11 +90,18 @@ package final class RowWriter {
     /// Gives the following records inferred columns, unless the table has the first rules.
     package func startInferring() { plans.startInferring() }
 
+    /// Gives inferred columns these types, now and when they are added.
+    package func declare(_ types: DeclaredTypes) { plans.declare(types) }
+
     /// Names the tags and suspected renamings that it does not learn. Call it before anything else.
     package func withdraw(_ masks: [String]) { plans.masks.withdraw(masks) }
 
-    /// It only grows, and all lines that were written before fit it.
+    /// All lines fit it that were written since `wideningCount` last rose.
     package var schema: IcebergSchema { plans.columns.schema }
+
+    /// Rises when a column is replaced by a wider one. The caller then has to write its records again, because the
+    /// lines from before, also those of the same call, have their values in the replaced column.
+    package var wideningCount: Int { plans.columns.wideningCount }
 
     /// The masks that the schemas have added to the topic's. The caller stores them with the table.
     package var learnedMasks: [String] { plans.masks.learnedMasks }

@@ -98,10 +98,8 @@ private struct ShapeReader {
         switch try cursor.readToken() {
         case .null: shape.hasNull = true
         case .boolean: shape.note(.boolean)
-        case .string: shape.note(.string)
-        case .number(let place):
-            shape.note(.number)
-            shape.numberKind = max(shape.numberKind, NumberKind(at: place, in: text))
+        case .string(let string): shape.note(string: string.text(in: text))
+        case .number(let place): shape.note(number: NumberDigits(text.slice(place)))
         case .array:
             shape.note(.array)
             while try cursor.hasElement() { try read(into: &shape[inner: .elements], depth: depth + 1) }

@@ -8,6 +8,8 @@ package struct ValueShape: Sendable {
         case boolean, number, string, array, object
         /// Values that are nested too deeply to be looked at.
         case any
+        /// Values of several kinds.
+        case mixed
     }
 
     package struct Field: Sendable {
@@ -18,25 +20,33 @@ package struct ValueShape: Sendable {
     enum Inner { case elements, mapValues }
 
     package internal(set) var hasNull = false
-    package internal(set) var numberKind = NumberKind.integer
+    /// Set if all strings are times of this kind, which have no digits finer than microseconds.
+    package private(set) var timeKind: ISOTime.Kind?
     /// In the order in which they first appeared. Names that differ only in case are different fields.
     package internal(set) var fields: [Field] = []
     /// Whether objects had members that `fields` lacks, because of a limit.
     package internal(set) var omitsFields = false
     /// In the order in which the kinds first appeared.
     private var counts: [(kind: Kind, count: Int)] = []
+    /// Those that hold every number so far.
+    private var numberKinds = NumberKind.allCases
     /// By the bytes of a name, since `String` takes different spellings of an accent for equal.
     private var positions: [[UInt8]: Int] = [:]
     private var inner: [Inner: ValueShape] = [:]
 
-    /// The kind of most values, or else the one that came first; nil if all values were null.
-    package var kind: Kind? { kinds.first }
-    /// The most frequent first.
-    package var kinds: [Kind] { counts.sorted { $0.count > $1.count }.map(\.kind) }
+    /// Nil if all values were null.
+    package var kind: Kind? { count(of: .any) > 0 ? .any : counts.count > 1 ? .mixed : counts.first?.kind }
     /// Nil if all arrays were empty.
     package var elements: ValueShape? { inner[.elements] }
     /// Set if the objects are maps, which have no `fields`.
     package var mapValues: ValueShape? { inner[.mapValues] }
+    /// What the objects have had as their members, whether they are maps or not.
+    package var values: [ValueShape] { mapValues.map { [$0] } ?? fields.map(\.shape) }
+
+    /// The first kind from this one on that holds all numbers; nil if only text does.
+    package func numberKind(from first: NumberKind) -> NumberKind? {
+        numberKinds.first { $0.rawValue >= first.rawValue }
+    }
 
     package func count(of kind: Kind) -> Int { counts.first { $0.kind == kind }?.count ?? 0 }
 
@@ -66,6 +76,23 @@ package struct ValueShape: Sendable {
         }
     }
 
+    mutating func note(number: NumberDigits) {
+        note(.number)
+        numberKinds.removeAll { !$0.holds(number) }
+    }
+
+    mutating func note(string: @autoclosure () -> String) {
+        if count(of: .string) == 0 || timeKind != nil {
+            note(timeKind: ISOTime(string()).flatMap { $0.isExact ? $0.kind : nil })
+        }
+        note(.string)
+    }
+
+    /// Call it before the strings are counted.
+    private mutating func note(timeKind new: ISOTime.Kind?) {
+        timeKind = count(of: .string) == 0 || timeKind == new ? new : nil
+    }
+
     @discardableResult
     mutating func addField(_ name: String) -> Int {
         positions[Array(name.utf8)] = fields.count
@@ -85,10 +112,11 @@ package struct ValueShape: Sendable {
     }
 
     private mutating func merge(_ other: ValueShape) {
+        if other.count(of: .string) > 0 { note(timeKind: other.timeKind) }
         for (kind, count) in other.counts { note(kind, count: count) }
         hasNull = hasNull || other.hasNull
         if omitsFields || other.omitsFields { note(.any) }
-        numberKind = max(numberKind, other.numberKind)
+        numberKinds.removeAll { !other.numberKinds.contains($0) }
         for field in other.fields {
             let index = position(of: field.name) ?? addField(field.name)
             fields[index].shape.merge(field.shape)
@@ -116,11 +144,12 @@ package struct ValueShape: Sendable {
     private func typeName(of kind: Kind) -> String? {
         switch kind {
         case .boolean: "boolean"
-        case .number: numberKind == .integer ? "integer" : "number"
+        // Whole amounts do not show that no fraction will come. But readers of `number` would round a large id.
+        case .number: numberKinds.contains(.integer) && !numberKinds.contains(.double) ? "integer" : "number"
         case .string: "string"
         case .array: "array"
         case .object: "object"
-        case .any: nil
+        case .any, .mixed: nil
         }
     }
 }

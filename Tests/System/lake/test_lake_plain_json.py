@@ -37,7 +37,12 @@ def test_plain_json_keeps_its_columns_and_its_protection(portal: Portal) -> None
 
     write({"id": "b", "total": 0.1, "who": "bob", "store": "Rome"}, {"id": "c", "total": "many", "who": "cy"})
     assert not writer.write(topic, [{"key": "d", "value": "hello"}])
-    assert "1 record was not read in full" in str(table.until(records=4, state="current")["warnings"])
+    table.until(records=4, state="current", errorRecords=0)
+    assert ask(f"SELECT total FROM {table.name} WHERE id IS NOT NULL ORDER BY id")[0] == [["5"], ["0.1"], ["many"]]
+    assert f"myelin table create {topic} --column total:TYPE" in sql(shop.account, f"SELECT sum(total) FROM {table.name}", 422)["detail"]
+    assert "unknown type" in tool(portal, shop.account, "table", "create", topic, "--column", "total:money").stderr
+    assert tool(portal, shop.account, "table", "create", topic, "--column", "total:decimal(9,2)").returncode == 0
+    assert "1 record was not read in full" in str(table.until(errorRecords=1, columnTypes={"total": "decimal(9,2)"})["warnings"])
     answer, warnings = ask(f"SELECT sum(total), count(store), count(_value->>'id'), count(_value) FROM {table.name}")
     assert answer == [[5.1, 1, 3, 4]] and "1 record was" in warnings and "split" not in warnings
     assert "total" not in json.dumps(answered(Team(portal, "other").account.get(table.path)))

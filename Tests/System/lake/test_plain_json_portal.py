@@ -38,7 +38,7 @@ def test_the_inferred_schema_is_registered_as_it_is(portal: Portal, tmp_path: Pa
     proposal = team.get(f"topics/{topic}/inferred-schema")
     assert (sorted(proposal), proposal["format"]) == (["format", "schema"], "JSON")
     types = {name: field["type"] for name, field in properties(team.account, topic).items()}
-    assert types == {"store": "string", "cents": "integer", "card": "object", "pin": "integer", "gift": "boolean"}
+    assert types == {"store": "string", "cents": "number", "card": "object", "pin": "number", "gift": "boolean"}
     assert json.loads(Tool(portal, team.account, tmp_path)("schema", "infer", topic)) == json.loads(proposal["schema"])
 
     pages = Pages(portal.address, team.account)
@@ -59,7 +59,7 @@ def test_the_inferred_schema_shows_no_more_than_the_records_do(portal: Portal) -
     request = answered(other.account.post(f"topics/{topic}/access", {"purpose": "Reports"}), 202)["request"]
     answered(team.account.post(f"requests/{request}/approve"))
     # A masked field shows neither its type nor the fields within it.
-    expected = {"store": {"type": "string"}, "cents": {"type": "integer"}, "card": {}, "pin": {}, "gift": {"type": "boolean"}}
+    expected = {"store": {"type": "string"}, "cents": {"type": "number"}, "card": {}, "pin": {}, "gift": {"type": "boolean"}}
     assert properties(other.account, topic) == expected
 
     answered(team.account.post(f"topics/{topic}/schemas/value/versions", team.get(f"topics/{topic}/inferred-schema")), 201)
@@ -94,7 +94,7 @@ def test_publishing_registers_no_key_of_a_masked_object(portal: Portal) -> None:
     form = f"/topics/{topic}/publish"
     Pages(portal.address, team.account).submit(form, form, name="orders", description="Orders", **{"mask-card": "on"})
     fields = json.loads(other.get(f"topics/{topic}/schemas/value/versions/1")["schema"])["properties"]
-    assert (fields["card"], fields["cents"]) == ({"type": "object"}, {"type": "integer"})
+    assert (fields["card"], fields["cents"]) == ({"type": "object"}, {"type": "number"})
 
 
 def test_a_derived_topic_shows_strangers_only_the_names_in_its_query(portal: Portal) -> None:

@@ -68,3 +68,5 @@ def test_all_is_as_stored_and_the_identity_the_query_and_the_table_go_on(own_nod
     assert producer.flush(PATIENCE) == 0
     until(lambda: count_and_digest(key, logins["derived"])[0] == 56, "the query has read the new sale")
     until(lambda: totals()[:2] == ["111", "4965.25"], "the table has the new sale", totals)
+    columns = {column["name"]: column["type"] for column in shop.get("topics/shop.sales/table").json()["columns"]}
+    assert columns["total"] == "decimal(38, 9)" and "total__2" not in columns

@@ -32,9 +32,13 @@ extension DeclaredState {
                 }
                 return days
             }
+            let types = try fields["columnTypes"]?.pairs("columnTypes").map {
+                ($0.key.lowercased(), try $0.value.text($0.key))
+            }
             wish = TableWish(
                 lagSeconds: lag, name: try fields["name"]?.text("name").lowercased(),
-                current: try fields["current"]?.flag("current"), retentionDays: days)
+                current: try fields["current"]?.flag("current"), retentionDays: days,
+                columnTypes: types.map { Dictionary($0) { $1 } })
         }
     }
 }
@@ -71,13 +75,20 @@ extension Comparison {
                 advice: "Use: myelin table delete \(name)\(kind == "product" ? " --product" : "")")
         }
         var fields: [Change.Field] = []
-        let body = TableWish(
+        var body = TableWish(
             lagSeconds: fields.changed("lagSeconds", found?.lagSeconds, wish.lagSeconds) { "\($0)" },
             name: fields.changed("name", found?.name, wish.name) { $0 },
             current: fields.changed("current", found.map { $0.current ?? false }, wish.current) { "\($0)" },
             retentionDays: fields.changed("retentionDays", found.map { $0.retentionDays ?? 0 }, wish.retentionDays) {
                 "\($0)"
             })
+        let types = fields.changed("columnTypes", found?.columnTypes, wish.columnTypes) {
+            $0.map { "\($0):\($1)" }.sorted().joined(separator: ", ")
+        }
+        // A file has all declarations, so those that it lacks end.
+        body.columnTypes = types?.merging(found?.columnTypes?.mapValues { _ in LakeTable.inferredTypeName } ?? [:]) {
+            declared, _ in declared
+        }
         guard found == nil || !fields.isEmpty else { return nil }
         try check(.developer, in: tenant, at: table.place)
         let call: any PortalRequest =

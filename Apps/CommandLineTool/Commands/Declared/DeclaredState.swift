@@ -246,7 +246,7 @@ extension DeclaredState.Topic {
         failures.attempt { try DeclaredState.checkOnce(written.map { ("setting '\($0.lowercased())'", $1.place) }) }
         settings = failures.each(of: written) { try $1.setting($0) }
         table = read("table") { table, _ in
-            try DeclaredState.Table(table, fields: ["lagSeconds", "name", "current", "retentionDays"])
+            try DeclaredState.Table(table, fields: ["lagSeconds", "name", "current", "retentionDays", "columnTypes"])
         }
         schemas = read("schemas") { schemas, _ in try DeclaredState.Schema.all(in: schemas, of: name) } ?? []
         keepsForEver = read("keepForEver") { try $0.flag($1) }

@@ -150,6 +150,7 @@ extension TableWish {
         .declaration([
             "name": .optional(name), "lagSeconds": .integer(lagSeconds ?? 0), "current": current == true ? true : .null,
             "retentionDays": retentionDays.flatMap { $0 > 0 ? .integer($0) : nil } ?? .null,
+            "columnTypes": JSONValue(sorting: columnTypes ?? [:], JSONValue.string),
         ])
     }
 }

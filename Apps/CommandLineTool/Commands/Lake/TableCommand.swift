@@ -40,6 +40,7 @@ struct TableCreate: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin table create shop.orders --lag 30s
               myelin table create shop.customers --current
+              myelin table create shop.orders --column total:double --column store.zip:string
               myelin table create shop.sales --product
             """)
 
@@ -62,6 +63,14 @@ struct TableCreate: ParsableCommand, PortalCommand {
     var infer: Bool?
 
     @Option(
+        name: .customLong("column"),
+        help: ArgumentHelp(
+            "Declares the type of a column of plain JSON: string, boolean, long, double, decimal(P,S), date, timestamp "
+                + "or timestamptz. Values that do not fit are null. auto ends the declaration. Can be repeated.",
+            valueName: "name:type"))
+    var columns: [String] = []
+
+    @Option(
         help: ArgumentHelp(
             "Deletes rows that are older. 0 keeps them forever. A table of personal data has its topic's by default.",
             valueName: "days"))
@@ -74,10 +83,21 @@ struct TableCreate: ParsableCommand, PortalCommand {
 
     func validate() throws {
         if target.product, name != nil { throw ValidationError("--name is for the table of one topic") }
-        if target.product, current != nil || retentionDays != nil || infer != nil {
-            throw ValidationError("--current, --infer and --retention-days are for the table of one topic")
+        if target.product, current != nil || retentionDays != nil || infer != nil || !columns.isEmpty {
+            throw ValidationError("--current, --infer, --column and --retention-days are for the table of one topic")
         }
+        _ = try columnTypes()
         if let lag, lag.milliseconds % 1_000 != 0 { throw ValidationError("--lag takes whole seconds, such as 30s") }
+    }
+
+    private func columnTypes() throws -> [String: String]? {
+        let pairs = try columns.map { column in
+            guard let colon = column.lastIndex(of: ":") else {
+                throw ValidationError("--column takes a name and a type, such as total:double")
+            }
+            return (String(column[..<colon]), String(column[colon...].dropFirst()))
+        }
+        return pairs.isEmpty ? nil : Dictionary(pairs) { $1 }
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
@@ -91,7 +111,7 @@ struct TableCreate: ParsableCommand, PortalCommand {
             let isNew = try await portal.find(present) == nil
             let wish = TableWish(
                 lagSeconds: seconds, name: name, current: current, retentionDays: retentionDays,
-                infer: infer ?? (isNew ? true : nil))
+                infer: infer ?? (isNew ? true : nil), columnTypes: try columnTypes())
             let call = PortalCall(LakeEndpoints.switchOn, target.target, query: target.environment.query, body: wish)
             let table = try await portal.verbatim(call) { loss in
                 guard yes || context.terminal.isInteractive else {
@@ -239,6 +259,9 @@ extension LakeTableView: TableRow, Tabular {
         if let currentTable {
             let rows = currentTable.completeUntil == nil ? "being computed" : "\(currentTable.records) rows"
             facts.add("current state", Cell("\(namespace).\(currentTable.name), \(rows)"))
+        }
+        if let columnTypes {
+            facts.add("declared types", Cell(columnTypes.map { "\($0):\($1)" }.sorted().joined(separator: ", ")))
         }
         if let location { facts.add("location", Cell(location)) }
         let fields = Table([.text("COLUMN"), .text("TYPE")], knownColumns.map { [Cell($0.name), Cell($0.type)] })

@@ -95,11 +95,35 @@ public struct LakeOptions: Sendable {
     /// 0 keeps rows forever.
     public var retentionDays: Int?
     public var infersColumns: Bool?
+    /// By the column's path. Other columns keep their declarations.
+    public var columnTypes: [String: String]
 
-    public init(current: Bool? = nil, retentionDays: Int? = nil, infersColumns: Bool? = nil) {
+    public init(
+        current: Bool? = nil, retentionDays: Int? = nil, infersColumns: Bool? = nil, columnTypes: [String: String] = [:]
+    ) {
+        self.columnTypes = columnTypes
         self.infersColumns = infersColumns
         self.current = current
         self.retentionDays = retentionDays
+    }
+}
+
+extension LakeTable {
+    fileprivate mutating func declare(_ changes: [String: String]) throws {
+        guard !changes.isEmpty else { return }
+        guard infersColumns == true else {
+            throw TenancyRefusal.conflict(
+                .wrongState,
+                "types are declared only for the inferred columns of plain JSON, and '\(fullName)' has none: "
+                    + "change the topic's schema instead")
+        }
+        var types = columnTypes ?? [:]
+        for (path, type) in changes { types[path.lowercased()] = type == Self.inferredTypeName ? nil : type }
+        guard types.count <= Self.columnTypeCountMax else {
+            throw TenancyRefusal.invalid(
+                field: "columnTypes", "may declare at most \(Self.columnTypeCountMax) columns", validValue: "")
+        }
+        columnTypes = types.isEmpty ? nil : types
     }
 }
 
@@ -119,6 +143,7 @@ extension Lake<Draft> {
             throw TenancyRefusal.conflict(
                 .inUse, "'\(table.fullName)' keeps its inferred columns: delete the table, and create it without them")
         }
+        try table.declare(options.columnTypes)
         if options.current == true, present.current != true {
             try reserveCurrentName(of: table)
             table.current = true

@@ -16,8 +16,6 @@ extension LakeHead {
         self.hasRawValues = hasRawValues ? true : nil
     }
 
-    public mutating func note(overflows: [[String]]) { overflowColumns = Self.shortened(overflows) }
-
     public mutating func note(collisions: [[String]]) { collidingColumns = Self.shortened(collisions) }
 
     private static func shortened(_ groups: [[String]]) -> [[String]]? {
@@ -25,14 +23,6 @@ extension LakeHead {
             paths.prefix(splitColumnCountMax).map { String($0.unicodeScalars.suffix(pathLengthMax)) }
         }
         return kept.isEmpty ? nil : kept
-    }
-
-    /// Warnings for users of other query engines. They name columns, so only readers of the table may see them.
-    public var overflowWarnings: [String] {
-        (overflowColumns ?? []).map { paths in
-            "A field has wider numbers than at first, so they are split between the columns "
-                + "\(paths.joined(separator: " and ")). The portal's SQL reads them as one, and other engines need coalesce."
-        }
     }
 
     public var errorWarning: String? {

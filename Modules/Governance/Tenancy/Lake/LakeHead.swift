@@ -81,8 +81,6 @@ public struct LakeHead: Row, Hashable {
     public var hasUnmappedSchema: Bool?
     /// For the first fields that have several columns, the paths of those. Only the table's readers may see them.
     public var splitColumns: [[String]]?
-    /// Likewise for the columns that have overflow columns, which the portal's SQL reads as one.
-    public var overflowColumns: [[String]]?
     /// Likewise for pairs of a column that has taken a field's name, and the column that the field has instead.
     public var collidingColumns: [[String]]?
     /// Set if it has columns for fields, and rows whose value is outside them.

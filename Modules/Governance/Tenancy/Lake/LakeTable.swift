@@ -11,6 +11,9 @@ public struct LakeTable: Row, Hashable {
     public static let lagSecondsRange = 1...86_400
     /// In a request, where 0 ends the retention.
     public static let retentionDaysRange = 0...36_500
+    /// In a request, it ends the declaration of a column's type.
+    public static let inferredTypeName = "auto"
+    public static let columnTypeCountMax = 100
 
     public var environment, topic: String
     /// The topic whose records the table has.
@@ -31,6 +34,8 @@ public struct LakeTable: Row, Hashable {
     public var current: Bool?
     /// True if the fields of plain JSON become columns, and else nil. A schema that comes later does not end that.
     public var infersColumns: Bool?
+    /// The types that its team has declared for inferred columns, by their paths in lower case; nil for none.
+    public var columnTypes: [String: String]?
     /// Nil keeps rows forever.
     public var retentionDays: Int?
     /// True while lake workers keep `retentionDays` equal to the topic's retention, and else nil. A table of personal

@@ -77,10 +77,8 @@ package final class ResidentQuery: Sendable {
         } else {
             guard let local = lookups[table] else { throw .failed("the files of \(table) are not at hand") }
             let queried = QueriedTable(local.schema)
-            // A cast to the earlier type would round the numbers of a new overflow column.
-            let types = Dictionary(queried.fields.map { ($0.name, SQL.type($0.type)) }) { first, _ in first }
-            if used.contains(where: { queried.isMerged($0.name) && types[$0.name] != SQL.type($0.type) }) {
-                return .failed(kind: "Mismatch Type", message: "a column has wider numbers than before")
+            guard Self.castsExactly(.structure(queried.fields), to: .structure(used)) else {
+                return .failed(kind: "Mismatch Type", message: "a column has a wider type than before")
             }
             let casts = used.map { "\(SQL.name($0.name))::\(SQL.type($0.type)) AS \(SQL.name($0.name))" }
             let files = queried.rows(of: local.files)
@@ -107,6 +105,22 @@ package final class ResidentQuery: Sendable {
         return try await session.run(
             ["DROP TABLE IF EXISTS \(table)", "CREATE TABLE \(table) AS \(rows)", "\(selection) LIMIT \(rowCountMax)"],
             cpuTimeMax: cpuTimeMax, outputBytesMax: outputBytesMax)
+    }
+
+    /// Whether a cast keeps each value, or else fails.
+    private static func castsExactly(_ stored: IcebergType, to analyzed: IcebergType) -> Bool {
+        switch (stored, analyzed) {
+        case (.structure(let fields), .structure(let wanted)):
+            wanted.allSatisfy { field in
+                fields.first { $0.name == field.name }.map { castsExactly($0.type, to: field.type) } ?? true
+            }
+        case (.list, .list), (.map, .map):
+            zip(stored.children, analyzed.children).allSatisfy { castsExactly($0.type, to: $1.type) }
+        case (.decimal(_, let scale), .decimal(_, let finer)): scale <= finer
+        case (.int, .long), (.long, .int), (.int, .decimal), (.long, .decimal): true
+        case (.int, .double), (.long, .double), (.float, .double), (.decimal, .double): true
+        default: stored == analyzed
+        }
     }
 
     /// No table of the lake has a space in its name.

@@ -4,19 +4,36 @@ internal import Iceberg
 internal import RecordPrivacy
 internal import ShapeInference
 
-/// Adds the columns that a table lacks for an inferred shape. It changes no column that the table has.
+/// Adds and widens the columns of a table until they hold the values of an inferred shape.
 ///
-/// The columns are all that a table remembers of its records' shape, so a worker that resumes needs nothing else.
+/// The columns are all that a table remembers of its records' shape, so a worker that resumes needs nothing else. A
+/// wider type may not hold an earlier value, as a double does not hold every long. `RowWidener` then widens it again.
 /// - SeeAlso: docs/contributing/decisions/0073-plain-json.md
 struct ColumnInference {
+    /// A type, and the comment that says what the innermost strings of its lists and maps are.
+    private struct Column {
+        static let text = Column(type: .string), null = Column(type: .string, note: IcebergField.onlyNullNote)
+
+        var type: IcebergType
+        var note: String?
+    }
+
+    /// Where in a record the values of a column are.
+    private struct Place {
+        var path: [String] = []
+        var masks = MaskedTopic.Place.top
+    }
+
     private(set) var lastID: Int
     private let masks: MaskedTopic
+    private let declared: DeclaredTypes
     /// How many more columns the table may get, counting the elements of lists.
     private var room: Int
 
-    init(for fields: [IcebergField], lastID: Int, _ masks: MaskedTopic) {
+    init(for fields: [IcebergField], lastID: Int, _ masks: MaskedTopic, declared: DeclaredTypes) {
         self.lastID = lastID
         self.masks = masks
+        self.declared = declared
         room = Self.room(beside: fields)
     }
 
@@ -24,10 +41,7 @@ struct ColumnInference {
         InferredShape.fieldCountMax - IcebergSchema(fields: fields).allFields.count
     }
 
-    /// Whether a nested object with this many columns may get another.
-    static func hasRoom(_ room: Int, inObjectOf columnCount: Int) -> Bool {
-        room > InferredShape.reservedCount && columnCount < InferredShape.keyCountMax
-    }
+    static func hasRoom(_ room: Int, isNested: Bool) -> Bool { room > (isNested ? InferredShape.reservedCount : 0) }
 
     /// The name of the member whose values a column has.
     static func member(of column: String) -> [UInt8] {
@@ -42,96 +56,184 @@ struct ColumnInference {
             && member(of: ColumnName.new(for: name, among: &taken)).elementsEqual(name.utf8)
     }
 
-    mutating func widen(
-        _ fields: inout [IcebergField], to shape: ValueShape, at place: MaskedTopic.Place, isNested: Bool
-    ) {
+    mutating func widen(_ fields: inout [IcebergField], to shape: InferredShape) {
+        widen(&fields, to: shape.root, at: Place())
+    }
+
+    // MARK: Objects
+
+    private mutating func widen(_ fields: inout [IcebergField], to shape: ValueShape, at place: Place) {
+        let isNested = !place.path.isEmpty
         let known = Dictionary(fields.indices.map { (Self.member(of: fields[$0].name), $0) }) { first, _ in first }
         var taken = Set(fields.map { $0.name.lowercased() } + (isNested ? [] : OwnColumn.reservedNames))
-        for field in shape.fields where room > 0 {
-            guard let inner = masks.place(below: [field.name], from: place) else { continue }
+        for field in shape.fields {
+            guard let inner = self.place(of: field, in: place) else { continue }
             if let index = known[Array(field.name.utf8)] {
-                widen(&fields[index].type, to: field.shape, at: inner)
-                guard let type = overflowType(of: fields[index], among: fields, for: field.shape) else { continue }
-                let name = ColumnName.new(for: field.name, among: &taken)
-                fields.append(newField(name, type, doc: fields[index].overflowNote))
-            } else if Self.mayHaveColumn(field.name, isNested: isNested),
-                !isNested || Self.hasRoom(room, inObjectOf: fields.count), let new = column(for: field.shape, at: inner)
+                if declared[inner.path] == nil { widen(&fields[index], to: field.shape, at: inner) }
+            } else if Self.hasRoom(room, isNested: isNested), Self.mayHaveColumn(field.name, isNested: isNested),
+                !isAllMasked(field.shape, at: inner)
             {
-                let name = ColumnName.new(for: field.name, among: &taken)
-                fields.append(newField(name, new.type, doc: new.isText ? OwnColumn.jsonTextNote : nil))
+                let new = declared[inner.path].map { Column(type: $0) } ?? column(for: field.shape, at: inner)
+                fields.append(newField(ColumnName.new(for: field.name, among: &taken), new.type, doc: new.note))
             }
         }
     }
 
-    private mutating func widen(_ type: inout IcebergType, to shape: ValueShape, at place: MaskedTopic.Place) {
-        switch type {
-        case .structure(var fields):
-            widen(&fields, to: shape, at: place, isNested: true)
-            type = .structure(fields)
-        case .list(var element):
-            if let elements = shape.elements { widen(&element.type, to: elements, at: place) }
-            type = .list(element)
-        case .map(let key, var value):
-            for values in shape.mapValues.map({ [$0] }) ?? shape.fields.map(\.shape) {
-                widen(&value.type, to: values, at: place)
+    /// Nil if a mask hides the field.
+    private func place(of field: ValueShape.Field, in outer: Place) -> Place? {
+        masks.place(below: [field.name], from: outer.masks).map { Place(path: outer.path + [field.name], masks: $0) }
+    }
+
+    private func isAllMasked(_ shape: ValueShape, at place: Place) -> Bool {
+        if shape.kind == .array, let elements = shape.elements { return isAllMasked(elements, at: place) }
+        return shape.kind == .object && !shape.fields.isEmpty
+            && shape.fields.allSatisfy { field in
+                self.place(of: field, in: place).map { isAllMasked(field.shape, at: $0) } ?? true
             }
-            type = .map(key: key, value: value)
-        default: break
+    }
+
+    /// Whether the objects have keys that are data, or too many for a struct that has these columns.
+    private func needsMap(_ shape: ValueShape, beside fields: [IcebergField], at place: Place) -> Bool {
+        let known = Set(fields.map { Self.member(of: $0.name) })
+        let new = shape.fields.filter { !known.contains(Array($0.name.utf8)) && self.place(of: $0, in: place) != nil }
+        return shape.mapValues != nil || !new.isEmpty && fields.count + new.count > InferredShape.keyCountMax
+            || new.contains { !Self.mayHaveColumn($0.name, isNested: true) }
+    }
+
+    // MARK: Types
+
+    private mutating func widen(_ field: inout IcebergField, to shape: ValueShape, at place: Place) {
+        let note = field.isJSONText ? OwnColumn.jsonTextNote : field.isProvisional ? field.doc : nil
+        var column = Column(type: field.type, note: note)
+        widen(part: &field, of: &column, to: [shape], at: place)
+        if column.note != note { field.doc = column.note }
+    }
+
+    /// Widens a field, an element or the value of a map. It gets a new id if readers could not read its earlier files.
+    ///
+    /// - Parameter outer: Has the note that applies to the part, and gets the new one.
+    /// - Returns: Whether it has a new id.
+    @discardableResult
+    private mutating func widen(
+        part: inout IcebergField, of outer: inout Column, to shapes: [ValueShape], at place: Place
+    ) -> Bool {
+        var column = Column(type: part.type, note: outer.note)
+        var isReplaced = false
+        for shape in shapes where maybeReplace(&column, toHold: shape, at: place) { isReplaced = true }
+        (part.type, outer.note) = (column.type, column.note)
+        if isReplaced { part.id = newID() }
+        return isReplaced
+    }
+
+    /// - Returns: False if the column has at most grown in a way that Iceberg allows.
+    private mutating func maybeReplace(_ column: inout Column, toHold shape: ValueShape, at place: Place) -> Bool {
+        let before = column.type
+        switch (before, shape.kind) {
+        case (_, nil): return false
+        case (.string, let kind):
+            let isEmptyObject = column.note == IcebergField.onlyEmptyNote
+            if column.note == IcebergField.onlyNullNote || isEmptyObject && kind == .object {
+                column = self.column(for: shape, at: place)
+            } else if isEmptyObject {
+                column = .text
+            }
+        case (.list(var element), .array):
+            let isReplaced = widen(part: &element, of: &column, to: shape.elements.map { [$0] } ?? [], at: place)
+            column.type = .list(element)
+            return isReplaced
+        case (.map(var key, var value), .object) where key.type == .string:
+            let isReplaced = widen(part: &value, of: &column, to: shape.values, at: place)
+            if isReplaced { key.id = newID() }
+            column.type = .map(key: key, value: value)
+            return isReplaced
+        case (.structure(var fields), .object):
+            guard needsMap(shape, beside: fields, at: place) else {
+                widen(&fields, to: shape, at: place)
+                column.type = .structure(fields)
+                return false
+            }
+            column = map(for: shape, at: place)
+        default: column = Column(type: Self.scalarType(for: shape, after: before))
+        }
+        return column.type != before && !before.widens(to: column.type)
+    }
+
+    private mutating func column(for shape: ValueShape, at place: Place) -> Column {
+        switch shape.kind {
+        case nil: return .null
+        case .any: return Column(type: .string, note: OwnColumn.jsonTextNote)
+        case .array:
+            let inner = shape.elements.map { column(for: $0, at: place) } ?? .null
+            return Column(type: .list(newField("element", inner.type)), note: inner.note)
+        case .object:
+            guard !needsMap(shape, beside: [], at: place) else { return map(for: shape, at: place) }
+            guard Self.hasRoom(room, isNested: true) else { return .text }
+            var fields: [IcebergField] = []
+            widen(&fields, to: shape, at: place)
+            // Iceberg has no struct without a field.
+            return fields.isEmpty
+                ? Column(type: .string, note: IcebergField.onlyEmptyNote) : Column(type: .structure(fields))
+        case .boolean, .number, .string, .mixed: return Column(type: Self.scalarType(for: shape, after: nil))
         }
     }
 
-    private func overflowType(of column: IcebergField, among fields: [IcebergField], for shape: ValueShape)
-        -> IcebergType?
-    {
-        let widest = column.overflows(among: fields).last ?? column
-        guard let kind = NumberKind(widest.type), kind < shape.numberKind else { return nil }
-        return shape.numberKind.columnType
+    private mutating func map(for shape: ValueShape, at place: Place) -> Column {
+        var inner = Column.null
+        for values in shape.values { _ = maybeReplace(&inner, toHold: values, at: place) }
+        return Column(type: .map(key: newField("key", .string), value: newField("value", inner.type)), note: inner.note)
     }
 
-    /// Nil while the values do not tell their type, because they were all null or empty.
-    private mutating func column(for shape: ValueShape, at place: MaskedTopic.Place)
-        -> (type: IcebergType, isText: Bool)?
-    {
-        for kind in shape.kinds {
-            switch kind {
-            case .boolean: return (.boolean, false)
-            case .number: return (shape.numberKind.columnType, false)
-            case .string: return (.string, false)
-            case .any: return (.string, true)
-            case .array:
-                guard let elements = shape.elements, let inner = column(for: elements, at: place) else { continue }
-                return (.list(newField("element", inner.type)), inner.isText)
-            case .object:
-                if let values = shape.mapValues, let inner = column(for: values, at: place) {
-                    return (.map(key: newField("key", .string), value: newField("value", inner.type)), inner.isText)
-                }
-                var fields: [IcebergField] = []
-                widen(&fields, to: shape, at: place, isNested: true)
-                if !fields.isEmpty { return (.structure(fields), false) }
-            }
+    /// - Parameter present: The type that the column has; nil for a new one.
+    private static func scalarType(for shape: ValueShape, after present: IcebergType?) -> IcebergType {
+        let type: IcebergType?
+        switch shape.kind {
+        case .number:
+            let first = present.map(NumberKind.init(holding:)) ?? .integer
+            return first.flatMap(shape.numberKind(from:))?.columnType ?? .string
+        case .boolean: type = .boolean
+        case .string: type = shape.timeKind?.columnType
+        default: type = nil
         }
-        return nil
+        return present == nil || present == type ? type ?? .string : .string
+    }
+
+    private mutating func newID() -> Int {
+        lastID += 1
+        return lastID
     }
 
     private mutating func newField(_ name: String, _ type: IcebergType, doc: String? = nil) -> IcebergField {
-        lastID += 1
         room -= 1
-        return IcebergField(id: lastID, name: name, type: type, doc: doc)
+        return IcebergField(id: newID(), name: name, type: type, doc: doc)
     }
 }
 
 extension NumberKind {
-    /// Nil for a type that inference does not give to numbers.
-    init?(_ type: IcebergType) {
-        guard let kind = [Self.integer, .decimal, .double].first(where: { $0.columnType == type }) else { return nil }
+    /// The first kind that may hold the values of a column; nil if none does.
+    fileprivate init?(holding type: IcebergType) {
+        let kind: Self? =
+            switch type {
+            case .int, .long: .integer
+            case .float, .double: .double
+            case .decimal(_, let scale):
+                Self.allCases.first { $0.columnType == type } ?? Self.allCases.first { $0.scale ?? -1 >= scale }
+            default: nil
+            }
+        guard let kind else { return nil }
         self = kind
     }
 
-    var columnType: IcebergType {
+    fileprivate var columnType: IcebergType {
+        scale.map { .decimal(precision: Self.decimalPrecision, scale: $0) } ?? (self == .integer ? .long : .double)
+    }
+}
+
+extension ISOTime.Kind {
+    fileprivate var columnType: IcebergType {
         switch self {
-        case .integer: .long
-        case .decimal: .decimal(precision: Self.decimalPrecision, scale: Self.decimalScale)
-        case .double: .double
+        case .date: .date
+        case .local: .timestamp
+        case .zoned: .timestamptz
         }
     }
 }

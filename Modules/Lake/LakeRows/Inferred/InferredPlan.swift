@@ -12,12 +12,12 @@ final class InferredPlan {
         var node: Int
         /// The JSON member's name, and `"id":`, in `texts`.
         var name = 0..<0, key = 0..<0
-        /// The indexes in `members` of its overflow columns.
-        var overflows = 0..<0
         var isMasked = false
+        var isDeclared = false
     }
 
-    /// A node has the kind `null` if JSON has no values of its column's type.
+    /// A node has the kind `null` if its column takes no value of JSON. A `record` without members is a string column
+    /// that takes only empty objects.
     private(set) var nodes: [RowPlan.Node] = []
     private(set) var members: [Member] = []
     private(set) var texts: [UInt8] = []
@@ -28,11 +28,13 @@ final class InferredPlan {
     /// How many more columns the table may get.
     let room: Int
     let masks: MaskedTopic
+    private let declared: DeclaredTypes
 
-    init(_ fields: [IcebergField], _ masks: MaskedTopic) {
+    init(_ fields: [IcebergField], _ masks: MaskedTopic, declared: DeclaredTypes) {
         self.masks = masks
+        self.declared = declared
         room = ColumnInference.room(beside: fields)
-        root = add(.structure(fields), at: [], isText: false)
+        root = add(.structure(fields), at: [], strings: .string)
     }
 
     func isNamed(_ member: Int, _ name: SharedBytes) -> Bool {
@@ -48,14 +50,15 @@ final class InferredPlan {
         }
     }
 
-    private func add(_ type: IcebergType, at path: [String?], isText: Bool) -> Int {
-        var node = RowPlan.Node(kind: Self.kind(of: type, isText: isText))
+    /// - Parameter strings: The kind of the type's innermost strings.
+    private func add(_ type: IcebergType, at path: [String?], strings: RowPlan.Kind) -> Int {
+        var node = RowPlan.Node(kind: type == .string ? strings : Self.kind(of: type))
         var own: [Member] = []
         if case .structure(let fields) = type {
             own = members(for: fields, at: path)
             node.cellCount += IcebergSchema(fields: fields).allFields.count
         } else if let inner = type.children.last {
-            own = [Member(node: add(inner.type, at: path + [nil], isText: isText))]
+            own = [Member(node: add(inner.type, at: path + [nil], strings: strings))]
         }
         node.members = members.count..<members.count + own.count
         node.column = paths.count
@@ -71,20 +74,15 @@ final class InferredPlan {
     private func members(for fields: [IcebergField], at path: [String?]) -> [Member] {
         var names: Set<[UInt8]> = []
         var own: [Member] = []
-        for field in fields where !field.isOverflow {
+        for field in fields {
             let name = ColumnInference.member(of: field.name)
             guard names.insert(name).inserted else { continue }
             let inner = path + [String(decoding: name, as: UTF8.self)]
-            func member(for column: IcebergField) -> Member {
-                let node = add(column.type, at: inner, isText: column.isJSONText)
-                return Member(node: node, name: store(name), key: store("\"\(column.id)\":".utf8))
-            }
-            var first = member(for: field)
-            let overflows = field.overflows(among: fields).map(member)
-            first.overflows = members.count..<members.count + overflows.count
-            first.isMasked = place(at: inner) == nil
-            members += overflows
-            own.append(first)
+            let node = add(field.type, at: inner, strings: Self.kind(ofStringsIn: field))
+            own.append(
+                Member(
+                    node: node, name: store(name), key: store("\"\(field.id)\":".utf8),
+                    isMasked: place(at: inner) == nil, isDeclared: declared[inner.compactMap(\.self)] != nil))
         }
         return own
     }
@@ -95,14 +93,22 @@ final class InferredPlan {
         return start..<texts.count
     }
 
-    private static func kind(of type: IcebergType, isText: Bool) -> RowPlan.Kind {
+    private static func kind(ofStringsIn field: IcebergField) -> RowPlan.Kind {
+        switch field.doc {
+        case IcebergField.onlyNullNote: .null
+        case IcebergField.onlyEmptyNote: .record
+        default: field.isJSONText ? .text : .string
+        }
+    }
+
+    private static func kind(of type: IcebergType) -> RowPlan.Kind {
         switch type {
         case .boolean: .boolean
         case .long: .long
         case .double: .double
-        case .decimal(let precision, let scale) where type == NumberKind.decimal.columnType:
-            .decimal(precision: precision, scale: scale, byteCount: nil)
-        case .string: isText ? .text : .string
+        case .decimal(let precision, let scale): .decimal(precision: precision, scale: scale, byteCount: nil)
+        case .date: .date
+        case .timestamp, .timestamptz: .timestamp(unitNanoseconds: 1_000, isLocal: type == .timestamp)
         case .structure: .record
         case .list: .list
         case .map(let key, _) where key.type == .string: .map

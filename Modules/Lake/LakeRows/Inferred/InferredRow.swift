@@ -5,11 +5,11 @@ internal import RecordPrivacy
 internal import ShapeInference
 internal import Text
 
-/// Writes the members of one JSON object into the columns that have their names. It converts no value to another type.
+/// Writes the members of one JSON object into the columns that have their names.
 struct InferredRow {
     /// What it does with a value that has no column.
     enum Lack {
-        /// Sets `lacksColumns`. The caller then adds columns and writes the record again.
+        /// Sets `lacksColumns`. The caller then adds or widens columns, and writes the record again.
         case report
         /// Gives the row an error.
         case count
@@ -17,8 +17,20 @@ struct InferredRow {
         case ignore
     }
 
-    /// Whether a value was left out for which the table could get a column. It is only set for `Lack.report`.
+    /// What a value has besides masked members, in ascending order.
+    private enum Content: Comparable {
+        case nothing
+        /// Only nulls, empty arrays and empty objects.
+        case blanks
+        case values
+    }
+
+    /// Whether a value was left out for which the table could add or widen a column. It is only set for `Lack.report`.
     private(set) var lacksColumns = false
+    /// Whether columns are treated like declared ones. Those take numbers in strings and any kind of time, and round to
+    /// doubles and microseconds.
+    var converts = false
+    private(set) var hasRounded = false
     private let plan: InferredPlan
     private let document: SharedBytes
     /// The same without an owner, so that reading it counts no references. No slice of it leaves the walk.
@@ -28,6 +40,8 @@ struct InferredRow {
     private let lack: Lack
     private var cursor: JSONCursor
     private var names = JSONNames()
+    /// Whether the column at hand has a declared type, which is never a struct, list or map.
+    private var isDeclared = false
 
     /// - Parameter document: Valid UTF-8.
     init(_ plan: InferredPlan, _ document: SharedBytes, into row: Row, lack: Lack) {
@@ -72,13 +86,14 @@ struct InferredRow {
     private mutating func write(member position: Int, of parent: RowPlan.Node) throws {
         let valueStart = cursor.position
         let token = try cursor.readToken()
-        guard !plan.members[position].isMasked else { return try skip(token) }
-        var column = position
-        if case .number(let place) = token { column = self.column(forNumberAt: place, from: position) }
+        let member = plan.members[position]
+        guard !member.isMasked else { return try skip(token) }
         let start = line.count
-        line.append(plan.members[column].key, of: plan.texts)
+        line.append(member.key, of: plan.texts)
         let cellStart = line.count
-        try write(token, from: valueStart, as: plan.members[column].node)
+        isDeclared = member.isDeclared
+        try write(token, from: valueStart, as: member.node)
+        isDeclared = false
         row.endMember(from: start, valueStart: cellStart, of: parent)
     }
 
@@ -96,20 +111,29 @@ struct InferredRow {
         case (.string, .string(let string)):
             line.append(text.slice(string.content.lowerBound - 1..<string.content.upperBound + 1))
         case (.long, .number(let place)), (.decimal, .number(let place)), (.double, .number(let place)):
-            write(numberAt: place, as: node.kind)
-        case (.text, _):
+            if !maybeWrite(number: text.slice(place), as: node.kind) { misfit("has more digits than its column") }
+        case (.string, _), (.text, _):
             try skip(token)
-            try row.write(string: text.slice(start..<cursor.position))
+            let first = (start..<cursor.position).first { text[$0] > 0x20 } ?? start
+            try row.write(string: text.slice(first..<cursor.position))
         case (.record, .object):
+            let cellStart = line.count
             line.append("{")
             try writeMembers(of: index)
             line.close("}")
+            if node.members.isEmpty { row.quote(from: cellStart) }
         case (.list, .array): try writeElements(as: plan.members[node.members.lowerBound].node)
         case (.map, .object): try writeEntries(of: node)
         default:
-            row.misfit("has another type than its column")
+            if case .string(let string) = token, maybeWrite(string: string.text(in: text), as: node.kind) { return }
+            misfit("has another type than its column")
             try skip(token)
         }
+    }
+
+    private mutating func misfit(_ reason: String) {
+        if lack == .report, !isDeclared { lacksColumns = true }
+        row.misfit(isDeclared ? "does not fit the type that is declared for its column" : reason)
     }
 
     private mutating func writeElements(as type: Int) throws {
@@ -140,47 +164,53 @@ struct InferredRow {
         row.endList()
     }
 
-    // MARK: Numbers
+    // MARK: Numbers and times
 
-    /// The member or the first of its overflow columns that holds the number; the member itself if none does.
-    private mutating func column(forNumberAt place: Range<Int>, from position: Int) -> Int {
-        func holds(_ column: Int) -> Bool { self.holds(numberAt: place, plan.nodes[plan.members[column].node].kind) }
-        if holds(position) { return position }
-        if let overflow = plan.members[position].overflows.first(where: holds) { return overflow }
-        if lack == .report, plan.room > 0 { lacksColumns = true }
-        return position
-    }
-
-    /// True also for a column that is not for numbers, which no overflow column could help.
-    private func holds(numberAt place: Range<Int>, _ kind: RowPlan.Kind) -> Bool {
+    private mutating func maybeWrite(number bytes: SharedBytes, as kind: RowPlan.Kind) -> Bool {
+        let number = NumberDigits(bytes)
         switch kind {
-        case .long: NumberKind(at: place, in: text) == .integer || JSONNumber(text.text(in: place)).integer != nil
-        case .decimal: NumberKind(at: place, in: text) <= .decimal
-        default: true
-        }
-    }
-
-    private func write(numberAt place: Range<Int>, as kind: RowPlan.Kind) {
-        let needed = NumberKind(at: place, in: text)
-        var number: JSONNumber { JSONNumber(text.text(in: place)) }
-        switch kind {
-        case .long where needed == .integer: line.append(text.slice(place))
+        case .long where number.isInteger: line.append(bytes)
         case .long:
-            guard let integer = number.integer else { return row.misfit("is not an integer, as its column needs") }
+            guard let integer = JSONNumber(number.text).integer else { return false }
             line.append(integer: Int64(integer))
         case .decimal(let precision, let scale, _):
-            guard needed <= .decimal, !place.contains(where: { text[$0] > UInt8(ascii: "9") }) else {
-                return row.write(number: number.text, precision: precision, scale: scale)
+            guard number.fits(precision: precision, scale: scale) else { return false }
+            if number.hasExponent {
+                row.write(number: number.text, precision: precision, scale: scale)
+            } else {
+                line.append("\"")
+                line.append(bytes)
+                line.append("\"")
             }
-            line.append("\"")
-            line.append(text.slice(place))
-            line.append("\"")
         default:
-            guard needed <= .decimal || number.rounded(to: Double.self) != nil else {
-                return row.misfit("is out of the range of a double")
+            if !number.fitsDouble {
+                guard converts || isDeclared, JSONNumber(number.text).rounded(to: Double.self) != nil else {
+                    return false
+                }
+                hasRounded = true
             }
-            line.append(text.slice(place))
+            line.append(bytes)
         }
+        return true
+    }
+
+    private mutating func maybeWrite(string: String, as kind: RowPlan.Kind) -> Bool {
+        let isLenient = converts || isDeclared
+        switch kind {
+        case .long, .decimal, .double:
+            return isLenient && JSONNumber(validating: string) != nil
+                && maybeWrite(number: SharedBytes(string), as: kind)
+        case .date:
+            guard let time = ISOTime(string), time.kind == .date else { return false }
+            line.append(integer: time.day)
+        case .timestamp(_, let isLocal):
+            guard let time = ISOTime(string), isLenient || time.isExact && time.kind == (isLocal ? .local : .zoned)
+            else { return false }
+            if !time.isExact { hasRounded = true }
+            line.append(integer: time.microseconds)
+        default: return false
+        }
+        return true
     }
 
     // MARK: Values without a column
@@ -189,41 +219,46 @@ struct InferredRow {
         let token = try cursor.readToken()
         guard lack != .ignore else { return try skip(token) }
         let name = string.text(in: text)
-        guard try hasValue(token, at: plan.place(at: plan.paths[index] + [name])) else { return }
+        let content = try content(of: token, at: plan.place(at: plan.paths[index] + [name]))
+        guard content != .nothing else { return }
         let isNested = index != plan.root
-        let hasRoom =
-            switch token {
-            case _ where isNested: ColumnInference.hasRoom(plan.room, inObjectOf: plan.nodes[index].members.count)
-            case .object, .array: ColumnInference.hasRoom(plan.room, inObjectOf: 0)
-            default: plan.room > 0
-            }
+        let hasRoom = ColumnInference.hasRoom(plan.room, isNested: isNested)
         let isName = ColumnInference.mayHaveColumn(name, isNested: isNested)
-        if lack == .report, hasRoom, isName { lacksColumns = true }
+        let needsMap = isNested && (!isName || plan.nodes[index].members.count >= InferredShape.keyCountMax)
+        if lack == .report, needsMap || hasRoom && isName { lacksColumns = true }
+        guard content == .values else { return }
         try row.enter(plan.nodes[index])
         let cause = hasRoom ? "which has no column" : "for which the table has too many columns"
         // An error quotes no key that may be data.
         row.misfit(isName ? "has the field '\(name)', \(cause)" : "has a key that cannot name a column")
     }
 
-    private mutating func skip(_ token: JSONCursor.Token) throws(JSONFault) { _ = try hasValue(token, at: nil) }
+    private mutating func skip(_ token: JSONCursor.Token) throws(JSONFault) { _ = try content(of: token, at: nil) }
 
-    /// Reads the rest of a value, and tells whether it has an unmasked string, number or boolean.
-    private mutating func hasValue(_ token: JSONCursor.Token, at place: MaskedTopic.Place?) throws(JSONFault) -> Bool {
-        var isFound = false
+    /// Reads the rest of a value.
+    ///
+    /// - Parameter place: Nil if it is masked.
+    private mutating func content(of token: JSONCursor.Token, at place: MaskedTopic.Place?) throws(JSONFault)
+        -> Content
+    {
+        var found: Content?
         switch token {
         case .null: break
-        case .boolean, .number, .string: isFound = place != nil
+        case .boolean, .number, .string: found = .values
         case .array:
             while try cursor.hasElement() {
-                if try hasValue(cursor.readToken(), at: isFound ? nil : place) { isFound = true }
+                let inner = try content(of: cursor.readToken(), at: found == .values ? nil : place)
+                found = max(found ?? inner, inner)
             }
         case .object:
             var object = names.open()
             while let name = try cursor.readName(of: &object, among: &names) {
-                let inner = isFound ? nil : place.flatMap { plan.masks.place(below: [name.text(in: text)], from: $0) }
-                if try hasValue(cursor.readToken(), at: inner) { isFound = true }
+                let outer = found == .values ? nil : place
+                let below = outer.flatMap { plan.masks.place(below: [name.text(in: text)], from: $0) }
+                let inner = try content(of: cursor.readToken(), at: below)
+                found = max(found ?? inner, inner)
             }
         }
-        return isFound
+        return place == nil ? .nothing : found ?? .blanks
     }
 }

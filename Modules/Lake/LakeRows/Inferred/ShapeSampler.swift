@@ -7,8 +7,8 @@ internal import SchemaRegistry
 internal import ShapeInference
 internal import Text
 
-/// Adds columns when a record needs them. It looks at the following records too, so that one odd record does not
-/// decide a type. It lives for one call of a writer.
+/// Adds and widens columns when a record needs that. It looks at the following records too, so that a column mostly
+/// begins with the type that it keeps. It lives for one call of a writer.
 final class ShapeSampler {
     /// These bound the work of one call.
     private static let recordCountMax = 2_000, byteCountMax = 4 << 20

@@ -89,9 +89,11 @@ struct ColumnBinder {
             // JSON text must not share a column with plain strings.
             let note = draft.innermostForm == .text ? OwnColumn.jsonTextNote : nil
             if draft.innermostForm == .masked { maskedColumns.formUnion(candidates.map { fields[$0].id }) }
-            let free = candidates.filter { !claimed.contains($0) && fields[$0].isJSONText == (note != nil) }
+            let unclaimed = candidates.filter { !claimed.contains($0) }
+            let free = unclaimed.filter { fields[$0].isJSONText == (note != nil) && !fields[$0].isProvisional }
             var found = free.first { draft.fits(fields[$0].type) }
             if found == nil, rules != .first { found = free.first { draft.fits(fields[$0].type, promotingIn: plan) } }
+            if found == nil, rules != .first, !isClosed { found = free.first { maybeWiden(&fields[$0], for: draft) } }
             var type = found.map { fields[$0].type }
             if found == nil, draft.hasColumns, isClosed {
                 if !claimed.isSuperset(of: candidates) {
@@ -99,9 +101,11 @@ struct ColumnBinder {
                 }
             } else if found == nil, draft.hasColumns {
                 if own.utf8.count > SchemaRefusal.nameByteCountMax { hasLongName = true }
-                found = fields.count
-                fields.append(newField(ColumnName.new(for: own, among: &taken)))
-                fields[fields.count - 1].doc = note
+                let provisional = unclaimed.first { fields[$0].isProvisional }
+                var field = newField(provisional.map { fields[$0].name } ?? ColumnName.new(for: own, among: &taken))
+                field.doc = note
+                found = provisional ?? fields.count
+                if let provisional { fields[provisional] = field } else { fields.append(field) }
             }
             guard let found else {
                 members[index].isSkipped = true
@@ -112,6 +116,28 @@ struct ColumnBinder {
             members[index].key = plan.text("\(fields[found].id)", suffix: ":")
             fields[found].type = type ?? .string
         }
+    }
+
+    /// Replaces a column of numbers by one that also takes those of the draft, if there is such a type.
+    private mutating func maybeWiden(_ field: inout IcebergField, for draft: ColumnDraft) -> Bool {
+        let content = draft.content
+        switch (content.form, field.type) {
+        case (.primitive(let own), let present):
+            guard let type = present.joined(with: own), draft.fits(type, promotingIn: plan) else { return false }
+            field.type = type
+        case (.list, .list(var element)):
+            guard maybeWiden(&element, for: content.children[0]) else { return false }
+            field.type = .list(element)
+        case (.map, .map(var key, var value)) where key.type == .string:
+            guard content.children[0].form == .primitive(.string), maybeWiden(&value, for: content.children[1]) else {
+                return false
+            }
+            key.id = newField(key.name).id
+            field.type = .map(key: key, value: value)
+        default: return false
+        }
+        field.id = newField(field.name).id
+        return true
     }
 
     private mutating func newField(_ name: String) -> IcebergField {

@@ -16,7 +16,7 @@ extension IcebergField {
     }
 
     fileprivate func described(by field: FieldTree) -> IcebergField {
-        guard !isOverflow else { return self }
+        guard !isOverflow, !isProvisional else { return self }
         let words = String(field.documentation.unicodeScalars.prefix(Self.commentLengthMax))
         let text = words.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         var column = self
@@ -26,7 +26,7 @@ extension IcebergField {
         } else {
             column.doc = text.isEmpty ? nil : text
             // A schema's words must not become a mark.
-            if column.isJSONText || column.isOverflow { column.doc = "\"\(text)\"" }
+            if column.isJSONText || column.isOverflow || column.isProvisional { column.doc = "\"\(text)\"" }
         }
         return column
     }

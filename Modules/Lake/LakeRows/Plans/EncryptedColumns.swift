@@ -11,7 +11,7 @@ extension IcebergField {
 
     /// - Parameter fields: Those that are at the column or within it.
     fileprivate func marked(_ fields: [EncryptedFields.Field], at path: [String]) -> IcebergField {
-        guard !fields.isEmpty, !isOverflow else { return self }
+        guard !fields.isEmpty, !isOverflow, !isProvisional else { return self }
         var column = self
         column.type = type.marked(fields, below: path)
         // A column of JSON text has the fields within it as a part of its text.

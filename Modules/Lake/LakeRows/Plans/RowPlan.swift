@@ -70,6 +70,14 @@ struct RowPlan {
 
     /// Iceberg's widest decimal.
     static let precisionMax = 38
+    static let longDigitCount = 19
+
+    /// The precision that a decimal needs at a finer scale; nil if Iceberg has no such type.
+    static func precision(_ precision: Int, scale: Int, atScale finer: Int) -> Int? {
+        // The widest precision stands for one that is not declared.
+        let needed = precision == precisionMax ? precision : precision + finer - scale
+        return needed <= precisionMax ? needed : nil
+    }
 
     var nodes: [Node] = []
     var members: [Member] = []
@@ -135,10 +143,9 @@ extension RowPlan.Kind {
         switch (self, column) {
         case (.int, .float), (.int, .double), (.long, .float), (.long, .double):
             return (.promoted(isFloat: column == .float), column)
+        case (.int, .decimal), (.long, .decimal): return column.joined(with: .long).map { (self, $0) }
         case (.decimal(let precision, let scale, let byteCount), .decimal(let known, let finer)) where finer > scale:
-            // The widest precision stands for one that is not declared.
-            let needed = precision == RowPlan.precisionMax ? precision : precision + finer - scale
-            guard needed <= RowPlan.precisionMax else { return nil }
+            guard let needed = RowPlan.precision(precision, scale: scale, atScale: finer) else { return nil }
             let kind = Self.decimal(precision: needed - finer + scale, scale: scale, byteCount: byteCount)
             return (kind, .decimal(precision: max(known, needed), scale: finer))
         default: return nil

@@ -31,7 +31,11 @@ struct TableColumns {
     /// Whether schemas and records add no columns.
     var isClosed = false
     private let schemaID: Int
-    private(set) var fields: [IcebergField]
+    private(set) var fields: [IcebergField] {
+        didSet { if IcebergSchema(fields: fields).dropsValues(of: .init(fields: oldValue)) { wideningCount += 1 } }
+    }
+    private(set) var wideningCount = 0
+    private(set) var declared = DeclaredTypes()
     /// Those of every table in the order of `OwnColumn`, and then the others as they were added.
     private(set) var ownFields: [IcebergField] = []
     private var lastID: Int
@@ -76,15 +80,30 @@ struct TableColumns {
         note(rules.note, on: .type)
     }
 
-    /// - Returns: Whether the table has got a column.
+    /// - Returns: Whether the columns have changed.
     mutating func maybeWiden(to shape: InferredShape, _ masks: MaskedTopic) -> Bool {
-        var inference = ColumnInference(for: fields, lastID: lastID, masks)
-        inference.widen(&fields, to: shape.root, at: .top, isNested: false)
-        guard inference.lastID > lastID else { return false }
-        lastID = inference.lastID
-        fields = described(fields)
+        var (inference, grown) = (ColumnInference(for: fields, lastID: lastID, masks, declared: declared), fields)
+        inference.widen(&grown, to: shape)
+        guard grown != fields else { return false }
+        (fields, lastID) = (described(grown), inference.lastID)
         note(OwnColumn.inferredNote, on: .rest)
         return true
+    }
+
+    /// - Returns: Whether the declarations have changed. Only a table that infers columns has any.
+    mutating func maybeDeclare(_ types: DeclaredTypes) -> Bool {
+        guard rules == .inferring, types != declared else { return false }
+        var retyped = fields
+        types.apply(to: &retyped, lastID: &lastID)
+        (fields, declared) = (retyped, types)
+        return true
+    }
+
+    mutating func joinSplitNumbers() {
+        guard rules != .first else { return }
+        var joined = fields
+        joined.joinSplitNumbers(lastID: &lastID)
+        fields = joined
     }
 
     /// Under the first rules, a worker takes every comment for a mark.

@@ -104,9 +104,11 @@ final class TablePlans {
 
     func startInferring() { columns.startInferring() }
 
+    func declare(_ types: DeclaredTypes) { if columns.maybeDeclare(types) { forgetBindings() } }
+
     var inferredPlan: InferredPlan {
         if let compiledColumns { return compiledColumns }
-        let plan = InferredPlan(columns.fields, masks)
+        let plan = InferredPlan(columns.fields, masks, declared: columns.declared)
         compiledColumns = plan
         return plan
     }

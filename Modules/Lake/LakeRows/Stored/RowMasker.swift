@@ -16,7 +16,7 @@ package final class RowMasker {
     package static let version = 2
     /// The members that carry the values of hidden columns, so that keys and headers lose their copies, and `_rest`.
     private static let hiddenName = "myelinhiddenvalues", restName = "myelinrest"
-    private static let error = JSONValue.string("The record has an error, whose text and bytes may have masked fields.")
+    static let error = JSONValue.string("The record has an error, whose text and bytes may have masked fields.")
 
     /// They identify a row, and no mask takes them.
     private static let keptColumns: [OwnColumn] = [

@@ -36,8 +36,7 @@ package final class StreamWriter {
         if maskedFields == nil { plans.ignoreTags() }
     }
 
-    /// A query's input is never stored, so a column can take the type of its overflow column.
-    package var schema: IcebergSchema { plans.columns.schema.merged }
+    package var schema: IcebergSchema { plans.columns.schema }
 
     /// Adds the columns of the latest version of the topic's subject.
     package func addLatestColumns(in scope: SchemaScope, _ registry: RegistryImage, inferring inference: Inference)

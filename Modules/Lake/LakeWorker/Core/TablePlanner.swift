@@ -24,6 +24,8 @@ package enum TableStep: CaseIterable, Sendable {
     /// Compares the retention with the one in the table's snapshot. It also runs while deletions pause.
     case recordRetention
     case inheritRetention
+    /// Rewrites the files for columns of other types. It ends each round until that is done, so no later step commits.
+    case widen
     case read
     /// Reads rows again whose mask has ended.
     case refill
@@ -71,6 +73,8 @@ package struct TablePlanner: Sendable {
     package var hasUnrecordedRetention = false
     /// Whether the table inherits its retention, and its topic has another one now.
     package var hasOutdatedRetention = false
+    /// Whether the files may lack the types that new records need or that the team has declared.
+    package var mayNeedWidening = false
     /// Whether the count of what new masks would take is under way.
     package var isSurveying = false
     /// Whether the table has every record, so that a heartbeat wakes it for the next one.
@@ -109,6 +113,7 @@ package struct TablePlanner: Sendable {
         case .remask: custody.lacksMasks || custody.masking.change != nil || hasEarlierMasker
         case .recordRetention: hasFiles && hasUnrecordedRetention
         case .inheritRetention: hasOutdatedRetention
+        case .widen: hasFiles && mayNeedWidening
         case .refill: isRefilling
         case .purge: custody[owes: .sweep]
         // A merge that is due goes between two slices of a table that never rests, but not of a backfill.

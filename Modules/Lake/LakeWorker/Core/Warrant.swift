@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Iceberg
+internal import LakeRows
 package import Tenancy
 
 /// Why a commit may remove files or columns. `TableRound.commit` refuses a change that its warrant does not cover.
@@ -9,6 +10,8 @@ package import Tenancy
 package enum Warrant: Equatable, Sendable {
     /// The new files have the rows of the old ones: they were merged, or read from the topic again.
     case sameRows
+    /// All files are replaced, and have the values of the dropped columns in wider ones.
+    case widening
     /// An order and a configured retention are acceptances in themselves.
     case erasure, retention
     /// All rows stay, and masks take values. The count has those that the topic cannot supply again.
@@ -18,7 +21,7 @@ package enum Warrant: Equatable, Sendable {
     package static func objection(
         to change: TableChange, of schema: IcebergSchema, under warrant: Warrant?, _ masking: LakeMasking
     ) -> String? {
-        let dropsColumns = change.schema.map { !Set($0.allFields.map(\.id)).isSuperset(of: schema.allFields.map(\.id)) }
+        let dropsColumns = change.schema?.dropsValues(of: schema)
         guard dropsColumns == true || !change.removed.isEmpty else { return nil }
         let before = change.removed.reduce(0) { $0 + $1.recordCount }
         let after = change.added.reduce(0) { $0 + $1.recordCount }
@@ -26,6 +29,7 @@ package enum Warrant: Equatable, Sendable {
         switch warrant {
         case nil: return "it removes files or columns without a warrant"
         case .sameRows: return dropsColumns == true ? "it drops a column" : miscount
+        case .widening: return miscount
         case .erasure, .retention: return dropsColumns == true ? "it drops a column" : nil
         case .masks(let count):
             let accepted = masking.change?.isAccepted == true ? masking.change?.loss : nil

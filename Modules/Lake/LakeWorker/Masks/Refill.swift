@@ -70,7 +70,12 @@ struct Refill {
             else { return }
             wanted[index, default: [:]][offset] = (row.timestamp, row.generation, content(row))
         }
-        var (new, replaced) = try await read(wanted, of: file.day, by: writer, in: table)
+        var (new, replaced) = ([Replacement](), [RowRange]())
+        var wideningCount: Int
+        repeat {
+            wideningCount = writer.wideningCount
+            (new, replaced) = try await read(wanted, of: file.day, by: writer, in: table)
+        } while writer.wideningCount != wideningCount
         guard !replaced.isEmpty else { return [] }
         new += try await round.rewrite(copy, of: file.day, in: table, dropping: replaced)
         let change = TableChange(
@@ -96,6 +101,7 @@ struct Refill {
             if let obstacle = slice.obstacle { throw obstacle }
             guard slice.positions != positions else { throw RoundEnd.overtaken }
             try await intake.requireRemasking(for: writer.learnedMasks)
+            try await Widening(round).require(for: writer)
             let custody = try await slice.maskLetters()
             try await round.write { $0.custody = custody }
             for (index, offsets) in open {

@@ -195,10 +195,11 @@ struct Inheritance {
     }
 
     /// The copy may have begun with a commit that has failed, and the next attempt may number its columns differently.
+    /// The source may also have widened a column since.
     private func hasSameColumnIDs(as source: IcebergTable) async throws -> Bool {
         let names = Dictionary(source.metadata.schema.allFields.map { ($0.id, $0.name) }) { $1 }
         let own = try await round.table()?.metadata.schema.allFields ?? []
-        return own.allSatisfy { names[$0.id, default: $0.name] == $0.name }
+        return own.allSatisfy { names[$0.id] == $0.name }
     }
 
     /// The former cluster's workers may mask or refill the source between two rounds of the copy. The copy would then
@@ -226,6 +227,7 @@ struct Inheritance {
         var summary = source.summary.filter { $0.key.hasPrefix("myelin.") }
         summary[Self.dayKey] = "\(Int.min)"
         summary[Self.originKey] = source.versionName
+        if summary[Widening.versionKey] != nil { summary[Widening.versionKey] = source.isWidened ? "1" : "0" }
         let isMasked =
             [Intake.masksKey, Intake.learnedMasksKey].contains { summary[$0]?.isEmpty == false }
             || OwnColumn.subjectHashes.field(in: source.metadata.schema) != nil

@@ -50,9 +50,7 @@ struct Intake {
             return try await conclude(at: positions, isCut: false, obstacle, by: nil)
         }
         let writer = try await preparedWriter()
-        var slice = Slice(after: positions, in: round, by: writer)
-        try await slice.read(unread)
-        try await requireRemasking(for: writer.learnedMasks)
+        var slice = try await read(unread, after: positions, by: writer)
         let custody = try await slice.maskLetters()
         obstacle = slice.obstacle ?? obstacle
         guard slice.positions != committed else {
@@ -73,6 +71,13 @@ struct Intake {
             }
         }
         report(slice, gaps)
+    }
+
+    /// Notes in the head that records wait while the table is rewritten.
+    func pause() async throws {
+        try await conclude(
+            at: round.positions(), isCut: true, partitions.lazy.compactMap(\.error).first,
+            delay: "Its files are being rewritten, because a column gets another type.", by: nil)
     }
 
     // MARK: Masks
@@ -111,6 +116,18 @@ struct Intake {
         return unread.filter(isOwed) + unread.filter { !isOwed($0) }
     }
 
+    /// A slice whose lines all fit the writer's columns, as the table's files do.
+    private func read(_ unread: [Int], after positions: TablePositions, by writer: RowWriter) async throws -> Slice {
+        while true {
+            let wideningCount = writer.wideningCount
+            var slice = Slice(after: positions, in: round, by: writer)
+            try await slice.read(unread)
+            try await requireRemasking(for: writer.learnedMasks)
+            try await Widening(round).require(for: writer)
+            if writer.wideningCount == wideningCount { return slice }
+        }
+    }
+
     func preparedWriter() async throws -> RowWriter {
         let identity = try await TableIdentity(round).load()
         if memory.cache.writer?.masks != masks {
@@ -131,6 +148,7 @@ struct Intake {
         if round.entry.table.infersColumns == true, !writer.infersColumns, try await commonRules() == .inferring {
             writer.startInferring()
         }
+        writer.declare(Widening(round).declared)
         writer.keepsMaskedColumns = round.head.custody[owes: .masks]
         writer.identity = identity
         writer.knownColumns = round.setting(Protection.knownColumnsName) ?? ""
@@ -159,19 +177,13 @@ struct Intake {
         let (schema, base) = (writer.schema, try await round.base(orNewWith: writer.schema))
         var change = TableChange()
         if round.head.metadataFile == nil || schema.fields != base.metadata.schema.fields { change.schema = schema }
-        change.summary = maskSummary(of: writer, after: base)
+        change.summary = maskSummary(of: writer, after: base).merging(Widening(round).summary(after: base)) { $1 }
         var rowFields = FieldChange(base.summary[FieldChange.summaryKey])
         rowFields.note(slice.rowTimes)
         change.summary[FieldChange.summaryKey] = rowFields.text
         for (day, lines) in slice.linesByDay.sorted(by: { $0.key < $1.key }) {
-            let source = try round.tools.parquet.file(ofLines: lines)
-            do {
-                let written = try await round.tools.parquet.write(lines: source, schema: schema)
-                change.added.append(try await round.upload(written, day: day, for: base))
-            } catch DuckDBFault.outOfMemory {
-                memory.reading.sliceByteCount = max(memory.reading.sliceByteCount / 2, 1 << 20)
-                throw DuckDBFault.outOfMemory
-            }
+            let written = try await round.write(lines: round.tools.parquet.file(ofLines: lines), schema: schema)
+            change.added.append(try await round.upload(written, day: day, for: base))
         }
         let count = change.added.reduce(0) { $0 + $1.recordCount }
         guard count == slice.recordCount else {
@@ -182,9 +194,11 @@ struct Intake {
 
     /// Notes in the head how complete the table is at these positions.
     ///
-    /// - Parameter commit: Writes the head with the given change; nil if the round has nothing to commit.
+    /// - Parameters:
+    ///   - delay: Why the table is behind, if it is.
+    ///   - commit: Writes the head with the given change; nil if the round has nothing to commit.
     private func conclude(
-        at positions: TablePositions, isCut: Bool, _ obstacle: (any Error)?,
+        at positions: TablePositions, isCut: Bool, _ obstacle: (any Error)?, delay: String? = nil,
         by commit: (((inout LakeHead) -> Void) async throws -> Void)?
     ) async throws {
         let pause = obstacle.map {
@@ -206,7 +220,7 @@ struct Intake {
             (head.completeUntil, head.lagRecords) = (completeUntil, distance)
             head.quietRun = isQuiet ? round.tools.run : nil
             let isHeld = !isCut && reached == nil
-            let delay = isHeld ? "A transaction in the topic is still open." : nil
+            let delay = isHeld ? "A transaction in the topic is still open." : delay
             (head.cause, head.reason) = isLate ? (pause?.cause, pause?.reason ?? delay) : (nil, nil)
         }
         if isQuiet { memory.quiet = .init(checkedAt: round.began, mark: SourceCluster.mark(of: partitions)) }

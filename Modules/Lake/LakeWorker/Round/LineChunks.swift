@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import Text
 
 /// The lines that replace one data file, in local files of the size of a slice.
@@ -14,9 +15,11 @@ struct LineChunks {
         byteCountMax = round.memory.reading.sliceByteCount
     }
 
+    mutating func append(_ line: JSONValue) { append(lines: SharedBytes(line.text + "\n")) }
+
     /// A scan cannot throw, so `files` reports a failure.
-    mutating func append(_ line: JSONValue) {
-        rest += (line.text + "\n").utf8
+    mutating func append(lines: SharedBytes) {
+        rest += lines.array
         guard rest.count >= byteCountMax else { return }
         let full = exchange(&rest, with: [])
         chunks.append(Result { [parquet] in try parquet.file(ofLines: full) })

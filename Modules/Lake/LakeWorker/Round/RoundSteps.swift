@@ -50,6 +50,7 @@ struct RoundSteps {
         facts.isSurveying = memory.survey.isUnfinished && round.head.custody.masking.change != nil
         facts.hasUnrecordedRetention = RetentionRecord(round).isDue
         facts.hasOutdatedRetention = InheritedRetention(round) != nil
+        facts.mayNeedWidening = Widening(round).isDue
         facts.mayDelete = round.tools.store.mayDelete
         facts.isQuiet = memory.quiet != nil
         facts.hasCommitted = hasCommitted
@@ -88,6 +89,7 @@ struct RoundSteps {
             throw RoundEnd.unfinished
         case .recordRetention: try await RetentionRecord(round).run()
         case .inheritRetention: try await InheritedRetention(round)?.run()
+        case .widen: try await Widening(round).run(pause: Intake(round: round, masks: protection.masks).pause)
         case .read: try await read()
         case .refill: try await hidingColumns(Refill(round, masks: protection.masks).run)
         case .keepState: try await CurrentState(round).run()

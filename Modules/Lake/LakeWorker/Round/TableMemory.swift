@@ -28,6 +28,7 @@ final class TableMemory: @unchecked Sendable {
     var divergence = Divergence.Memory()
     var survey = MaskSurvey.Memory()
     var refill: Refill.Memory?
+    var widening = Widening.Memory()
     var reading = ReadingMemory()
     var current = CurrentMemory()
     var upkeep: UpkeepMemory

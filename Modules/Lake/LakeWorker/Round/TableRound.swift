@@ -89,6 +89,7 @@ final class TableRound {
         // Another worker has committed, or this one has just begun.
         memory.cache.positions = head.metadataFile.map { ($0, positions) }
         memory.cache.writer = nil
+        memory.widening.checkedTypes = nil
         memory.reading.verifiedEpochs = [:]
         memory.upkeep.sweeps.noteGarbage(at: now)
         return positions
@@ -100,6 +101,14 @@ final class TableRound {
         try await tools.parquet.file(of: tools.lake.read(file))
     }
 
+    /// If DuckDB runs out of memory, later rounds give it fewer lines at a time.
+    func write(lines: any LocalFile, schema: IcebergSchema) async throws -> NewFile {
+        do { return try await tools.parquet.write(lines: lines, schema: schema) } catch DuckDBFault.outOfMemory {
+            memory.reading.sliceByteCount = max(memory.reading.sliceByteCount / 2, 1 << 20)
+            throw DuckDBFault.outOfMemory
+        }
+    }
+
     /// Copies a local file to the lake. Only a commit on `base` can take it.
     func upload(_ written: NewFile, day: Int, for base: IcebergTable) async throws -> DataFile {
         let file = try await uploading {
@@ -109,6 +118,9 @@ final class TableRound {
         uploads.append(file)
         return file
     }
+
+    /// Leaves uploads for the commit of a later round. If another commit comes first, the next sweep deletes them.
+    func keepUploads(_ files: [DataFile]) { uploads.removeAll(where: files.contains) }
 
     /// Every write to the table's folder goes through here, so that erasures know what may still arrive.
     func uploading<Value>(_ send: (LakeStore) async throws -> Value) async throws -> Value {
@@ -168,6 +180,7 @@ final class TableRound {
             let reason = "The lake worker has refused a commit that would lose data. Its log says why."
             throw TablePause(cause: "worker", reason: reason, details: objection)
         }
+        if base.isWidened { change.summary[Widening.versionKey] = "\(base.metadata.version + 1)" }
         // Each line says what a worker of an earlier release would do wrong. Later versions keep the layout.
         let hazards = [
             // It would not apply a mask that begins with `payload.` to these rows.
@@ -266,7 +279,6 @@ extension LakeHead {
     mutating func noteCoverage(of table: IcebergTable) {
         let schema = table.metadata.schema
         note(splits: ColumnCoverage.splits(in: schema), hasRawValues: ColumnCoverage.hasRawValues(table.files, schema))
-        note(overflows: ColumnCoverage.overflows(in: schema))
         note(collisions: ColumnCoverage.collisions(in: schema))
     }
 }

@@ -3,6 +3,7 @@
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeFiles
+internal import LakeRows
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
@@ -132,7 +133,7 @@ struct CurrentState {
     private func continues(_ tables: StateTables, by layout: StateLayout, from start: StateProgress) -> Bool {
         let served = tables.served.metadata
         return tables.progress.rules == start.rules && !round.tools.lake.hasMoved(served)
-            && Set(layout.schema.allFields.map(\.id)).isSuperset(of: served.schema.allFields.map(\.id))
+            && !layout.schema.dropsValues(of: served.schema)
     }
 
     /// Commits two empty tables. Their versions continue from the head's, which no earlier state has passed. So a sweep

@@ -14,10 +14,14 @@ package struct TableWish: APIBody {
     package var retentionDays: Int?
     /// Whether the fields of plain JSON become columns, if the topic has no schema. Absent: no change.
     package var infer: Bool?
+    /// The types of inferred columns, by their paths. `auto` ends a declaration. Columns that it lacks do not change.
+    package var columnTypes: [String: String]?
 
     package init(
-        lagSeconds: Int?, name: String? = nil, current: Bool? = nil, retentionDays: Int? = nil, infer: Bool? = nil
+        lagSeconds: Int?, name: String? = nil, current: Bool? = nil, retentionDays: Int? = nil, infer: Bool? = nil,
+        columnTypes: [String: String]? = nil
     ) {
+        self.columnTypes = columnTypes
         self.infer = infer
         self.lagSeconds = lagSeconds
         self.name = name
@@ -28,7 +32,9 @@ package struct TableWish: APIBody {
     /// For a table that a query has asked for. Its author waits for new records, so the lag is short.
     package static let forQuery = TableWish(lagSeconds: 10, infer: true)
 
-    package static let example = TableWish(lagSeconds: 60, name: "orders", current: true, retentionDays: 0, infer: true)
+    package static let example = TableWish(
+        lagSeconds: 60, name: "orders", current: true, retentionDays: 0, infer: true,
+        columnTypes: ["total": "decimal(18, 2)"])
     package static let rules = ProductTablesWish.rules.merging([
         "name": .text(128), "retentionDays": ["minimum": 0, "maximum": 36_500],
     ]) { $1 }
@@ -105,6 +111,8 @@ package struct LakeTableView: APIBody {
     package var currentTable: CurrentTable?
     /// Present if the fields of plain JSON become columns.
     package var infer: Bool?
+    /// The declared types of its columns. Only for its readers.
+    package var columnTypes: [String: String]?
     /// Absent if rows stay forever.
     package var retentionDays: Int?
     /// Present if `retentionDays` follows the topic's retention.
@@ -151,6 +159,7 @@ package struct LakeTableView: APIBody {
         view.columns = [Field(name: "amount", type: "long")]
         view.current = true
         view.infer = true
+        view.columnTypes = ["amount": "long"]
         view.currentTable = CurrentTable(name: "orders_current", completeUntil: .example)
         view.retentionDays = 365
         view.inheritsRetention = true

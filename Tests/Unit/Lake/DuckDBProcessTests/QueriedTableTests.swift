@@ -31,7 +31,7 @@ struct QueriedTableTests {
             limits: Fixture.limits)
     }
 
-    @Test("a sum includes the overflow columns, also within lists and maps")
+    @Test("a sum includes the overflow columns of version 0.6.0, also within lists and maps")
     func overflows() async throws {
         let items = field(3, "items", .list(field(4, "element", .structure(Self.numbers(from: 5)))))
         let map = IcebergType.map(

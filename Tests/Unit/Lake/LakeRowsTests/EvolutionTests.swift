@@ -23,14 +23,13 @@ struct EvolutionTests {
         let old = (#"{"n":1,"x":0.5,"d":"\u0001","gone":1}"#, first, #"{"n":1,"x":0.5,"d":"0.1","gone":1}"#)
         for (value, version, row) in [
             old, (#"{"new":1,"n":2,"x":2,"d":"\u0002"}"#, second, #"{"new":1,"n":2,"x":2.0,"d":"0.2"}"#),
-            (#"{"n":"a","d":"\u0003"}"#, third, #"{"n__2":"a","d__2":"0.03"}"#), old,
+            (#"{"n":"a","d":"\u0003"}"#, third, #"{"n__2":"a","d":"0.03"}"#), old,
         ] {
             #expect(try table.row(value, version) == row)
             if resumes { try table.resume() }
         }
-        #expect(
-            table.columns == "n long, x double, d decimal(9, 1), gone int, new int, n__2 string, d__2 decimal(9, 2)")
-        #expect(Set(table.writer.schema.allFields.map(\.id)) == Set(1...23))
+        #expect(table.columns == "n long, x double, d decimal(10, 2), gone int, new int, n__2 string")
+        #expect(table.writer.schema.highestFieldID == 23)
     }
 
     @Test(

@@ -39,21 +39,21 @@ struct InferredColumnTests {
     @Test("fields become columns as they appear, also for a worker that resumes")
     func growth() throws {
         let first = try table.cells(#"{"zip":"01","n":9007199254740993,"gone":null,"tags":[],"at":{"x":true}}"#)
-        #expect(first == [#"{"zip":"01","n":9007199254740993,"at":{"x":true}}"#])
+        #expect(first == [#"{"zip":"01","n":9007199254740993,"tags":[],"at":{"x":true}}"#])
         try table.resume()
         let second = try table.cells(#"{ "tags":[{"t":"\u00e9"},null], "at":{"y":0.10}, "by":{"17":1e-20} }"#)
         #expect(second == [#"{"tags":[{"t":"é"},null],"at":{"y":"0.10"},"by":{"17":1e-20}}"#])
         #expect(
             table.columns
-                == "zip string, n long, at {x boolean, y decimal(38, 9)}, tags [{t string}], by [string: double]")
+                == "zip string, n long, gone string, tags [{t string}], at {x boolean, y decimal(38, 4)}, by [string: double]"
+        )
     }
 
     @Test("the comments by which stored tables are recognized stay as they are")
     func storedComments() throws {
-        try table.cells(#"{"n":1}"#)
-        try table.cells(#"{"n":1.5}"#)
+        try table.cells(#"{"n":null,"o":{}}"#)
         let comments = [
-            "Numbers that do not fit the column n", "Column rules 3",
+            "No value has told its type yet", "Only empty objects so far", "Column rules 3",
             "JSON has inferred columns, and all its fields in _value",
         ]
         #expect(table.writer.schema.fields.compactMap(\.doc) == comments)
@@ -78,27 +78,11 @@ struct InferredColumnTests {
         }
     }
 
-    @Test("the following records decide a type too, and a value of another type is counted")
-    func misfits() throws {
-        let values = [#"{"n":"n/a","id":1}"#, #"{"n":2}"#, #"{"n":2.5}"#].map { Record(value: SharedBytes($0)) }
-        let written = try table.write([Batch(of: values)])
-        #expect(written.misfitCount == 1)
-        #expect(
-            try table.rows(of: written).map(Table.cells)
-                == [#"{"id":1,"_error":"'n' has another type than its column."}"#, #"{"n":"2"}"#, #"{"n":"2.5"}"#])
-    }
-
-    @Test("a number that its column cannot hold goes into an overflow column")
-    func overflows() throws {
-        try table.cells(#"{"n":1,"list":[1]}"#)
-        let cells = try table.cells(#"{"n":1.5}"#, #"{"n":2.0}"#, #"{"list":[1.5]}"#)
-        #expect(cells[..<2] == [#"{"n__2":"1.5"}"#, #"{"n":2}"#])
-        #expect(cells[2] == #"{"list":[null],"_error":"'list.0' is not an integer, as its column needs."}"#)
-        #expect(try table.cells(#"{"n":0.30000000000000004}"#) == [#"{"n__3":0.30000000000000004}"#])
-        #expect(try table.cells(#"{"n":1e999}"#) == [#"{"_error":"'n' is out of the range of a double."}"#])
-        #expect(ColumnCoverage.overflows(in: table.writer.schema) == [["n", "n__2", "n__3"]])
-        #expect(ColumnCoverage.splits(in: table.writer.schema).isEmpty)
-        #expect(table.writer.schema.merged.fields.prefix(2).map(\.type.description) == ["double", "list<long>"])
+    @Test("the following records decide a type too, and values of several kinds are text")
+    func mixed() throws {
+        let cells = try table.cells(#"{"n": 2.50}"#, #"{"n":"n/a"}"#, #"{"n":true}"#, #"{"n":{"a": [1]}}"#)
+        #expect(cells == [#"{"n":"2.50"}"#, #"{"n":"n/a"}"#, #"{"n":"true"}"#, #"{"n":"{\"a\": [1]}"}"#])
+        #expect(table.writer.wideningCount == 0)
     }
 
     @Test("names that collide get a number, and keys that are data get no column")
@@ -146,7 +130,7 @@ struct InferredColumnTests {
             try table.writer.prepare(in: table.scope, table.image)
             #expect(try table.row(json, version) == before)
             #expect(try table.row(Record(value: SharedBytes(json))) == before)
-            #expect(table.columns == "total decimal(38, 9), day string")
+            #expect(table.columns == "total decimal(38, 4), day date")
         }
     }
 
@@ -175,10 +159,11 @@ struct InferredColumnTests {
 
     @Test(
         "a later mask leaves the row that an earlier one would",
-        arguments: ["email", "user", "items.price", "n", "note.phone", "phone", "nothing"])
+        arguments: ["email", "user", "items.price", "n", "note.phone", "phone", "any", "at", "nothing"])
     func laterMask(mask: String) throws {
         let json =
             #"{"n":1.50,"user":{"email":"a@b.c","age":7},"items":[{"price":2,"sku":"x"}],"by":{"1":{"email":"d@e.f","k":1}},"#
+            + #""at":"2027-01-05T08:00+01:00","day":"2027-01-05","none":{},"any":[1,{"email":"g@h.i"}],"#
             + #""note":"{\"phone\":\"555\",\"ok\":1}"}"#
         let record = Record(value: SharedBytes(json))
         let row = try table.stored(record)

@@ -98,7 +98,7 @@ final class Table {
         return text(writer.schema.fields.filter { OwnColumn($0) == nil })
     }
 
-    private static func named(_ value: JSONValue, as type: IcebergType) throws -> JSONValue {
+    static func named(_ value: JSONValue, as type: IcebergType) throws -> JSONValue {
         switch (type, value) {
         case (.structure(let fields), .object(let members)):
             #expect(Set(fields.map { $0.name.lowercased() }).count == max(fields.count, 1))
@@ -124,6 +124,8 @@ final class Table {
             #expect(JSONNumber(validating: text)?.unscaled(by: scale, digitCountMax: precision) != nil)
         case (.float, .string(let text)), (.double, .string(let text)):
             #expect(["NaN", "Infinity", "-Infinity"].contains(text))
+        case (.decimal(let precision, let scale), .number(let text)):
+            #expect(Int64(text) != nil && precision - scale >= 19)
         case (.binary, .string(let text)): #expect(Base64.decodeCanonical(text) != nil)
         case (_, .null), (.boolean, .boolean), (.string, .string), (.float, .number), (.double, .number): break
         default: Issue.record("\(value.excerpt) is no \(type)")

@@ -38,7 +38,8 @@ struct TablePlannerTests {
     mutating func protection() {
         #expect(table.steps(among: .inherit, .withdraw, .remask, .purge).isEmpty)
         for debt in LakeCustody.Debt.allCases { table.custody[owes: debt] = true }
-        let order: [TableStep] = [.inherit, .withdraw, .followLog, .erase, .remask, .purge, .read]
+        table.mayNeedWidening = true
+        let order: [TableStep] = [.inherit, .withdraw, .followLog, .erase, .remask, .purge, .widen, .read]
         #expect(table.round.steps.filter(order.contains) == order)
     }
 

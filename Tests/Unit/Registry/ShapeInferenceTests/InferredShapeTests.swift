@@ -29,7 +29,7 @@ struct InferredShapeTests {
     func widening() throws {
         let found = try properties(
             of: #"{"zip":"01234","n":1,"gone":null,"tags":[]}"#, #"{"n":1.5,"zip":null,"tags":[{"a":true},7]}"#)
-        let items: JSONValue = ["type": ["object", "integer"], "properties": ["a": ["type": "boolean"]]]
+        let items: JSONValue = ["type": ["object", "number"], "properties": ["a": ["type": "boolean"]]]
         let expected: JSONValue = [
             "zip": ["type": ["string", "null"]], "n": ["type": "number"], "gone": [:],
             "tags": ["type": "array", "items": items],
@@ -37,21 +37,36 @@ struct InferredShapeTests {
         #expect(found == expected)
     }
 
-    @Test(
-        "a number gets the narrowest kind that holds it exactly",
-        arguments: [
-            ("-9223372036854775808", NumberKind.integer), ("9223372036854775808", .decimal), ("5.0", .decimal),
-            ("12345678901234567890.123456789", .decimal), ("1e3", .decimal), ("0.1000000000000", .decimal),
-            ("0.30000000000000004", .double), ("1e-10", .double), ("1e29", .double),
-        ])
-    func numbers(text: String, kind: NumberKind) throws {
-        #expect(try shape(of: [#"{"n":\#(text)}"#]).root.fields[0].shape.numberKind == kind)
+    @Test("whole numbers are proposed as integers only if a double would round one")
+    func integers() throws {
+        let found = try properties(of: #"{"total":12,"id":1}"#, #"{"total":30,"id":9007199254740993}"#)
+        #expect(found == ["total": ["type": "number"], "id": ["type": "integer"]])
     }
 
-    @Test("a field has the kind of most of its values, or else that of the first")
-    func majority() throws {
-        let fields = try shape(of: [#"{"a":"n/a","b":1}"#, #"{"a":1,"b":"x"}"#, #"{"a":2}"#]).root.fields
-        #expect(fields.map(\.shape.kind) == [.number, .number])
+    @Test(
+        "numbers get the first kind that holds them all exactly",
+        arguments: [
+            ("-9223372036854775808", NumberKind?.some(.integer)), ("9223372036854775808", .amount), ("5.0", .amount),
+            ("1e3", .amount), ("0.1000000000000", .amount), ("12345678901234567890.123456789", .decimal),
+            ("19.99,0.30000000000000004", .double), ("1e-10", .double), ("1e40", .double),
+            ("9007199254740993,0.30000000000000004", .fineDecimal), ("37.774929500000002", .fineDecimal),
+            ("123456789012345678901234567890123456", .wideInteger), ("9007199254740993,1e-30", nil), ("1e999", nil),
+        ])
+    func numbers(texts: String, kind: NumberKind?) throws {
+        let elements = try #require(shape(of: [#"{"n":[\#(texts)]}"#]).root.fields[0].shape.elements)
+        #expect(elements.numberKind(from: .integer) == kind)
+    }
+
+    @Test(
+        "strings are times if all are of one kind, and none is finer than microseconds",
+        arguments: [
+            (["2027-01-05"], ISOTime.Kind?.some(.date)), (["2027-01-05 08:00", "2027-01-05T08:00:01.5"], .local),
+            (["2027-01-05T08:00:00.123456000Z", "2027-01-05T08:00:00+05:30"], .zoned), (["08:00"], nil),
+            (["2027-01-05T08:00:00.1234567Z"], nil), (["2027-01-05T08:00Z", "2027-01-05T08:00"], nil),
+            (["", "2027-01-05"], nil), (["2027-02-30"], nil), (["0001-01-01T00:00+01:00"], nil),
+        ])
+    func times(texts: [String], kind: ISOTime.Kind?) throws {
+        #expect(try shape(of: texts.map { #"{"at":"\#($0)"}"# }).root.fields[0].shape.timeKind == kind)
     }
 
     @Test("records that are not JSON objects are counted, and add no field")
@@ -69,7 +84,7 @@ struct InferredShapeTests {
         let found = try shape(of: many + [#"{"by":{"all":1,"ann@example.com":2.5},"ids":{"17":true},"bo@x.org":1}"#])
         #expect(found.paths == [["stock"], ["by"], ["ids"]])
         #expect(found.root.fields[0].shape.mapValues?.paths == [["n"]])
-        #expect(found.root.fields[1].shape.mapValues?.numberKind == .decimal)
+        #expect(found.root.fields[1].shape.mapValues?.numberKind(from: .integer) == .amount)
         #expect(found.root.omitsFields)
         #expect(!found.jsonSchema(title: "T").text.contains("@"))
     }

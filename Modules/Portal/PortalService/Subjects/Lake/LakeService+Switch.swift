@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import LakeRows
 internal import MaskedReading
 internal import OrderedCollections
 internal import Primitives
@@ -24,8 +25,10 @@ extension LakeService {
         }
         try requireRoom(for: present == nil ? [row] : [])
         try await requireCompliance(ofRetentionDays: asked.retentionDays, replacing: present, for: row, in: cluster)
+        try Self.check(columnTypes: asked.columnTypes)
         var wanted = asked
-        if asked.infersColumns == true, try await hasValueSchema(topic, in: cluster) { wanted.infersColumns = nil }
+        if !asked.columnTypes.isEmpty { wanted.infersColumns = asked.infersColumns ?? true }
+        if wanted.infersColumns == true, try await hasValueSchema(topic, in: cluster) { wanted.infersColumns = nil }
         func decision(_ options: LakeOptions) -> ChangeTerms.Decision<Void> {
             {
                 try $0.lake.switchOn(topic, in: cluster.name, lagSeconds: lagSeconds, name: name, by: account)
@@ -34,10 +37,12 @@ extension LakeService {
         }
         let waiting = try await admit(
             retentionDays: wanted.retentionDays, of: present, isConfirmed: isConfirmed, by: account, decision(wanted))
-        let options =
-            waiting == nil ? wanted : LakeOptions(current: wanted.current, infersColumns: wanted.infersColumns)
+        if waiting != nil { wanted.retentionDays = nil }
+        let options = wanted
         if let lagSeconds, let present, lagSeconds != present.lagSeconds {
-            if options.current != nil || options.retentionDays != nil || options.infersColumns != nil {
+            if options.current != nil || options.retentionDays != nil || options.infersColumns != nil
+                || !options.columnTypes.isEmpty
+            {
                 // The options do not wait for the notice period of a higher lag.
                 try await store.change {
                     var trial = $0
@@ -96,6 +101,20 @@ extension LakeService {
         }
         if !isConfirmed, !ChangeTerms.isResuming { try await requireNoLoss(by: decide) }
         try await store.change(decide)
+    }
+
+    private static func check(columnTypes: [String: String]) throws {
+        for (path, type) in columnTypes.sorted(by: { $0.key < $1.key }) {
+            guard (1...255).contains(path.utf8.count), !path.contains(where: \.isNewline) else {
+                throw TenancyRefusal.invalid(
+                    field: "columnTypes", "needs names of 1 to 255 bytes, each on one line", validValue: "")
+            }
+            guard type == LakeTable.inferredTypeName || type.utf8.count <= 32 && DeclaredTypes.isType(type) else {
+                throw TenancyRefusal.invalid(
+                    field: "columnTypes", "has an unknown type for '\(path)': use \(DeclaredTypes.typeNames)",
+                    validValue: "")
+            }
+        }
     }
 
     private func hasValueSchema(_ topic: String, in cluster: ClusterEnvironment) async throws -> Bool {

@@ -84,6 +84,7 @@ extension LakeService {
         view.inheritsRetention = table.inheritsRetention
         view.current = table.current == true
         view.infer = table.infersColumns
+        view.columnTypes = isReader ? table.columnTypes : nil
         if table.infersColumns == true, let warning = head.errorWarning { view.warnings.append(warning) }
         if let state = entry.currentState {
             var current = LakeTableView.CurrentTable(
@@ -98,7 +99,7 @@ extension LakeService {
         if view.state == .withheld, head.outsideFile != nil {
             view.warnings.append("The company's own catalog may still serve it: no worker has withdrawn it there.")
         }
-        if isReader { view.warnings += head.columnWarnings + head.overflowWarnings }
+        if isReader { view.warnings += head.columnWarnings }
         view.lostRecords = head.lostRows?.count ?? 0
         view.lostRanges = (head.lostRows?.ranges ?? []).map {
             .init(partition: $0.partition, generation: $0.generation, from: $0.from, to: $0.to, at: Moment($0.at))

@@ -144,6 +144,12 @@ package struct SQLService: SubjectService {
             throw DuckDBFault.refused(
                 "\(empty.table.fullName) has no rows yet, and gets its columns from the first ones. \(cause)")
         }
+        if case .failure(.refused(let cause)) = outcome {
+            let advice = selections.compactMap {
+                TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.schema)
+            }
+            throw DuckDBFault.refused(([cause] + advice.prefix(1)).joined(separator: "\n"))
+        }
         let result = try outcome.get()
         return QueryAnswer(
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,

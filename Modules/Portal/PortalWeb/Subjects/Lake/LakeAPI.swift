@@ -20,7 +20,8 @@ struct LakeAPI: SubjectAPI {
             try await service.lake.switchOn(
                 call.path("topic"), in: call.query(.environment), lagSeconds: wish.lagSeconds, name: wish.name,
                 options: LakeOptions(
-                    current: wish.current, retentionDays: wish.retentionDays, infersColumns: wish.infer),
+                    current: wish.current, retentionDays: wish.retentionDays, infersColumns: wish.infer,
+                    columnTypes: wish.columnTypes ?? [:]),
                 isConfirmed: call.flag(.confirmsLoss), by: call.account)
             return try await table(call)
         }

@@ -297,7 +297,8 @@ extension TopicDetails {
             access: view.access.map(AccessView.init),
             table: view.table.map {
                 TableWish(
-                    lagSeconds: $0.lagSeconds, name: $0.name, current: $0.current, retentionDays: $0.retentionDays)
+                    lagSeconds: $0.lagSeconds, name: $0.name, current: $0.current, retentionDays: $0.retentionDays,
+                    columnTypes: view.showsSchemas ? $0.columnTypes : nil)
             })
     }
 }

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Iceberg
+internal import LakeFiles
+internal import LakeRows
+internal import NodeRuntime
+internal import Primitives
+internal import Tenancy
+
+/// Rewrites all files of a table for columns of other types, in as many rounds as that takes, and commits once.
+///
+/// Until then, readers get the previous version, and new records wait in the topic. Only an erasure, a mask or another
+/// worker commits in between, and the pass then begins anew.
+/// - SeeAlso: docs/contributing/decisions/0073-plain-json.md
+struct Widening {
+    struct Memory {
+        fileprivate var pass: Pass?
+        /// The declared types that the files were last found to obey.
+        var checkedTypes: DeclaredTypes?
+    }
+
+    fileprivate final class Pass {
+        let metadataPath: String
+        let declared: DeclaredTypes
+        let rows: RowWidener
+        /// By the path of a file, what replaces it in the present columns of `rows`.
+        var replacements: [String: (files: [Replacement], formerErrorCount: Int)] = [:]
+
+        init(on table: IcebergTable, declared: DeclaredTypes, rows: RowWidener) {
+            (metadataPath, self.declared, self.rows) = (table.metadataPath, declared, rows)
+        }
+    }
+
+    /// The last version in which each value was in the one column of its field. A commit of 0.6.0 leaves it behind.
+    static let versionKey = "myelin.widened-version"
+    private static let typesKey = "myelin.declared-types"
+
+    private let round: TableRound
+    let declared: DeclaredTypes
+
+    init(_ round: TableRound) {
+        self.round = round
+        declared = DeclaredTypes(round.entry.table.columnTypes ?? [:])
+    }
+
+    var isDue: Bool { round.memory.widening.pass != nil || round.memory.widening.checkedTypes != declared }
+
+    /// For a commit on `base`, after which all files have their values in the right columns.
+    func summary(after base: IcebergTable) -> [String: String] {
+        var summary = [Self.versionKey: "\(base.metadata.version + 1)"]
+        if declared.text != base.summary[Self.typesKey, default: ""] { summary[Self.typesKey] = declared.text }
+        return summary
+    }
+
+    /// Ends the round if the writer has widened a column of the table. The next round begins the rewrite.
+    func require(for writer: RowWriter) async throws {
+        guard let table = try await round.table(), writer.schema.dropsValues(of: table.metadata.schema) else { return }
+        round.memory.widening.pass = pass(on: table, to: writer.schema)
+        throw RoundEnd.unfinished
+    }
+
+    /// - Parameter pause: Notes in the head that records wait, before the round ends with files left.
+    func run(pause: () async throws -> Void) async throws {
+        guard let table = try await round.table() else { return }
+        let known = round.memory.widening.pass
+        if known?.metadataPath != table.metadataPath || known?.declared != declared {
+            round.memory.widening.pass = duePass(on: table)
+        }
+        guard let pass = round.memory.widening.pass else { return round.memory.widening.checkedTypes = declared }
+        let (files, end) = (table.files, round.now + TableRound.sliceDuration)
+        // A file that widens a column again outdates the others. The rest are read first, since they may do so too.
+        while pass.replacements.count < files.count {
+            for file in files where pass.replacements[file.path] == nil {
+                guard round.now < end else {
+                    try await pause()
+                    throw RoundEnd.unfinished
+                }
+                try await rewrite(file, of: table, in: pass)
+            }
+        }
+        try await commit(pass, on: table)
+    }
+
+    /// The pass that a declared type needs, or what an earlier release has written.
+    private func duePass(on table: IcebergTable) -> Pass? {
+        let schema = table.metadata.schema
+        let isRedeclared = declared.text != table.summary[Self.typesKey, default: ""]
+        guard isRedeclared || !table.isWidened else { return nil }
+        let pass = pass(on: table, to: nil)
+        // Version 0.6.0 has left out values with an error, rounded them in doubles, and cannot fill today's types.
+        let mayLackValues =
+            isRedeclared || round.head.errorCount > 0 || table.summary[Self.versionKey] != nil
+            || schema.allFields.contains { $0.type == .double }
+        return mayLackValues && OwnColumn.hasInferredColumns(schema) || pass.rows.schema.dropsValues(of: schema)
+            ? pass : nil
+    }
+
+    private func pass(on table: IcebergTable, to schema: IcebergSchema?) -> Pass {
+        let withdrawn = round.head.custody.masking.withdrawnMasks
+        let rows = RowWidener(
+            from: table.metadata.schema, to: schema, lastColumnID: table.metadata.lastColumnID,
+            topic: round.topic.name, maskedFields: round.head.maskedFields,
+            learnedMasks: table.masks(under: Intake.learnedMasksKey).filter { !withdrawn.contains($0) },
+            declared: declared)
+        return Pass(on: table, declared: declared, rows: rows)
+    }
+
+    private func rewrite(_ file: DataFile, of table: IcebergTable, in pass: Pass) async throws {
+        let copy = try await round.download(file)
+        let (rows, columns) = (pass.rows, RowLayout(table.metadata.schema).allIDs)
+        var chunks = LineChunks(in: round)
+        var errorCount = 0
+        var wideningCount: Int
+        repeat {
+            (chunks, errorCount, wideningCount) = (LineChunks(in: round), 0, rows.wideningCount)
+            defer { if rows.wideningCount != wideningCount { pass.replacements = [:] } }
+            try await round.scan(copy, of: table, columns: columns) { row in
+                errorCount += row.hasError ? 1 : 0
+                chunks.append(lines: rows.line(for: row))
+            }
+        } while rows.wideningCount != wideningCount
+        var files: [Replacement] = []
+        for chunk in try chunks.files() {
+            let written = try await round.write(lines: chunk, schema: rows.schema)
+            files += try await round.replacement(written, day: file.day, in: table)
+        }
+        round.keepUploads(files.map(\.file))
+        pass.replacements[file.path] = (files, errorCount)
+    }
+
+    private func commit(_ pass: Pass, on table: IcebergTable) async throws {
+        let new = table.files.flatMap { pass.replacements[$0.path]?.files ?? [] }
+        let formerErrorCount = pass.replacements.values.reduce(0) { $0 + $1.formerErrorCount }
+        let change = TableChange(
+            schema: pass.rows.schema, added: new.map(\.file), removed: table.files, summary: summary(after: table))
+        try await round.commit(change, warrant: .widening) { head in
+            head.errorCount = max(0, head.errorCount + Int64(new.reduce(0) { $0 + $1.errorCount } - formerErrorCount))
+        }
+        round.memory.widening = Memory(checkedTypes: declared)
+        round.memory.cache.writer = nil
+        round.memory.reading.dueAt = nil
+        round.tools.log.info("table \(round.entry.table.fullName) has rewritten \(table.fileCount) files for its types")
+    }
+}
+
+extension IcebergTable {
+    /// Whether each value is known to be in the one column of its field.
+    var isWidened: Bool { summary[Widening.versionKey] == "\(metadata.version)" }
+}
