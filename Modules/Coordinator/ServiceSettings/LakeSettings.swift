@@ -7,7 +7,7 @@ let lakeSettings: [BrokerSetting] = tableSettings + catalogSettings + vendingSet
 
 private let tableSettings: [BrokerSetting] = [
     .lakeRegionName, .duckDBPath, .lakeConcurrency, .lakeMemoryBytes, .derivedConcurrency, .derivedMemoryBytes,
-    .derivedResidentCountMax, .derivedLookupLagMilliseconds, .lakeFileBytes, .lakeLeaseMilliseconds,
+    .derivedResidentCountMax, .lakeFileBytes, .lakeLeaseMilliseconds,
     .lakeTakeoverGraceMilliseconds, .lakeDeleteDelayMilliseconds, .lakeSnapshotRetentionMilliseconds,
     .lakeSnapshotCountMax,
 ]
@@ -38,9 +38,6 @@ extension BrokerSetting {
         "myelin.lake.derived.resident.max.count", .int, default: "16", .between(0, 1_024),
         meaning: "Busy derived topics whose DuckDB a lake worker keeps running between slices. One team gets at most "
             + "half. The others start DuckDB and load their lookup tables for each slice.")
-    public static let derivedLookupLagMilliseconds = BrokerKey<Int>(
-        "myelin.lake.derived.lookup.lag.ms", .long, default: "300000", .between(0, 604_800_000), .milliseconds,
-        meaning: "How far a lookup table may exceed its own lag before the derived topics that join it wait.")
     public static let lakeFileBytes = BrokerKey<Int>(
         "myelin.lake.file.bytes", .int, default: "67108864", .between(4_096, 201_326_592), .bytes,
         meaning: "Size up to which small data files are merged.")

@@ -60,6 +60,7 @@ package actor DerivationEngine {
         defer { isRunning = false }
         let input = try await read(inputs)
         var output = SliceOutput(of: input, plan, limits)
+        if source.isCompacted, !plan.readsTombstones { output.passDeletions() }
         let turnEnd = ContinuousClock.now + limits.turn
         while !output.open.isEmpty, !output.isFull {
             let numbers = output.open.prefix(search.runLength)
@@ -90,9 +91,12 @@ package actor DerivationEngine {
     {
         let isSingle = numbers.count == 1
         let outcome = lines.isEmpty ? .printed([]) : try await process.run(on: lines, isVerdict: isSingle)
-        if case .printed(let text) = outcome, output.maybeAdd(try encode(text, of: numbers), of: numbers) {
-            if !lines.isEmpty { costlyCount = 0 }
-            return search.notePassed(numbers.count)
+        if case .printed(var text) = outcome {
+            let unmatched = UnmatchedRecords(takingFrom: &text, of: plan.query.analysis)
+            if output.maybeAdd(try encode(text, of: numbers), of: numbers, unmatched) {
+                if !lines.isEmpty { costlyCount = 0 }
+                return search.notePassed(numbers.count)
+            }
         }
         search.noteFailed(numbers.count)
         guard isSingle else { return }

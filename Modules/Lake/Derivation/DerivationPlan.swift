@@ -52,6 +52,9 @@ package struct DerivationPlan: Sendable {
         return OutputType.record(query.fields).withoutUnions(value)
     }
 
+    /// Whether the query names `_tombstone`. It then reads a compacted input as a log, and deals with deletions itself.
+    package var readsTombstones: Bool { valuePlaces.contains(.tombstone) }
+
     /// The columns to write for each record. The writer needs all its own, whose comments have its rules.
     var writtenColumns: IcebergSchema {
         let stream = query.analysis.stream

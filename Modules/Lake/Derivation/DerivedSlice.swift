@@ -7,7 +7,7 @@ internal import RecordBatch
 package struct DerivedSlice: Sendable {
     /// In the order of each input partition.
     package var records: [DerivedRecord] = []
-    /// In the same order. A record that has failed has no output.
+    /// In the same order. A record that has failed has no row.
     package var failures: [FailedRecord] = []
     /// For each partition of the input, the first offset that is not dealt with. It may not have moved.
     package var nextOffsets: [Int32: Offset] = [:]
@@ -16,6 +16,8 @@ package struct DerivedSlice: Sendable {
     /// The partitions whose next record names a schema that a cluster link has not copied yet.
     package var awaitingSchemas: Set<Int32> = []
     package var inputCount = 0
+    /// Whether the input's records replace each other by key, so that one without a row has given a deletion.
+    package var passesDeletions = false
 
     package init() {}
 
@@ -44,6 +46,9 @@ package struct DerivedRecord: Sendable {
     package let key: SharedBytes?
     /// Avro after a schema id.
     package let value: SharedBytes
+
+    /// Whether it stands for a tombstone. The value of a row is never empty.
+    package var isDeletion: Bool { value.isEmpty }
 
     package init(origin: InputRecord, key: SharedBytes?, value: SharedBytes) {
         self.origin = origin

@@ -65,7 +65,8 @@ package struct RecordStamper: Sendable {
         columnReader = columns.isEmpty ? nil : SubjectReader(.field(columns)) { _, _ in output }
     }
 
-    /// - Parameter records: Each input record with the value that was made from it, which is nil for a dead letter.
+    /// - Parameter records: Each input record with the value that was made from it, which is nil for a dead letter
+    ///   and empty for a deletion.
     /// - Returns: The stamps of the first records, as far as their subjects fit into `byteCountMax`.
     package func makeStamps(for records: [(input: Record, output: SharedBytes?)], byteCountMax: Int = .max) async throws
         -> [Stamp]
@@ -106,7 +107,10 @@ package struct RecordStamper: Sendable {
     private func stamp(from record: Record, to output: SharedBytes?, _ places: [Place]) -> Stamp {
         var subjects: [SharedBytes] = []
         var digests: [UInt128] = []
-        var (isInDoubt, dropsKey) = (false, false)
+        // A tombstone has no value that would show whether its key names the person.
+        var (isInDoubt, dropsKey) = (
+            false, query.dropsSubjectKeys == true && record.value == nil && output?.isEmpty == true
+        )
         for place in places where output != nil || !place.isLookups {
             let reading = place.reader.read(record, opening: stamps)
             subjects += reading.subjects
@@ -117,7 +121,9 @@ package struct RecordStamper: Sendable {
             if reading.gap != nil || reading.lacksColumn { isInDoubt = true }
             if place.mayBeBlank, mayBeBlanked(reading, at: place.source) { isInDoubt = true }
         }
-        if let output, let reading = columnReader?.read(Record(timestamp: record.timestamp, value: output)) {
+        if let output, !output.isEmpty,
+            let reading = columnReader?.read(Record(timestamp: record.timestamp, value: output))
+        {
             subjects += reading.subjects
             if reading.gap != nil { isInDoubt = true }
         }

@@ -244,6 +244,10 @@ package final class RowWriter {
             do { next = try records?.next() } catch { break }
             guard let record = next, record.offset < call.end else { return }
             guard record.offset >= call.result.nextOffset else { continue }
+            guard !record.isRepeat else {
+                call.advance(to: record.offset.next, in: batch)
+                continue
+            }
             guard let place = call.place(for: record.timestamp) else { return }
             if let end = try call.composer.compose(record, originHeaders: watchedHeaders) {
                 return call.result.end = end

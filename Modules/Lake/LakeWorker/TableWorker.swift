@@ -40,6 +40,7 @@ package actor TableWorker {
         var hasDerivedTopics = false
         var leases: [LakeLease] = []
         var topicDigests: [String: Int] = [:]
+        var demandCounts: [String: Int] = [:]
     }
 
     /// A new tag in a schema reaches a quiet table within this time.
@@ -147,6 +148,8 @@ package actor TableWorker {
         {
             share()
         }
+        let demanded = view.demandCounts.filter { before.0.demandCounts[$0.key] != $0.value && slots[$0.key] != nil }
+        for uuid in demanded.keys.sorted() { schedule.wake(uuid, at: tools.now) }
         if view.heads.isEmpty, let beating {
             beating.cancel()
             await beating.value
@@ -180,6 +183,9 @@ package actor TableWorker {
         }
         guard !view.heads.isEmpty || !known.heads.isEmpty else { return view }
         if try hasChanged(LakeLease.kind) { view.leases = try rows.all(LakeLease.self) }
+        if try hasChanged(CommitDemand.kind) {
+            view.demandCounts = Dictionary(try rows.all(CommitDemand.self).map { ($0.id, $0.count) }) { $1 }
+        }
         if try hasChanged(OwnedTopic.kind) || hasOtherWishes {
             view.topicDigests = try view.wishes.mapValues { wish in
                 let topics = [wish.topic] + (origins[wish.uuid] ?? [])
@@ -248,6 +254,7 @@ package actor TableWorker {
             guard let slot = slots[uuid] else { preconditionFailure("table \(uuid) has a turn and no slot") }
             precondition(slot.round == nil, "table \(uuid) would share its memory between two rounds")
             slot.memory.quiet = slot.quiet
+            slot.memory.reading.demandCount = view.demandCounts[uuid] ?? 0
             let work = TableWork(
                 uuid: uuid, memory: slot.memory, source: source(of: slot.environment), rows: rows, tools: tools,
                 hindrance: hindrance)

@@ -57,10 +57,10 @@ class Source:
     def write(self, rows: Iterable[Row], **options: object) -> None:
         assert not self.writer.write(self.topic, [{"key": str(row[self._key]), "value": self._encode(row)} | options for row in rows])
 
-    def lookup(self, count: int) -> str:
+    def lookup(self, count: int, lag_seconds: int = 1) -> str:
         """Switches the current state on, waits until it has this many rows, and returns its name."""
         account, table = self.team.account, f"{self.topic}_current"
-        answered(account.call("PUT", f"topics/{self.topic}/table", {"lagSeconds": 1, "current": True}))
+        answered(account.call("PUT", f"topics/{self.topic}/table", {"lagSeconds": lag_seconds, "current": True}))
         until(lambda: account.post("sql", {"query": f"SELECT count(*) FROM {table}"}).json().get("rows") == [[count]])
         return table
 

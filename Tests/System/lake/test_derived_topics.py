@@ -266,6 +266,39 @@ def test_the_old_records_of_a_compacted_input_do_not_expire_in_the_output(shop: 
     assert "shorter retention" in derived.show()["warnings"][0]
 
 
+def test_the_deletions_of_a_compacted_input_reach_a_compacted_output(shop: Team) -> None:
+    stores = Source(shop, "stores", {"id": "long", "staff": "long"}, settings={"cleanup.policy": "compact"})
+    query = f"SELECT staff FROM {stores.topic} WHERE staff > 0"
+    assert "would keep deleted rows" in refusal(shop, query, 422, key="staff")
+    staffed = Derived(shop, "staffed", query)
+    policies = [shop.get(f"topics/{topic}")["live"]["settings"]["cleanup.policy"] for topic in (staffed.topic, staffed.dead_letter_topic)]
+    assert policies == ["compact", "delete"]
+    stores.write([{"id": 1, "staff": 5}, {"id": 2, "staff": 3}, {"id": 1, "staff": 0}])
+    assert not stores.writer.write(stores.topic, [{"key": "2", "value": None}])
+    assert [(record.key(), record.value() is None) for record in staffed.records(4)] == [
+        (b"1", False), (b"2", False), (b"1", True), (b"2", True)]
+
+    staffed.edit(f"SELECT unnest([staff, staff]) AS staff FROM {stores.topic}")
+    stores.write([{"id": 3, "staff": 1}])
+    (letter,) = staffed.letters(1)
+    assert dict(letter.headers())["myelin.dead.letter.error"] == b"SeveralRows"
+    wish = {"letters": [{"partition": 0, "offset": letter.offset()}]}
+    assert "Replay" in problem(shop.account.post(f"topics/{staffed.dead_letter_topic}/dead-letters/resend", wish), 409)["detail"]
+
+
+def test_a_consumers_dead_letter_that_is_sent_again_counts_once(shop: Team) -> None:
+    orders, dead = counter(shop, 1), shop.topic("orders-dlq")
+    copy = Derived(shop, "copy", f"SELECT id FROM {orders.topic}")
+    (failed,) = committed(copy.reader, orders.topic)
+    assert not orders.writer.write(dead, [{"value": failed.value(), "headers": {"myelin.dead.letter.topic": orders.topic}}])
+    assert answered(shop.account.post(f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": 0}]}))["sent"]
+    orders.write(numbered(2))
+    assert len(committed(copy.reader, orders.topic)) == 3 and copy.rows(2) == numbered(1, 2)
+    answered(shop.account.call("PUT", f"topics/{orders.topic}/table", {"lagSeconds": 1}))
+    query = {"query": f"SELECT id FROM {orders.topic} ORDER BY _offset"}
+    assert until(lambda: [2] in (rows := shop.account.post("sql", query).json().get("rows", [])) and rows) == [[1], [2]]
+
+
 def test_a_query_of_plain_json_misses_no_record_after_the_topic_gets_a_schema(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
     derived = Derived(shop, "copy", f"SELECT (_value->>'id')::BIGINT AS id FROM {topic} WHERE id > 0")

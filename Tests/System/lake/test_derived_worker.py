@@ -7,6 +7,7 @@ import os
 import random
 import signal
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -27,8 +28,8 @@ from confluent_kafka.admin import (
 from harness.chance import choose_seed
 from harness.lake.workers import PROMPT, Worker, samples
 from harness.node import BINARIES, DUCKDB, Node, clean_environment
-from harness.portal.api import Portal
-from harness.portal.tenant_clients import Team
+from harness.portal.api import Pages, Portal
+from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.waiting import PATIENCE, briefly, until
 from lake.derived import Derived, Row, Source, committed
@@ -71,13 +72,18 @@ def pause(portal: Portal, derived: Derived) -> None:
     until(lambda: metric(portal.node, "state", derived.topic, "paused"), "the worker has paused it")
 
 
-def test_deleted_input_is_reported_and_new_partitions_are_read(portal: Portal, shop: Team, admin: AdminClient) -> None:
+def test_deleted_input_stops_it_until_the_loss_is_accepted_and_new_partitions_are_read(portal: Portal, shop: Team, admin: AdminClient) -> None:
     orders, copy = copy_of_one_record(shop)
     pause(portal, copy)
     orders.write(numbered(1, 2, 3))
     for deletion in admin.delete_records([TopicPartition(orders.topic, 0, 3)]).values():
         deletion.result(PATIENCE)
     copy.post("resume")
+    stopped = copy.reaches("stopped")
+    assert f"accept-loss {copy.topic} {stopped['loss']['name']}" in stopped["cause"] and copy.rows(1) == numbered(0)
+    copy.post("accept-loss", {"loss": "records:2:other"}, 409)
+    page = f"/teams/{shop.name}/derived-topics/copy"
+    Pages(portal.address, shop.account).submit(page, f"{page}/accept-loss", loss=stopped["loss"]["name"])
     assert copy.rows(2) == numbered(0, 3)
     assert any("Offsets 1 to 2 of input partition 0 were deleted" in warning for warning in copy.show()["warnings"])
 
@@ -122,30 +128,49 @@ def test_a_record_that_is_too_large_for_both_topics_leaves_a_short_letter(portal
     assert (letter.value(), dict(letter.headers())["myelin.dead.letter.offset"]) == (None, b"1")
 
 
-@pytest.mark.long
-def test_a_lookup_that_is_far_behind_holds_the_query_back() -> None:
-    with closing(Portal(**PORTAL_SETTINGS, **{"myelin.lake.derived.lookup.lag.ms": 5_000})) as portal:
-        shop = Team(portal, "shop")
-        stores = Source(shop, "stores", {"id": "long", "region": "string"})
-        stores.write([{"id": 1, "region": "south"}])
-        orders = Source(shop, "orders", {"id": "long"})
-        placed = Derived(shop, "placed", f"SELECT region FROM {orders.topic} JOIN {stores.lookup(1)} USING (id)")
-        # The table cannot get past an open transaction.
-        blocker = Producer(portal.node.client | {"transactional.id": "blocker", "transaction.timeout.ms": 900_000})
-        blocker.init_transactions(PATIENCE)
-        blocker.begin_transaction()
-        blocker.produce(stores.topic, key="2")
-        assert blocker.flush(PATIENCE) == 0
-        stores.write([{"id": 1, "region": "north"}])
+def test_a_join_sees_earlier_rows_of_a_slow_lookup_and_an_unmatched_record_is_retried_alone(shop: Team) -> None:
+    stores = Source(shop, "stores", {"id": "long", "region": "string"})
+    stores.write([{"id": 1, "region": "south"}])
+    orders = Source(shop, "orders", {"id": "long"})
+    placed = Derived(shop, "placed", f"SELECT id FROM {orders.topic} JOIN {stores.lookup(1, lag_seconds=3600)} USING (id)")
+    stores.write([{"id": 2, "region": "north"}])
+    # An old record gets no further time for its match.
+    orders.write(numbered(1, 2, 3, 4), timestamp=int(time.time() - 60) * 1000)
+    assert placed.rows(2) == numbered(1, 2)
+    letters = placed.letters(2)
+    assert [dict(letter.headers())["myelin.dead.letter.error"] for letter in letters] == [b"NoMatch"] * 2
 
-        def is_held() -> bool:
-            orders.write(numbered(0))
-            return "behind its topic" in placed.show().get("cause", "")
-        until(is_held, facts=placed.show)
-        orders.write(numbered(1))
-        blocker.abort_transaction(PATIENCE)
-        assert placed.rows(1) == [{"region": "north"}]
-        placed.reaches("running")
+    stores.write([{"id": 3, "region": "west"}])
+    wish = {"letters": [{"partition": 0, "offset": letter.offset()} for letter in letters]}
+    path = f"topics/{placed.dead_letter_topic}/dead-letters/resend"
+    assert [len(answered(shop.account.post(path, wish))["sent"]) for _ in range(2)] == [2, 0]
+    assert [letter.key() for letter in placed.letters(3)] == [b"3", b"4", b"4"]
+    orders.write(numbered(1))
+    assert placed.rows(4) == numbered(1, 2, 3, 1)
+    assert len(committed(placed.reader, orders.topic)) == 5
+
+    assert shop.account.call("DELETE", placed.path).status_code == 204
+    assert "was deleted" in answered(shop.account.post(path, wish), 409)["detail"]
+
+
+@pytest.mark.long
+def test_a_lookup_that_cannot_catch_up_holds_the_query_back(portal: Portal, shop: Team) -> None:
+    stores = Source(shop, "stores", {"id": "long", "region": "string"})
+    stores.write([{"id": 1, "region": "south"}])
+    orders = Source(shop, "orders", {"id": "long"})
+    placed = Derived(shop, "placed", f"SELECT region FROM {orders.topic} JOIN {stores.lookup(1)} USING (id)")
+    # The table cannot get past an open transaction.
+    blocker = Producer(portal.node.client | {"transactional.id": "blocker", "transaction.timeout.ms": 900_000})
+    blocker.init_transactions(PATIENCE)
+    blocker.begin_transaction()
+    blocker.produce(stores.topic, key="2")
+    assert blocker.flush(PATIENCE) == 0
+    stores.write([{"id": 1, "region": "north"}])
+    orders.write(numbered(1))
+    assert "behind its topic" in placed.reaches("held")["cause"]
+    blocker.abort_transaction(PATIENCE)
+    assert placed.rows(1) == [{"region": "north"}]
+    placed.reaches("running")
 
 
 @pytest.mark.long
@@ -275,5 +300,6 @@ def test_after_kills_of_two_workers_the_output_equals_one_run_of_the_query(tmp_p
         for region, partition in itertools.product({row["region"] for row in regions}, range(4)):
             ids = [row["id"] for row in found if (row["region"], row["id"] // 100 % 4) == (region, partition)]
             assert ids == sorted(ids)
-        assert not committed(lines.reader, lines.dead_letter_topic)
+        unmatched = sorted(row["id"] for row in written if row["store"] == len(regions) and row["id"] % 5 and row["items"])
+        assert sorted(int(letter.key()) for letter in lines.letters(len(unmatched))) == unmatched
         assert not any(worker.leftovers() for worker in workers)

@@ -203,7 +203,8 @@ def test_dead_letters_show_their_reasons_and_are_sent_again_once(portal, browser
     assert "Sent 1 record again" in browser.text()
     browser.examine("dead-letters")
     record, = job.read(topic, 1, "check", partition=1)
-    assert (record.key(), record.headers()) == (b"4711", [("trace", b"t1"), ("myelin.resent.from", f"{dead}/0/0".encode())])
+    assert (record.key(), record.headers()) == (
+        b"4711", [("trace", b"t1"), ("myelin.resent.from", f"{dead}/0/0".encode()), ("myelin.resent.duplicate", b"true")])
 
     def resend(*offsets):
         return team.account.post(f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": each} for each in offsets]})

@@ -24,7 +24,7 @@ REFUSED_HERE = {
     "POST /topics/{topic}/promotion", "POST /topics/{topic}/copies", "POST /topics/{topic}/undelete",
     "POST /topics/{topic}/retirement/restore", "DELETE /topics/{topic}/archive", "POST /privacy-requests/{privacy}/repeat",
     "POST /topics/{topic}/dead-letters/resend", "POST /topics/{topic}/table/accept-loss", "POST /topics/{topic}/table/withdraw-masks",
-    "POST /sinks/{sink}/confirmations",
+    "POST /sinks/{sink}/confirmations", "POST /tenants/{tenant}/derived-topics/{derived}/accept-loss",
 }
 
 

@@ -69,6 +69,31 @@ struct DerivedReplayCommand: ParsableCommand, PortalCommand {
     }
 }
 
+struct DerivedAcceptLoss: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "accept-loss", abstract: "Lets a query continue without the input that was deleted unread.",
+        discussion: """
+            'myelin derived show' names the loss. The output never gets the rows of those records.
+
+            EXAMPLES:
+              myelin derived accept-loss shop.large-orders records:100:3f9c2a7b
+            """)
+
+    @OptionGroup var derived: DerivedArgument
+
+    @Argument(help: "Name of the loss.")
+    var loss: String
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let answer = try await portal.verbatim(
+            derived.call(DerivedEndpoints.acceptLoss, body: LossAcceptance(loss: loss)))
+        try context.show(
+            Sentence("accepted the loss of derived topic \(derived.name)", answer.document), as: common.output)
+    }
+}
+
 struct DerivedDelete: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "delete", abstract: "Deletes a derived topic's query and application. Its topics stay.",

@@ -13,7 +13,8 @@ struct DerivedCommand: ParsableCommand {
             """,
         subcommands: [
             DerivedList.self, DerivedShow.self, DerivedPreviewCommand.self, DerivedCreate.self, DerivedEditCommand.self,
-            DerivedPause.self, DerivedResume.self, DerivedReplayCommand.self, DerivedDelete.self,
+            DerivedPause.self, DerivedResume.self, DerivedReplayCommand.self, DerivedAcceptLoss.self,
+            DerivedDelete.self,
         ], defaultSubcommand: DerivedList.self)
 }
 

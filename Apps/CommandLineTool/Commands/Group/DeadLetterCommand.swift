@@ -43,10 +43,11 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
     private static let batchCount = 100
 
     static let configuration = CommandConfiguration(
-        commandName: "resend", abstract: "Replays dead letters to their original topics, each only once.",
+        commandName: "resend", abstract: "Sends dead letters again, each only once.",
         discussion: """
-            Every consumer group of the original topic reads them again. Asks for confirmation; without a terminal it \
-            needs --yes. The status is 1 if a record was not stored.
+            They return to their original topic, where every consumer group reads them again. Those of a derived topic \
+            go only to its query. Asks for confirmation; without a terminal it needs --yes. The status is 1 if a record \
+            was not stored.
 
             EXAMPLES:
               myelin dead-letter resend payments.orders-dlt 0:17 0:18
@@ -77,7 +78,7 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
             }
         }
         chosen.sort { ($0.partition, $0.offset) < ($1.partition, $1.offset) }
-        let deed = "\(Units.count(Int64(chosen.count), "dead letter")) of \(topic.name) to the original topics"
+        let deed = "\(Units.count(Int64(chosen.count), "dead letter")) of \(topic.name) again"
         guard !confirmation.validateOnly else { return context.console.note("would send \(deed)") }
         try context.confirm(["This sends \(deed)."], "Send them?", unless: confirmation.yes || chosen.isEmpty)
         var outcome = ResentLetters(sent: [], skipped: [], failed: [])

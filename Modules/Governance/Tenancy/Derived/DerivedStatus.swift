@@ -50,13 +50,15 @@ public struct DerivedStatus: Row, Hashable {
     public var begunPartitions: [Int32] = []
     /// The latest ones.
     public private(set) var jumps: [Jump] = []
+    /// At most one for each input partition.
+    var gaps: [Gap]?
     /// Of the input records since the last edit that gave a row or a dead letter, which is a failure.
     public var outcomes: RecentOutcomes?
     /// What portals have found in the offsets of its group; nil while it keeps up.
     var progress: FlowProgress?
 
     /// A worker notes a jump before it commits it, so it may note the same one again.
-    public mutating func note(_ jump: Jump) {
+    mutating func note(_ jump: Jump) {
         let others = jumps.filter { $0.partition != jump.partition || $0.from != jump.from }
         jumps = (others + [jump]).suffix(Self.jumpCountMax)
     }
@@ -81,6 +83,8 @@ public struct DerivedProgress: Equatable, Sendable {
     public var state: DerivedState
     public var cause: String?
     public var warnings: [String]
+    /// What the team has to accept before the query continues.
+    public var loss: DerivedLoss?
 }
 
 extension DerivedTopics {
@@ -103,7 +107,11 @@ extension DerivedTopics {
         let reports = workers.compactMap { status.reports[$0] }.filter { $0.revision == derived.revision }
         var progress = DerivedProgress(state: .starting, warnings: status.jumps.map(\.warning))
         let stopped = reports.first { $0.state == .stopped }
-        if let worst = stopped ?? reports.first(where: { $0.state == .held }) {
+        if let loss = status.openLoss {
+            progress.state = .stopped
+            progress.cause = "\(loss.problem) To continue without them, run: " + loss.command(for: derived)
+            progress.loss = loss
+        } else if let worst = stopped ?? reports.first(where: { $0.state == .held }) {
             progress.state = worst.state
             progress.cause = worst.cause
         } else if let report = reports.first, reports.count == workers.count {

@@ -94,6 +94,7 @@ extension DerivedTopics<Draft> {
         if let key = try find(DerivedKey.self, derived.id) { delete(key) }
         for key in [derived.noticeKey, derived.healthNoticeKey] { try draft.notices.end(key) }
         try forgetStatuses(of: derived)
+        for retry in try retries(of: derived) { delete(retry) }
         guard var application = try find(ClientApplication.self, derived.id) else { return nil }
         application.ask(for: .removing)
         put(application)
@@ -150,7 +151,7 @@ extension DerivedTopics<Draft> {
         for reading in derived.readings { put(reading) }
     }
 
-    private mutating func revise(_ changed: DerivedTopic, by account: Account) -> DerivedTopic {
+    mutating func revise(_ changed: DerivedTopic, by account: Account) -> DerivedTopic {
         var derived = changed
         derived.revision += 1
         derived.changedBy = account.email

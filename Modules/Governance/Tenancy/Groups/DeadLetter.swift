@@ -53,6 +53,8 @@ package struct DeadLetter: Hashable, Sendable {
     package private(set) var reason: String?
     /// The consumer group or the connector that failed.
     package private(set) var consumer: String?
+    /// False if a broker has diverted the record as invalid, so that the original topic has never had it.
+    package let wasStored: Bool
 
     /// Nil if no header names an original topic. A record that failed several times has the headers of each failure,
     /// and the last ones count.
@@ -77,6 +79,7 @@ package struct DeadLetter: Hashable, Sendable {
         (self.convention, self.topic) = (convention, topic)
         partition = number("\(names.origin)partition", byteCount: 4).flatMap { $0 < 0 ? nil : Int32(exactly: $0) }
         offset = number("\(names.origin)offset", byteCount: 8).flatMap { $0 < 0 ? nil : $0 }
+        wasStored = convention != .myelin || bytes("offset") != nil || bytes("timestamp") == nil
         (error, reason) = (names.error.lazy.compactMap(text).first, text(names.reason))
         consumer = names.consumer.flatMap(text)
     }

@@ -2,8 +2,8 @@
 
 package import Primitives
 
-/// A dead letter that somebody has sent to its original topic again. The row is stored before the record is sent, so
-/// that a second click, or a second portal, sends nothing.
+/// A dead letter that somebody has sent again, to its topic or its query. The row is stored before the record is sent,
+/// so that a second click, or a second portal, sends nothing.
 package struct Resending: Row {
     package static let kind = "resending"
     private static let keptMilliseconds: Int64 = 90 * 86_400_000

@@ -8,6 +8,8 @@ package import MaskedReading
 package struct StreamSource: Sendable {
     /// The topic's masks if the team has a masked grant; nil if it may read everything.
     package var maskedFields: [String]?
+    /// Whether a record replaces the earlier ones with its key.
+    package var isCompacted = false
     package var home = RowWriter.Home()
     package var inference = StreamWriter.Inference.withoutSchema
     let masking: TopicMasking

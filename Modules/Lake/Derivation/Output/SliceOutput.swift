@@ -24,8 +24,10 @@ struct SliceOutput {
 
     var isFull: Bool { byteCount >= limits.outputByteCountMax / 2 || slice.records.count >= limits.outputCountMax / 2 }
 
+    mutating func passDeletions() { slice.passesDeletions = true }
+
     /// Deals with the next records, unless their rows exceed the limits of a run.
-    mutating func maybeAdd(_ encoded: EncodedRows, of numbers: Range<Int>) -> Bool {
+    mutating func maybeAdd(_ encoded: EncodedRows, of numbers: Range<Int>, _ unmatched: UnmatchedRecords) -> Bool {
         precondition(numbers.lowerBound == slice.inputCount, "\(numbers) do not follow \(slice.inputCount) records")
         let addedByteCount = encoded.rows.reduce(0) { $0 + byteCount(of: $1) }
         guard encoded.rows.count <= limits.outputCountMax, addedByteCount <= limits.outputByteCountMax else {
@@ -39,6 +41,9 @@ struct SliceOutput {
             rest = rest.dropFirst(rows.count)
             if let reason = input.lines.errors[number] {
                 failNext(error: "UnreadableRecord", reason: reason)
+            } else if unmatched.numbers.contains(number) {
+                addDeletion(for: input.records[number])
+                failNext(error: UnmatchedRecords.error, reason: unmatched.reason)
             } else if rows.contains(where: { byteCount(of: $0) > limits.recordByteCountMax }) {
                 failNext(error: "RecordTooLarge", reason: "A row has more than \(limits.recordByteCountMax) bytes.")
             } else {
@@ -68,10 +73,17 @@ struct SliceOutput {
     private mutating func addNext(_ rows: ArraySlice<EncodedRows.Row>, in encoded: EncodedRows) {
         let origin = input.records[slice.inputCount]
         slice.inputCount += 1
+        if rows.isEmpty { addDeletion(for: origin) }
         for row in rows {
             let key = keepsKeys ? origin.record.key : row.key.map { encoded[$0] }
             slice.records.append(DerivedRecord(origin: origin, key: key, value: encoded[row.value]))
         }
+    }
+
+    /// The query has no state that tells whether the key has had a row. A tombstone says nothing about a key column.
+    private mutating func addDeletion(for origin: InputRecord) {
+        guard slice.passesDeletions, !origin.record.isRepeat, keepsKeys || origin.record.value == nil else { return }
+        slice.records.append(DerivedRecord(origin: origin, key: keepsKeys ? origin.record.key : nil, value: .empty))
     }
 
     private func byteCount(of row: EncodedRows.Row) -> Int {

@@ -19,6 +19,10 @@ public struct DerivedAnalysis: Sendable {
     /// The lookups of which one output row may combine several rows: by a second join, an aggregate or a window. The
     /// `equalities` then do not tell which of their rows a value comes from.
     public let mixedLookups: Set<TableName>
+    /// Whether it turns lists or the like into rows, of which one record can then give several.
+    public let unnests: Bool
+    /// The statement of a `MatchProbe`; nil if the query has no inner join with a lookup.
+    package let unmatchedText: String?
 
     /// The result stays the same if the table's other columns are null.
     public func usedColumns(of table: TableName) -> Set<String> {

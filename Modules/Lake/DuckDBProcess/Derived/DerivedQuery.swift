@@ -53,8 +53,10 @@ public struct DerivedQuery: Sendable {
     public func analyze(
         stream: TableName, schemas: [TableName: IcebergSchema]
     ) async throws(DerivedRefusal) -> DerivedAnalysis {
-        let tree: JSONValue = ["error": false, "statements": [["node": try tracedSyntax(for: stream)]]]
-        let rewriting = "json_deserialize_sql(\(SQL.encoded(tree.text)))"
+        let traced = try tracedSyntax(for: stream)
+        let rewriting = Self.writing(traced)
+        let variants = tables.count > 1 ? MatchProbe.variants(of: traced, stream: stream, schemas: schemas) : []
+        let probing = variants.map(Self.writing).flatMap { [Self.planning($0), "SELECT to_json(\($0))"] }
         let creations = schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: $1.fields)) }
         let original = SQL.encoded(text)
         let questions = [
@@ -64,7 +66,8 @@ public struct DerivedQuery: Sendable {
             Self.planning(rewriting), "SELECT to_json(\(rewriting))",
         ]
         let answers = try await Self.answers(
-            to: creations + questions, count: 4, about: QuerySource(text: text, tree: syntax), by: duckDB,
+            to: creations + questions + probing, count: 4 + probing.count, about: QuerySource(text: text, tree: syntax),
+            by: duckDB,
             limits: limits)
         let lineage = try PlanLineage(answers[1], stream: stream, schemas: schemas)
         guard case .array(let described) = answers[0], let tracedText = answers[3].stringValue,
@@ -83,7 +86,27 @@ public struct DerivedQuery: Sendable {
             stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,
             usedFields: lineage.uses.all(with: lineage.result.columns), conditionFields: lineage.uses.conditions,
             equalities: lineage.result.equalities.sorted { ($0.left, $0.right) < ($1.left, $1.right) },
-            mixedLookups: lineage.mixedTables.subtracting([stream]))
+            mixedLookups: lineage.mixedTables.subtracting([stream]), unnests: lineage.unnests,
+            unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))))
+    }
+
+    /// An expression for the text of a syntax tree.
+    private static func writing(_ node: JSONValue) -> String {
+        let tree: JSONValue = ["error": false, "statements": [["node": node]]]
+        return "json_deserialize_sql(\(SQL.encoded(tree.text)))"
+    }
+
+    /// - Parameter answers: The plan and the text of each of the `MatchProbe.variants`.
+    private static func unmatchedText(from answers: [JSONValue]) throws(DerivedRefusal) -> String? {
+        guard !answers.isEmpty else { return nil }
+        guard !answers[0].list("plans").isEmpty, !answers[2].list("plans").isEmpty, let outer = answers[1].stringValue,
+            let inner = answers[3].stringValue
+        else {
+            throw .invalid(
+                "the records for which this join has no match cannot be found, so they would be lost. Write it as "
+                    + "JOIN … ON with a simpler condition, or filter with SEMI JOIN or EXISTS")
+        }
+        return MatchProbe.statement(outer: outer, inner: inner)
     }
 
     private static let withoutStream = DerivedRefusal.invalid(

@@ -23,6 +23,7 @@ struct PlanLineage {
     private(set) var types: [SQLType] = []
     private(set) var uses = FieldUses()
     private(set) var mixedTables: Set<TableName> = []
+    private(set) var unnests = false
     private var bindings: [Int: [Origin]] = [:]
     private var commonTables: [Int: Rows] = [:]
 
@@ -75,6 +76,7 @@ struct PlanLineage {
         case "UNNEST":
             let elements = try origins(of: expressions, on: rows)
             uses.unnest(elements)
+            unnests = true
             rows.columns += elements
         case "WINDOW": rows.columns += combining(try origins(of: expressions, on: rows), over: rows)
         case "AGGREGATE_AND_GROUP_BY": rows.columns = try aggregate(node, over: rows)
@@ -121,6 +123,7 @@ struct PlanLineage {
     private mutating func call(_ node: JSONValue, on input: Rows) throws(DerivedRefusal) -> Rows {
         let function = SyntaxTree.function(of: node)
         guard QuerySyntax.tableFunctions.contains(function) else { throw Self.notUnderstood(function) }
+        unnests = true
         let arguments = Array(input.columns.prefix(node.list("input_table_types").count))
         let element = function == "unnest" && arguments.count == 1 ? arguments[0].element : nil
         if let element { uses.unnest([element]) } else { uses.touch(arguments) }

@@ -17,9 +17,14 @@ struct RecordTracer {
     /// The names that a WITH has given to queries that read the stream, as far as they reach.
     private var tracedNames: Set<String> = []
 
+    /// The member that a traced join gains. It names the side that reads the stream, and DuckDB ignores it.
+    static let streamSide = "stream_side"
     private static let column = JSONValue.string(DerivedAnalysis.recordColumn)
 
     init(stream: TableName) { self.stream = stream }
+
+    /// Whether a node of a traced tree is a SELECT that reads the stream.
+    static func isTraced(_ node: JSONValue) -> Bool { node.list("select_list").last?["column_names"] == [column] }
 
     /// Returns nil if the query does not read the stream.
     func trace(_ query: JSONValue) throws(DerivedRefusal) -> JSONValue? {
@@ -90,7 +95,9 @@ struct RecordTracer {
         }
         let kinds = isLeft ? ["INNER", "LEFT", "SEMI", "ANTI"] : ["INNER", "RIGHT"]
         guard kinds.contains(join["join_type"]?.stringValue ?? "") else { throw .needsState(.outerJoin) }
-        source.node = SyntaxTree.setting([isLeft ? "left" : "right"], of: join, to: source.node)
+        let side = isLeft ? "left" : "right"
+        source.node = SyntaxTree.setting([side], of: join, to: source.node)
+        source.node = SyntaxTree.setting([Self.streamSide], of: source.node, to: .string(side))
         return source
     }
 

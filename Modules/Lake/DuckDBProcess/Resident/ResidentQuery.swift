@@ -95,6 +95,7 @@ package final class ResidentQuery: Sendable {
     /// Runs the query on these lines alone, so no other record can make it fail.
     ///
     /// It prints a line `[number,key,[values]]` for each row, in no particular order, and ends after `rowCountMax`.
+    /// The line of `DerivedAnalysis.unmatchedText` follows.
     package func run(on lines: SharedBytes, cpuTimeMax: Duration, rowCountMax: Int, outputBytesMax: Int)
         async throws(DuckDBFault) -> StatementOutcome
     {
@@ -103,7 +104,8 @@ package final class ResidentQuery: Sendable {
         let rows = SQL.rows(ofLines: slice.path, as: streamColumns, lineBytesMax: Self.lineBytesMax)
         // Unlike a file, a table has a known size. So a join builds its hash table of the slice, and not of a lookup.
         return try await session.run(
-            ["DROP TABLE IF EXISTS \(table)", "CREATE TABLE \(table) AS \(rows)", "\(selection) LIMIT \(rowCountMax)"],
+            ["DROP TABLE IF EXISTS \(table)", "CREATE TABLE \(table) AS \(rows)", "\(selection) LIMIT \(rowCountMax)"]
+                + [definition.analysis.unmatchedText].compactMap(\.self),
             cpuTimeMax: cpuTimeMax, outputBytesMax: outputBytesMax)
     }
 

@@ -62,7 +62,7 @@ package final class StreamWriter {
         try plans.using(registry, in: scope) { () throws(MaskedColumns) in
             for record in records {
                 guard !lines.isFull else { return end = .limit }
-                guard record.value != nil || valuePlaces.contains(.tombstone) else {
+                guard !record.isRepeat, record.value != nil || valuePlaces.contains(.tombstone) else {
                     lines.skip()
                     continue
                 }

@@ -9,6 +9,8 @@ internal import Text
 extension Admin.TopicDescription {
     func setting(_ name: String) -> String? { configs.first { $0.name == name }?.value }
 
+    var isCompacted: Bool { setting("cleanup.policy")?.contains("compact") == true }
+
     /// Where the schemas of its records are.
     var schemaHome: RowWriter.Home {
         var home = RowWriter.Home()

@@ -18,7 +18,7 @@ package struct DerivedContext: Sendable {
 /// Runs one revision of a derived topic on this worker's partitions, a slice in each round. Calls must not overlap.
 actor DerivedRunner {
     enum Outcome {
-        /// More records are waiting.
+        /// More records are waiting, perhaps for a lookup.
         case behind
         /// Nothing is left to do while the input has this `SourceCluster.mark`.
         case caughtUp(mark: Int)
@@ -38,6 +38,7 @@ actor DerivedRunner {
     private let partitions: DerivedPartitions
     private let query: any SliceQuery
     private let protection: DerivedGuard
+    private let lookupWait: LookupWait
     private var session: (login: any ApplicationBrokers, rights: DerivedRights)?
     /// From before the fetch of all batches that `partitions` has.
     private var mark: DerivedGuard.Mark?
@@ -59,6 +60,7 @@ actor DerivedRunner {
         partitions = DerivedPartitions(of: derived, rows: context.rows.port, runtime: context.tools.runtime)
         query = context.tools.queries.query(of: derived, in: context)
         protection = DerivedGuard(derived, source: context.source, rows: context.rows)
+        lookupWait = LookupWait(for: derived, in: context)
         renewAt = context.tools.now
         reportAt = context.tools.now
     }
@@ -75,10 +77,15 @@ actor DerivedRunner {
         // A paused one claims its partitions too, which fences other workers and keeps its offsets from expiring.
         try await claim(own.map(\.partition.rawValue), with: rights)
         let due = await measureBacklog(of: own)
+        var retries: [OpenRetry] = []
         if !derived.isPaused {
-            await query.review(try lookups())
+            let latest = try await lookups()
+            await query.review(latest)
+            retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows)
             do {
-                if !due.isEmpty { try await process(due, ends, rights) }
+                if !due.isEmpty || !retries.isEmpty, try await lookupWait.versions(ifSufficient: latest) != nil {
+                    try await process(due, after: retries, ends, rights)
+                }
             } catch {
                 // Each attempt fetches again, and the team pays for those bytes.
                 resize(to: Self.sliceByteCounts.lowerBound)
@@ -88,7 +95,7 @@ actor DerivedRunner {
         if let failure = await partitions.takeFailure() { throw failure }
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        return await measureBacklog(of: own).isEmpty
+        return await measureBacklog(of: own).isEmpty && retries.isEmpty
             ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
     }
 
@@ -132,28 +139,41 @@ actor DerivedRunner {
 
     // MARK: A slice
 
-    private func process(_ indices: [Int32], _ ends: DerivedEnds, _ rights: DerivedRights) async throws {
+    /// - Parameter retries: If there are any, the slice has only their records.
+    private func process(_ indices: [Int32], after retries: [OpenRetry], _ ends: DerivedEnds, _ rights: DerivedRights)
+        async throws
+    {
         let calls = try await calls(with: rights)
         let mark = if let mark { mark } else { try await protection.mark() }
         self.mark = mark
         let stable = Dictionary(ends.input.partitions.map { ($0.partition.rawValue, $0.lastStableOffset) }) { $1 }
-        let slices = try await pacing {
-            try await partitions.read(indices, until: stable, byteCountMax: sliceByteCount, through: calls)
+        var fetched: [PartitionSlice] = []
+        for retry in retries {
+            fetched.append(
+                try await retry.slice(of: ends.input, byteCountMax: sliceByteCount / retries.count, through: calls))
+        }
+        if retries.isEmpty {
+            fetched = try await pacing {
+                try await partitions.read(indices, until: stable, byteCountMax: sliceByteCount, through: calls)
+            }
         }
         activeAt = tools.now
-        guard !slices.isEmpty else { return }
+        guard !fetched.isEmpty else { return }
+        let slices = await lookupWait.cover(fetched, before: stable)
         if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
             resize(to: 2 * sliceByteCount)
         }
         guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
-        let versions = try await lookups()
+        guard let versions = try await lookupWait.versions(ifSufficient: lookups()) else { return }
         let result = try await query.run(on: slices, joining: versions, ends, rights)
+        guard await lookupWait.maybeAccept(result) else { return }
         guard try await protection.maybeAdmit(result) else { throw RoundEnd.overtaken }
         var outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
             .outputs(of: result, from: slices, stampedBy: stamper)
         if rights.maskedFields != nil {
             try await WithheldRecords(ends: ends, source: context.source).addDeadLetters(for: slices, to: &outputs)
         }
+        for (retry, slice) in zip(retries, fetched) { retry.conclude(slice, in: &outputs, ends, at: tools.wallClock) }
         try await commit(outputs, of: slices, through: calls) { try await self.confirm(rights, versions, mark) }
         guard !result.awaitingSchemas.isEmpty else { return }
         // The other partitions get no new fetch while this one has unread batches.

@@ -21,6 +21,7 @@ actor LoadedQuery: SliceQuery {
     private struct Terms: Equatable {
         let maskedFields: [String]?
         let home: RowWriter.Home
+        let isInputCompacted: Bool
         let recordByteCountMax: Int
     }
 
@@ -51,6 +52,7 @@ actor LoadedQuery: SliceQuery {
         let engine = try await engine(
             on: Terms(
                 maskedFields: rights.maskedFields, home: ends.input.schemaHome,
+                isInputCompacted: ends.input.isCompacted,
                 recordByteCountMax: SliceRouting.byteCountMax(in: ends.output)))
         if lookups?.mayStand(for: versions, at: tools.now) != true {
             let files = try await LookupFiles(versions, reusing: lookups, in: folder, tools)
@@ -97,6 +99,7 @@ actor LoadedQuery: SliceQuery {
         var stream = StreamSource(topic: topic, masking: TopicMasking(of: topic, source.brokers.registry))
         stream.maskedFields = terms.maskedFields
         stream.home = terms.home
+        stream.isCompacted = terms.isInputCompacted
         var limits = DerivationLimits()
         limits.memoryBytes = tools.settings[.derivedMemoryBytes]
         limits.recordByteCountMax = terms.recordByteCountMax

@@ -18,13 +18,19 @@ package struct LookupVersion: Equatable, Sendable {
     }
 
     let name: TableName
-    let folder, metadataFile: String
+    let folder, metadataFile, basisFile: String
     let edition: Edition
+    /// Why its table does not advance, as sentences for the team.
+    let trouble: String?
+    /// By partition of its topic, the offset before which it has all records, and the one that the next slice needs.
+    /// `LookupWait` sets both.
+    var offsets: [Int64] = [], neededOffsets: [Int64] = []
 
     /// - Throws: `DerivedTrouble` if the table holds the query back.
     init(of source: DerivedSource, in environment: String, _ rows: IndexedRows, _ tools: WorkerTools) throws {
         let subject = "The lookup table \(source.table)"
-        guard let entry = try rows.lake.entry(OwnedTopic.id(environment, source.topic))?.currentState else {
+        let history = try rows.lake.entry(OwnedTopic.id(environment, source.topic))
+        guard let entry = history?.currentState else {
             throw DerivedTrouble(
                 .obstacle, "\(subject) is switched off. Ask the owner of '\(source.topic)' to keep it.")
         }
@@ -32,24 +38,26 @@ package struct LookupVersion: Equatable, Sendable {
             throw DerivedTrouble(.hold, "\(subject) is withheld: \(reason).")
         }
         let head = entry.head
-        guard let file = head.metadataFile, let completeUntil = entry.completeUntil else {
+        guard let file = head.metadataFile, let basis = head.current?.basisFile, entry.completeUntil != nil else {
             throw DerivedTrouble(.hold, "\(subject) is still being computed.")
-        }
-        let allowed = Int64(entry.table.lagSeconds * 1_000 + tools.settings[.derivedLookupLagMilliseconds])
-        guard tools.wallClock <= completeUntil.advanced(byMilliseconds: allowed) else {
-            throw DerivedTrouble(.hold, "\(subject) is more than \(allowed / 1_000) s behind its topic.")
         }
         name = source.tableName
         folder = head.folder
         metadataFile = file
+        basisFile = basis
+        trouble = head.current?.trouble ?? history?.head.reason
         edition = Edition(
             uuid: head.id, purgeCount: head.purgeCount, maskedFields: head.maskedFields, erasures: head.erasures)
+    }
+
+    func reaches(_ ends: [Int64]) -> Bool {
+        ends.indices.allSatisfy { ends[$0] <= ($0 < offsets.count ? offsets[$0] : 0) }
     }
 }
 
 /// Local copies of the lookup tables of one query. They have no names, so a worker that is killed leaves none behind.
 struct LookupFiles: Sendable {
-    /// Each new version makes DuckDB load all lookups again.
+    /// Each new version makes DuckDB load all lookups again, so one that no slice needs is passed over for this long.
     private static let lifeMin = Duration.seconds(5)
 
     let versions: [LookupVersion]
@@ -88,7 +96,10 @@ struct LookupFiles: Sendable {
     func hasEditions(of latest: [LookupVersion]) -> Bool { versions.map(\.edition) == latest.map(\.edition) }
 
     func mayStand(for latest: [LookupVersion], at now: Instant) -> Bool {
-        versions == latest || hasEditions(of: latest) && now < fetchedAt + Self.lifeMin
+        hasEditions(of: latest)
+            && zip(versions, latest).allSatisfy {
+                $0.metadataFile == $1.metadataFile || $0.reaches($1.neededOffsets) && now < fetchedAt + Self.lifeMin
+            }
     }
 }
 

@@ -35,7 +35,7 @@ struct SliceRouting {
 
     private let input: String
     private let output, deadLetters: Destination
-    private let isKeyed: Bool
+    private let isKeyed, isOutputCompacted: Bool
 
     /// - Parameter isKeyed: Whether a column of the query is the key.
     init(_ ends: DerivedEnds, isKeyed: Bool) {
@@ -43,6 +43,7 @@ struct SliceRouting {
         output = Destination(ends.output)
         deadLetters = Destination(ends.deadLetters)
         self.isKeyed = isKeyed
+        isOutputCompacted = ends.output.isCompacted
     }
 
     /// The size of the largest record that the topic is sure to take.
@@ -66,13 +67,16 @@ struct SliceRouting {
             let next = slice.position(before: result.nextOffsets[slice.index] ?? slice.start.offset)
             if next != slice.start || slice.batches.isEmpty { outputs[slice.index] = PartitionOutput(next: next) }
         }
-        let rows = zip(result.records, stamps).map { row, stamp in
+        let rows = zip(result.records, stamps).compactMap { row, stamp -> (InputRecord, Record)? in
             let (time, key) = (row.origin.record.timestamp, stamp.dropsKey ? nil : row.key)
-            return (row.origin, Record(timestamp: time, key: key, value: row.value, headers: stamp.headers))
+            // The query has filtered the record out, and there is no key whose earlier row it could delete.
+            if row.isDeletion, key?.isEmpty ?? true, row.origin.record.value != nil { return nil }
+            let value = row.isDeletion ? nil : row.value
+            return (row.origin, Record(timestamp: time, key: key, value: value, headers: stamp.headers))
         }
-        let oversized = failures(ofOversized: rows)
+        let unfit = failures(among: rows, passingDeletions: result.passesDeletions)
         var partitioner = Partitioner()
-        for (origin, record) in rows where oversized[origin.partition]?[origin.record.offset] == nil {
+        for (origin, record) in rows where unfit[origin.partition]?[origin.record.offset] == nil {
             var index = origin.partition
             if isKeyed, let key = record.key {
                 index = partitioner.partition(forKey: key, of: output.topic, count: Int(output.partitionCount)).rawValue
@@ -80,7 +84,7 @@ struct SliceRouting {
             outputs[origin.partition]?.append(
                 record, to: output.partition(index), batchByteCountMax: output.byteCountMax)
         }
-        let failures = (result.failures + oversized.values.flatMap(\.values))
+        let failures = (result.failures + unfit.values.flatMap(\.values))
             .sorted { $0.origin.record.offset < $1.origin.record.offset }
         for (failure, stamp) in zip(
             failures, try await stamper.makeStamps(for: failures.map { ($0.origin.record, nil) }))
@@ -93,13 +97,35 @@ struct SliceRouting {
         return outputs
     }
 
-    /// By input partition and offset. The engine's limit does not count the headers, which may repeat a long key.
-    private func failures(ofOversized rows: [(InputRecord, Record)]) -> [Int32: [Offset: FailedRecord]] {
+    /// The input records whose results the output cannot take, by partition and offset.
+    private func failures(among rows: [(InputRecord, Record)], passingDeletions: Bool) -> [Int32: [Offset:
+        FailedRecord]]
+    {
         var failures: [Int32: [Offset: FailedRecord]] = [:]
-        for (origin, record) in rows where record.byteCountMax > output.byteCountMax {
-            failures[origin.partition, default: [:]][origin.record.offset] = FailedRecord(
-                origin: origin, error: "RecordTooLarge",
-                reason: "With its headers, a result of this record has more than \(output.byteCountMax) bytes.")
+        var last: (partition: Int32, offset: Offset)?
+        for (origin, record) in rows {
+            func fail(_ error: String, _ reason: String) {
+                failures[origin.partition, default: [:]][origin.record.offset] = FailedRecord(
+                    origin: origin, error: error, reason: reason)
+            }
+            let isFurtherRow = last?.partition == origin.partition && last?.offset == origin.record.offset
+            last = (origin.partition, origin.record.offset)
+            // The engine's limit does not count the headers, which may repeat a long key.
+            if record.byteCountMax > output.byteCountMax {
+                fail(
+                    "RecordTooLarge",
+                    "With its headers, a result of this record has more than \(output.byteCountMax) bytes.")
+            } else if passingDeletions, record.key?.isEmpty ?? true, record.value == nil || isOutputCompacted {
+                fail(
+                    "NoKey",
+                    "The output cannot follow this change without the record's key. A key column has replaced that key, "
+                        + "or a mask or the erasure subject hides it.")
+            } else if passingDeletions, isOutputCompacted, !isKeyed, isFurtherRow {
+                fail(
+                    "SeveralRows",
+                    "The record gives several rows with one key, of which compaction would keep one. Change the query, "
+                        + "or set the output's cleanup.policy to delete.")
+            }
         }
         return failures
     }

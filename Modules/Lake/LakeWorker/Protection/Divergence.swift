@@ -203,7 +203,8 @@ struct Divergence {
                 let wanted = next..<window.offsets.upperBound
                 next = try await round.source.read(round.topic, partition: window.partition, at: next) {
                     record, epoch in
-                    if wanted.contains(record.offset) { windows[place].records.append(RecordMark(record, in: epoch)) }
+                    guard wanted.contains(record.offset), !record.isRepeat else { return }
+                    windows[place].records.append(RecordMark(record, in: epoch))
                 }
             }
         }

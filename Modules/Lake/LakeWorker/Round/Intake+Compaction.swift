@@ -12,7 +12,7 @@ extension Intake {
     /// are harmless if the table had everything at some moment within that time, or had nothing yet.
     func compactedGaps(in slice: Slice, after start: TablePositions) -> [LakeHead.Gap] {
         let head = round.head
-        guard head.recordCount > 0, round.setting("cleanup.policy")?.contains("compact") == true,
+        guard head.recordCount > 0, round.topic.isCompacted,
             let retention = round.setting("delete.retention.ms").flatMap({ Int64($0) })
         else { return [] }
         let completeUntil = [round.entry.completeUntil, round.memory.quiet?.checkedAt].compactMap(\.self).max()

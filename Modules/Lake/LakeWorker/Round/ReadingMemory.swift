@@ -18,6 +18,10 @@ struct ReadingMemory {
     var lagSeconds = 0 {
         didSet { if lagSeconds != oldValue { dueAt = nil } }
     }
+    /// That of the table's `CommitDemand`.
+    var demandCount = 0 {
+        didSet { if demandCount != oldValue { dueAt = nil } }
+    }
     /// The position of the registry when the table's columns were last compared with it.
     var registryPosition: Offset?
     /// For each partition, the leader epoch in which its log was last found to continue the table.

@@ -109,6 +109,7 @@ struct TableWork: Sendable {
         try await rows.change { [tools] draft in
             try draft.changeUploads(to: head.id, tools) { $0 = LakeUploads(id: head.id) }
             if let attempts = try draft.find(CommitAttempts.self, head.id) { draft.delete(attempts) }
+            if let demand = try draft.find(CommitDemand.self, head.id) { draft.delete(demand) }
             draft.delete(head)
         }
         return nil

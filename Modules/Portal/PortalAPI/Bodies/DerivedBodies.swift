@@ -186,6 +186,8 @@ package struct DerivedTopicView: APIBody {
     /// Why it does not run or is failing, in sentences.
     package var cause: String?
     package var health: FlowHealth?
+    /// Input that was deleted before the query read it. The query stops there until that loss is accepted.
+    package var loss: RecordLossView?
     /// The input's offsets that it has yet to process, and the age of the first; absent while they are unknown.
     package var lag, lagMilliseconds: Int64?
     /// What its team has paid in the last 30 days for its traffic and its two topics, in minor units.
@@ -200,7 +202,8 @@ package struct DerivedTopicView: APIBody {
         topic: "shop.large-orders", deadLetterTopic: "shop.large-orders-dead-letters", application: "shop.large-orders",
         group: "shop.large-orders.derived", input: "shop.orders", lookups: ["crm.customers_current"],
         columns: [.example], state: .held, cause: "Table 'crm.customers_current' is withheld.", health: .example,
-        lag: 120,
+        loss: RecordLossView(
+            name: "records:10:3f9c2a7b", problem: "Offsets 1 to 10 of input partition 0 were deleted."), lag: 120,
         lagMilliseconds: 4_000, cost: 1_200, currency: "EUR",
         warnings: ["10 offsets left the input before they were processed."], createdBy: "ada@example.com",
         changedBy: "ada@example.com", createdAt: .example, changedAt: .example)

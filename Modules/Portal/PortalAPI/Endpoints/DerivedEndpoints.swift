@@ -26,6 +26,9 @@ package enum DerivedEndpoints {
     package static let replay = Endpoint<DerivedReplay, DerivedTopicView>(
         .post(retry: .resumed), "\(path)/replay", "Process the input again, and append the rows to the output",
         .developer, query: [.environment])
+    package static let acceptLoss = Endpoint<LossAcceptance, DerivedTopicView>(
+        .post(retry: .resumed), "\(path)/accept-loss", "Let a query continue without the input that was deleted unread",
+        .admin, query: [.environment])
     package static let delete = Endpoint<NoContent, NoContent>(
         .delete, path, "Delete a derived topic's query and application. Its topics stay", .admin, query: [.environment])
 }

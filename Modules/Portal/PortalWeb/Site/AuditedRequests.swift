@@ -21,7 +21,7 @@ struct AuditedRequests: RouterMiddleware {
     private static let detailLengthMax = 3_000
     /// Rows that only the portal itself can make sense of.
     private static let unnamedKinds: Set = [
-        "books", "deleted-topic", "derived-key", "derived-reading", "former-masks", "import", "link",
+        "books", "deleted-topic", "derived-key", "derived-reading", "derived-retry", "former-masks", "import", "link",
         "lost-topic", "mail",
         "message",
         "milestone",

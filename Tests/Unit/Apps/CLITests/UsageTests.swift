@@ -133,6 +133,7 @@ struct UsageTests {
         ["certs", "revoked"], ["cluster", "security"], ["cluster", "security", "show"],
         ["cluster", "security", "lower"], ["connector", "put"], ["connector", "validate"], ["worker", "register"],
         ["derived", "preview"], ["derived", "create"], ["derived", "edit"], ["derived", "replay"],
+        ["derived", "accept-loss"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

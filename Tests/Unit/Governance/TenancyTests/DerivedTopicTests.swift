@@ -63,6 +63,36 @@ struct DerivedTopicTests {
             ])
     }
 
+    @Test("deleted input is passed only once the team has accepted all of it by name")
+    mutating func loss() throws {
+        func meet(_ end: Int64, in world: inout TenancyWorld, as derived: DerivedTopic) throws -> Bool {
+            let jump = DerivedStatus.Jump(partition: 0, from: Offset(1), to: Offset(end))
+            return try world.rows.decide { try $0.derived.changeStatus(of: derived) { $0.meet(jump) } }?.allows(jump)
+                == true
+        }
+        func accept(_ name: String, in world: inout TenancyWorld) throws -> DerivedTopic {
+            try world.act(as: .stranger) {
+                try $0.derived.acceptLoss(named: name, for: "big", of: "web", in: "production", by: $1)
+            }
+        }
+        var derived = try big()
+        #expect(try !meet(5, in: &world, as: derived))
+        let condition = try world.rows.derived.condition(of: derived, at: Timestamp(1))
+        let loss = try #require(condition.loss)
+        #expect(condition.state == .stopped && loss.name.hasPrefix("records:4:"))
+        #expect(throws: TenancyRefusal.self) { try accept("records:4:other", in: &world) }
+        derived = try accept(loss.name, in: &world)
+        #expect(try meet(5, in: &world, as: derived))
+        #expect(try world.rows.derived.status(of: derived).openLoss == nil)
+
+        #expect(try !meet(9, in: &world, as: derived), "the loss has grown")
+        var status = try world.rows.derived.status(of: derived)
+        status.forgetGaps(besides: [0: Offset(1)])
+        #expect(status.openLoss?.name.hasPrefix("records:8:") == true)
+        status.forgetGaps(besides: [0: Offset(9)])
+        #expect(status.openLoss == nil)
+    }
+
     @Test("a running query is failing while its records become dead letters or wait, and its team is told")
     mutating func health() throws {
         let derived = try big()

@@ -18,6 +18,15 @@ struct RunOffsetTests {
         #expect(RunOffset.resumption(from: RunOffset(position, run: 5), in: 5, hasBegun: hasBegun) == .at(position))
     }
 
+    @Test("an offset carries the progress of a retry beside its run")
+    func retried() {
+        let retried = RunOffset.Retried(name: "3.1750", next: Offset(4))
+        let offset = RunOffset(position, run: 5, retried: retried)
+        #expect(offset.metadata == "myelin.derived.v1 run=5 retried=3.1750:4" && offset.retried == retried)
+        #expect(RunOffset.resumption(from: offset, in: 5, hasBegun: false) == .at(position))
+        #expect(RunOffset(position, run: 5).retried == nil)
+    }
+
     @Test("a new run ignores what the group had before")
     func replay() {
         for earlier in [nil, RunOffset(position, run: 4), RunOffset(position, metadata: "")] {

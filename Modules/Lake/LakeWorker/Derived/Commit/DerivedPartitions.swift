@@ -17,6 +17,7 @@ package actor DerivedPartitions {
         let writer: ApplicationCalls.Writer
         /// The group's committed offset, for as long as `writer` is not fenced.
         let position: ReadPosition
+        let retried: RunOffset.Retried?
         var unread: PartitionSlice?
     }
 
@@ -36,6 +37,11 @@ package actor DerivedPartitions {
 
     /// The committed offsets of the claimed partitions.
     var offsets: [Int32: Offset] { claims.mapValues(\.position.offset) }
+
+    /// The same with their metadata.
+    var committed: [Int32: RunOffset] {
+        claims.mapValues { RunOffset($0.position, run: derived.run, retried: $0.retried) }
+    }
 
     var unreadByteCount: Int { claims.values.flatMap { $0.unread?.batches ?? [] }.reduce(0) { $0 + $1.bytes.count } }
 
@@ -57,24 +63,28 @@ package actor DerivedPartitions {
         guard !writers.isEmpty else { return }
         // The revision is checked after the fencing. Otherwise a worker that has stalled in between could fence the
         // worker of the next revision, and continue with the old query.
-        let begun = Set(try await rows.changeStatus(of: derived) { _ in }.begunPartitions)
+        let status = try await rows.changeStatus(of: derived) { _ in }
+        let begun = Set(status.begunPartitions)
         let new = await attempt(on: writers) { index, writer in
-            let position = try await self.resumption(of: index, hasBegun: begun.contains(index), through: calls)
-            try await self.add(position, of: index, as: writer, through: calls)
-            return Claim(writer: try await calls.end(as: writer, committing: true), position: position)
+            let found = try await calls.committedOffset(of: self.input(index), in: self.derived.group)
+            let position = try await self.resumption(
+                of: index, from: found, hasBegun: begun.contains(index), through: calls)
+            try await self.add(position, retried: found?.retried, of: index, as: writer, through: calls)
+            let next = try await calls.end(as: writer, committing: true)
+            return Claim(writer: next, position: position, retried: found?.retried)
         }
-        if !begun.isSuperset(of: new.keys) {
+        if !begun.isSuperset(of: new.keys) || status.openLoss != nil {
             try await rows.changeStatus(of: derived) {
                 $0.begunPartitions = Set($0.begunPartitions + new.keys).sorted()
+                $0.forgetGaps(besides: new.mapValues(\.position.offset))
             }
         }
         claims.merge(new) { $1 }
     }
 
-    private nonisolated func resumption(of index: Int32, hasBegun: Bool, through calls: ApplicationCalls) async throws
-        -> ReadPosition
-    {
-        let committed = try await calls.committedOffset(of: input(index), in: derived.group)
+    private nonisolated func resumption(
+        of index: Int32, from committed: RunOffset?, hasBegun: Bool, through calls: ApplicationCalls
+    ) async throws -> ReadPosition {
         switch RunOffset.resumption(from: committed, in: derived.run, hasBegun: hasBegun) {
         case .at(let position): return position
         case .unknown: throw DerivedTrouble.lostOffsets(of: derived)
@@ -138,8 +148,10 @@ package actor DerivedPartitions {
             claims[index] = nil
             return nil
         }
-        try await rows.changeStatus(of: derived) {
-            $0.note(.init(partition: index, from: start.offset, to: end.offset))
+        let jump = DerivedStatus.Jump(partition: index, from: start.offset, to: end.offset)
+        guard try await rows.changeStatus(of: derived, { $0.meet(jump) }).allows(jump) else {
+            failure = DerivedTrouble(.obstacle, jump.warning)
+            return nil
         }
         return PartitionSlice(index: index, start: start, batches: [], end: end)
     }
@@ -161,12 +173,13 @@ package actor DerivedPartitions {
         for (index, output) in outputs {
             guard let claim = claims.removeValue(forKey: index) else { preconditionFailure("\(index) is not claimed") }
             // Output from any other position would repeat or skip records.
-            let start = claim.unread?.start
+            let start = output.retried == nil ? claim.unread?.start : output.next
             precondition(start == claim.position, "\(index) is at \(claim.position), and commits from \(start as Any)")
             open[index] = (claim, output)
         }
         let begun = try await advance(open, through: calls, if: confirm) { index, work in
-            try await self.add(work.output.next, of: index, as: work.claim.writer, through: calls)
+            let retried = work.output.retried ?? work.claim.retried
+            try await self.add(work.output.next, retried: retried, of: index, as: work.claim.writer, through: calls)
         }
         let written = try await advance(begun, through: calls, if: confirm) { _, work in
             let writer = work.claim.writer
@@ -176,7 +189,9 @@ package actor DerivedPartitions {
         let committed = await attempt(on: written) { _, work in
             let writer = try await calls.end(as: work.claim.writer, committing: true)
             let next = work.output.next
-            return Claim(writer: writer, position: next, unread: work.claim.unread?.remainder(after: next))
+            return Claim(
+                writer: writer, position: next, retried: work.output.retried ?? work.claim.retried,
+                unread: work.claim.unread?.remainder(after: next))
         }
         claims.merge(committed) { $1 }
         return committed.keys.sorted()
@@ -205,9 +220,11 @@ package actor DerivedPartitions {
     }
 
     private nonisolated func add(
-        _ position: ReadPosition, of index: Int32, as writer: ApplicationCalls.Writer, through calls: ApplicationCalls
+        _ position: ReadPosition, retried: RunOffset.Retried?, of index: Int32, as writer: ApplicationCalls.Writer,
+        through calls: ApplicationCalls
     ) async throws {
-        try await calls.add(RunOffset(position, run: derived.run), of: input(index), in: derived.group, as: writer)
+        let offset = RunOffset(position, run: derived.run, retried: retried)
+        try await calls.add(offset, of: input(index), in: derived.group, as: writer)
     }
 
     private func attempt<Input: Sendable, Value: Sendable>(

@@ -43,7 +43,9 @@ package struct PartitionSlice: Sendable {
 
 /// What one transaction commits: the results of some records of an input partition, and the position after them.
 package struct PartitionOutput: Sendable {
-    let next: ReadPosition
+    var next: ReadPosition
+    /// Set for the results of a retry, which leave the position where it is.
+    var retried: RunOffset.Retried?
     private(set) var batches: [TopicPartition: [BatchBuilder]] = [:]
 
     package init(next: ReadPosition) { self.next = next }

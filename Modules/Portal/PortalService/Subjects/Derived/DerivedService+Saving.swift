@@ -81,6 +81,7 @@ extension DerivedService {
         -> ChangeTerms.Decision<DerivedTopic>
     {
         try bound.unspelledNames.requireNoneNested()
+        try bound.requireKeyForDeletions()
         let cluster = request.cluster
         try await cluster.identities.requirePasswords("the worker of a derived topic can log in only with a key")
         let derived = DerivedTopic(
@@ -98,6 +99,7 @@ extension DerivedService {
         for name in derived.writtenTopics { try await provisioner.lookAgain(at: name, in: cluster) }
         var plans = Self.topics(of: derived, reading: bound.input.live)
         if !bound.unspelledNames.isEmpty { plans[0].classification = .confidential }
+        plans[0].settings.merge(bound.compactionSettings) { $1 }
         var topics = try await rehearse(decision(with: plans))
         for (index, asked) in topics.enumerated() {
             topics[index] = try await cluster.fitted(asked).topic
@@ -113,6 +115,7 @@ extension DerivedService {
         -> ChangeTerms.Decision<DerivedTopic>
     {
         try bound.unspelledNames.requireNoneNested()
+        try bound.requireKeyForDeletions()
         let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
             let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)
             if let output = try draft.find(OwnedTopic.self, edited.id) {

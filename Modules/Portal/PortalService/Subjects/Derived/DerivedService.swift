@@ -83,6 +83,16 @@ package struct DerivedService: SubjectService {
             of: store.change { try $0.derived.replay(name, from: start, of: tenant, in: environment, by: account) })
     }
 
+    package func acceptLoss(
+        named loss: String, for name: String, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> DerivedTopicView {
+        let environment = try self.environment(environment).name
+        return try await view(
+            of: store.change {
+                try $0.derived.acceptLoss(named: loss, for: name, of: tenant, in: environment, by: account)
+            })
+    }
+
     package func delete(_ name: String, of tenant: String, in environment: String?, by account: Account) async throws {
         let environment = try await context.environmentName(environment)
         let application = try await store.change {

@@ -12,6 +12,7 @@ extension DerivedTopicView {
         let health = try rows.derived.health(of: derived, in: condition)
         self.init(derived, columns: columns, state: condition.state, cause: condition.cause ?? health.failure)
         self.health = health
+        loss = condition.loss.map { RecordLossView(name: $0.name, problem: $0.problem) }
         warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
         warnings += try rows.derived.lookupWarnings(of: derived)
         warnings += try InheritedSettings.warnings(of: derived, in: rows)

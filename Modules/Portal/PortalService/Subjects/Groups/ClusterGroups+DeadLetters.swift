@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import LakeRows
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
@@ -93,17 +94,34 @@ extension DeadLetter {
             headers: record.headers.map { (String(decoding: $0.key.array, as: UTF8.self), $0.value?.array ?? []) })
     }
 
-    /// The record that failed, with a header that says where its letter is.
-    ///
-    /// - Parameter partitionCount: Of the original topic. The key chooses a partition if the original one is not there.
-    func original(in record: ConsumerRecord, partitionCount: Int) -> ProducerRecord {
+    /// The record that failed, with a header that says where its letter is, and one that keeps it from counting twice.
+    func original(in record: ConsumerRecord, for target: ResendTarget) -> ProducerRecord {
         let mark = SharedBytes(Self.resentHeader)
-        let kept = record.headers.filter {
+        var headers = record.headers.filter {
             $0.key != mark && !Self.isAdded(header: String(decoding: $0.key.array, as: UTF8.self))
         }
+        headers.append(RecordHeader(key: mark, value: SharedBytes(record.resentMark)))
+        // In a compacted topic it takes the place of the earlier record, so it has to count.
+        if wasStored, !target.isCompacted, target.topic?.isNewer(than: record.timestamp) != true,
+            !record.record.isRepeat
+        {
+            headers.append(RecordHeader(key: Record.repeatHeader, value: SharedBytes("true")))
+        }
         return ProducerRecord(
-            topic: topic, partition: partition.flatMap { $0 < partitionCount ? PartitionIndex($0) : nil },
-            key: record.key, value: record.value,
-            headers: kept + [RecordHeader(key: mark, value: SharedBytes(record.resentMark))])
+            topic: topic, partition: partition.flatMap { $0 < target.partitionCount ? PartitionIndex($0) : nil },
+            key: record.key, value: record.value, headers: headers)
     }
+}
+
+/// The original topic of some dead letters.
+struct ResendTarget {
+    /// The key chooses a partition if the original one is not there.
+    var partitionCount = 0
+    var isCompacted = false
+    var topic: OwnedTopic?
+}
+
+extension OwnedTopic {
+    /// Whether a record of that time belongs to an earlier topic of this name.
+    func isNewer(than time: Timestamp) -> Bool { !createdBy.isEmpty && time < createdAt }
 }

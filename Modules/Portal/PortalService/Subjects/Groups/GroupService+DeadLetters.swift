@@ -51,7 +51,7 @@ extension GroupService {
                     resending: try rows.find(
                         Resending.self, Resending.id(topic, partition: record.partition, offset: record.offset)),
                     obstacle: obstacle ?? refusals[record.deadLetter?.topic ?? ""],
-                    predatesOrigin: origin.map { !$0.createdBy.isEmpty && record.timestamp < $0.createdAt } ?? false,
+                    predatesOrigin: origin?.isNewer(than: record.timestamp) ?? false,
                     seenAt: rows.now)
             }
         }

@@ -37,6 +37,7 @@ extension GroupService {
     private static let listedErasureCountMax = 250
 
     /// Writes dead letters to their original topics, each at most once. If the account may not send one, none is sent.
+    /// The letters of a derived topic go to its query instead.
     package func resend(
         _ places: [LetterPlace], of name: String, in environment: String? = nil, by account: Account
     ) async throws -> ResendOutcome {
@@ -44,13 +45,19 @@ extension GroupService {
         try await store.read { _ = try $0.topics.ownedTopic(name, in: topic.environment, for: account, as: .developer) }
         let environment = try self.environment(environment)
         let letters = try await letters(at: places, of: name, in: environment)
+        if let derived = try await store.read({ try $0.derived.retrier(ofLettersIn: topic) }) {
+            return try await retry(letters, of: topic, in: derived, by: account)
+        }
         let origins = Set(letters.map(\.letter.topic)).sorted()
         // The rights must be for the topics that are written, not for earlier ones of their names.
         try await provisioner.refresh(origins, in: environment)
-        var partitionCounts: [String: Int] = [:]
+        var targets: [String: ResendTarget] = [:]
         for origin in origins {
             if let refusal = try await refusal(toResendFrom: topic, to: origin, for: account) { throw refusal }
-            partitionCounts[origin] = try await environment.client.partitionCount(of: origin)
+            let live = try await environment.topics.describe(origin, readers: false)
+            let row = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(topic.environment, origin)) }
+            targets[origin] = ResendTarget(
+                partitionCount: live.partitionCount, isCompacted: live.isCompacted, topic: row)
         }
         try await requireNoErasure(of: letters, in: name, of: environment)
         let logs = try await environment.groups.logs(of: name)
@@ -59,7 +66,7 @@ extension GroupService {
         }
         let reserved = zip(letters, isReserved).filter(\.1).map(\.0)
         let errors = await environment.groups.send(
-            reserved.map { $0.letter.original(in: $0.record, partitionCount: partitionCounts[$0.letter.topic] ?? 0) })
+            reserved.map { $0.letter.original(in: $0.record, for: targets[$0.letter.topic] ?? ResendTarget()) })
         try await store.change { draft in
             for (each, error) in zip(reserved, errors) where error?.provesNothingStored ?? true {
                 try draft.groups.endResending(each.record.resendingID(in: topic), isStored: error == nil)
@@ -87,10 +94,13 @@ extension GroupService {
             return .conflict(.wrongState, "the letter names its own topic as the original one")
         }
         do {
-            let origin = try await store.read { rows in
+            let (retrier, origin) = try await store.read { rows in
                 _ = try rows.topics.ownedTopic(source.name, in: source.environment, for: account, as: .developer)
-                return try rows.find(OwnedTopic.self, OwnedTopic.id(source.environment, name))
+                let origin = try rows.find(OwnedTopic.self, OwnedTopic.id(source.environment, name))
+                return (try rows.derived.retrier(ofLettersIn: source), origin)
             }
+            // A query's retry writes nothing to the original topic.
+            guard retrier == nil else { return nil }
             guard let origin else { return .conflict(.wrongState, "its original topic '\(name)' does not exist") }
             try await recordService.requireSender(to: origin, account)
             return nil
@@ -199,9 +209,9 @@ extension DeadLetter? {
 }
 
 extension ConsumerRecord {
-    fileprivate var place: LetterPlace { LetterPlace(partition: partition.partition.rawValue, offset: offset.rawValue) }
+    var place: LetterPlace { LetterPlace(partition: partition.partition.rawValue, offset: offset.rawValue) }
 
-    fileprivate func resendingID(in topic: OwnedTopic) -> String {
+    func resendingID(in topic: OwnedTopic) -> String {
         Resending.id(topic, partition: place.partition, offset: place.offset)
     }
 }

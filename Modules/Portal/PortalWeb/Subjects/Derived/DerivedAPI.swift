@@ -62,6 +62,13 @@ struct DerivedAPI: SubjectAPI {
             return OK(view)
         }
         .offered(on: DerivedPath.step("replay"), by: "derived replay")
+        Route(DerivedEndpoints.acceptLoss) { call, body in
+            let view = try await service.derived.acceptLoss(
+                named: body.loss, for: call.path("derived"), of: call.path("tenant"), in: call.query(.environment),
+                by: call.account)
+            return OK(view)
+        }
+        .offered(on: DerivedPath.step("accept-loss"), by: "derived accept-loss")
         Route(DerivedEndpoints.delete) { call in
             try await service.derived.delete(
                 call.path("derived"), of: call.path("tenant"), in: call.query(.environment), by: call.account)

@@ -17,6 +17,7 @@ extension DerivedPages {
             .post(DerivedPath.step("pause")) { try await setPaused(true, $0) },
             .post(DerivedPath.step("resume")) { try await setPaused(false, $0) },
             .post(DerivedPath.step("replay"), replay),
+            .post(DerivedPath.step("accept-loss"), acceptLoss),
             .post(DerivedPath.step("delete"), delete),
         ]
     }
@@ -32,6 +33,13 @@ extension DerivedPages {
         let derived = try await service.derived.replay(
             visit.part("derived"), DerivedReplay(from: visit.values.filled("from")), of: visit.part("team"),
             in: visit.environment, by: visit.account)
+        return .seeOther(href(of: derived), .saved)
+    }
+
+    @Sendable private func acceptLoss(_ visit: Visit) async throws -> PageAnswer {
+        let derived = try await service.derived.acceptLoss(
+            named: visit.values["loss"], for: visit.part("derived"), of: visit.part("team"), in: visit.environment,
+            by: visit.account)
         return .seeOther(href(of: derived), .saved)
     }
 
@@ -61,6 +69,7 @@ extension DerivedPages {
         live.append(
             Tiles([state(of: derived), rate, lag(of: derived), count(of: letters, derived), cost(of: derived)]))
         let main = Stack([
+            role == .admin ? lossPanel(of: derived, csrf: csrf) : nil,
             Panel("Query", [CodeBlock(derived.query)]),
             DerivedPanels.columns(derived.columns, key: derived.key, lookups: derived.lookups),
         ])
@@ -149,6 +158,16 @@ extension DerivedPages {
             ("Changed", .init(Words.date(derived.changedAt.timestamp), note: derived.changedBy)),
         ]
         return Panel("About", [Properties(facts)])
+    }
+
+    private func lossPanel(of derived: DerivedTopicView, csrf: String) -> Panel? {
+        guard let loss = derived.loss else { return nil }
+        let acceptance = ActionView(
+            csrf: csrf, does: "Accept the loss",
+            consequence: "The query continues, and the output never gets these rows.",
+            button: "Accept the loss", href: address("accept-loss", of: derived), isDanger: true,
+            fields: [FormField(name: "loss", label: "Type \(loss.name) to confirm", isName: true)])
+        return Panel("Input that is gone", text: loss.problem, [acceptance])
     }
 
     private func actions(on derived: DerivedTopicView, role: TenantRole, csrf: String) -> Panel {

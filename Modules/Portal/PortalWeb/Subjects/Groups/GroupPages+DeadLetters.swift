@@ -74,18 +74,26 @@ extension GroupPages {
             link: next.map {
                 PageLink("Older ones", href(GroupPath.deadLetters(in: name), in: environment).with("cursor", $0))
             })
+        let query = try await service.derived.writer(of: view.topic, for: visit.account)
+            .flatMap { $0.deadLetterTopic == name ? "the query of \($0.topic)" : nil }
+        let effect =
+            query.map { "Only \($0) then processes them once more." }
+            ?? "Every consumer group of their original topic then reads them once more."
         let head = PageHead(
             heading: "Dead letters in \(name)",
-            intro: "These records failed. Once the cause is fixed, send them to their original topic again. Every "
-                + "consumer group of that topic then reads them once more.")
-        var page = PageView(head, at: .topics, [news, resendAll(letters.filter(\.canBeSent), at: here, visit), list])
+            intro: "These records failed. Once the cause is fixed, send them again. \(effect)")
+        let all = resendAll(letters.filter(\.canBeSent), to: query, at: here, visit)
+        var page = PageView(head, at: .topics, [news, all, list])
         page.tab = "Dead letters"
         return .page(page)
     }
 
-    private func resendAll(_ letters: [SeenLetter], at href: PagePath, _ visit: Visit) -> ActionView? {
+    private func resendAll(_ letters: [SeenLetter], to query: String?, at href: PagePath, _ visit: Visit) -> ActionView?
+    {
         guard letters.count > 1 else { return nil }
-        let counts = Dictionary(grouping: letters) { $0.record.deadLetter?.topic ?? "" }.sorted { $0.key < $1.key }
+        let counts = Dictionary(grouping: letters) { query ?? $0.record.deadLetter?.topic ?? "" }.sorted {
+            $0.key < $1.key
+        }
         return ActionView(
             csrf: visit.session.csrfToken, does: "Send all \(letters.count) on this page again",
             consequence: "They are written in the order in which they failed:", button: "Send \(letters.count) records",

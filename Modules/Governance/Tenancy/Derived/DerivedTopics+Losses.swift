@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// Input that was deleted before a query read it. The query does not pass it until its team accepts the loss by name.
+public struct DerivedLoss: Equatable, Sendable {
+    private static let shownCountMax = 3
+
+    /// It changes when the loss grows, so nobody accepts more than they have seen.
+    public let name: String
+    /// In sentences.
+    public let problem: String
+
+    fileprivate init(_ jumps: [DerivedStatus.Jump], in status: DerivedStatus) {
+        let count = jumps.reduce(Int64(0)) { $0.clampedPlus($1.to - $1.from) }
+        let occasion = "\(status.id) \(status.run)" + jumps.map { " \($0.partition):\($0.from)-\($0.to)" }.joined()
+        name = "records:\(count):\(fingerprint(of: occasion.utf8).prefix(8))"
+        var sentences = jumps.prefix(Self.shownCountMax).map(\.warning)
+        if jumps.count > Self.shownCountMax {
+            sentences.append("In all, \(jumps.count) partitions lack \(count) offsets.")
+        }
+        problem = sentences.joined(separator: " ")
+    }
+
+    func command(for derived: DerivedTopic) -> String {
+        "myelin derived accept-loss \(derived.topic) \(name) --environment \(derived.environment)"
+    }
+}
+
+extension DerivedStatus {
+    /// The deleted offsets at which one input partition waits, or has waited.
+    struct Gap: Codable, Hashable, Sendable {
+        let jump: Jump
+        var isAccepted = false
+    }
+
+    public var openLoss: DerivedLoss? {
+        let open = (gaps ?? []).filter { !$0.isAccepted }.map(\.jump)
+        return open.isEmpty ? nil : DerivedLoss(open, in: self)
+    }
+
+    /// Whether a worker may commit the jump. One that leads back skips no record.
+    public func allows(_ jump: Jump) -> Bool {
+        jump.to < jump.from
+            || (gaps ?? []).contains {
+                $0.isAccepted && $0.jump.partition == jump.partition && $0.jump.from <= jump.from
+                    && jump.to <= $0.jump.to
+            }
+    }
+
+    /// Notes a jump that is allowed, and asks the team about any other.
+    public mutating func meet(_ jump: Jump) {
+        guard !allows(jump) else { return note(jump) }
+        let others = (gaps ?? []).filter { $0.jump.partition != jump.partition }
+        gaps = (others + [Gap(jump: jump)]).sorted { $0.jump.partition < $1.jump.partition }
+    }
+
+    /// Forgets the gaps at which these partitions no longer stand, as after a reset of the group's offsets.
+    public mutating func forgetGaps(besides positions: [Int32: Offset]) {
+        gaps?.removeAll { gap in positions[gap.jump.partition].map { $0.rawValue != gap.jump.from } ?? false }
+    }
+}
+
+extension DerivedTopics<Draft> {
+    /// Lets the query continue after the deleted records. It stops again if more have been deleted by then.
+    public mutating func acceptLoss(
+        named lossName: String, for name: String, of tenant: String, in environment: String, by account: Account
+    ) throws -> DerivedTopic {
+        let derived = try named(name, of: tenant, in: environment, for: account, as: .admin)
+        guard let loss = try status(of: derived).openLoss else {
+            throw TenancyRefusal.conflict(.wrongState, "derived topic '\(derived.topic)' waits for no decision")
+        }
+        guard loss.name == lossName else {
+            throw TenancyRefusal.conflict(
+                .wrongState, "the query waits for another loss. \(loss.problem) Its name is \(loss.name)")
+        }
+        _ = try changeStatus(of: derived) { status in
+            status.gaps = status.gaps?.map { DerivedStatus.Gap(jump: $0.jump, isAccepted: true) }
+        }
+        return revise(derived, by: account)
+    }
+}
