@@ -6,6 +6,7 @@ internal import ClusterControl
 internal import ClusterSecurity
 internal import KafkaClient
 internal import Metadata
+internal import Primitives
 internal import Settings
 internal import WireProtocol
 
@@ -48,9 +49,7 @@ struct AccessDuty: LinkDuty {
                 entries += denies
                 omissions.removeAll(where: \.isOfGroupsInRole)
             }
-            if isMyelin, policy?.hasGuests == true, try await !source.hasGuests() {
-                entries += AccessPlan.reservations(standingInFor: entries)
-            }
+            if isMyelin, policy?.hasGuests == true { entries = try await Self.withReservations(entries, of: source) }
             let names = MaskedGrants.topics(of: entries, among: round.followed(among: topics))
             let masks = names.isEmpty ? [:] : try await source.settings([Protection.maskedFieldsName], of: names)
             guard
@@ -63,6 +62,41 @@ struct AccessDuty: LinkDuty {
             let mayAllow = policy.allowsWithoutEntries ? false : try await source.mayAllowWithoutRules()
             plan.reportUnruled(under: policy, sourceMayAllow: mayAllow, in: &round)
         }
+    }
+
+    /// Makes sure that guests never get what new mirrors bring along, if the source closes it to them.
+    ///
+    /// It reserves the groups and transactional ids now, and gives each mirror the rules that are written together with
+    /// it. The duty's next round replaces those by its own translation.
+    static func reserve(for mirrors: inout [NewMirror], in round: inout LinkRound, on host: LinkHost) async throws {
+        let source = try host.source(of: round.link)
+        guard runs(for: round.link), host.broker.settings.accessPolicy?.hasGuests == true, try await source.isMyelin()
+        else { return }
+        let reserved: [AccessControlEntry]
+        switch try await source.accessRules() {
+        case .disabled: return
+        case .refused: reserved = AccessPlan.reservations(standingInFor: [])
+        case .listed(let entries, _, _):
+            reserved = try await withReservations(entries, of: source).filter(\.isReservation)
+        }
+        let security = await host.cluster.image().security
+        let missing = reserved.filter {
+            [.group, .transactionalID].contains($0.pattern.kind) && !security.contains($0)
+        }
+        try await host.own(missing.map(CopiedItem.init), .acls, of: round.link)
+        _ = try await add(missing, in: &round, on: host)
+        let patterns = reserved.map(\.pattern).filter { $0.kind == .topic }
+        for (place, mirror) in mirrors.enumerated() where patterns.contains(where: { $0.covers(mirror.sourceTopic) }) {
+            mirrors[place].reservations = [mirror.topic.name, InternalTopic.schemas.name].map { topic in
+                LinkReservation(of: topic) { CopiedItem($0) }
+            }
+        }
+    }
+
+    private static func withReservations(_ entries: [AccessControlEntry], of source: any SourceCluster) async throws
+        -> [AccessControlEntry]
+    {
+        try await source.hasGuests() ? entries : entries + AccessPlan.reservations(standingInFor: entries)
     }
 
     /// The members are read after the rules, because a portal adds a member before it removes that user's own rules.

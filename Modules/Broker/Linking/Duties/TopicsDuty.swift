@@ -182,6 +182,7 @@ struct TopicsDuty: LinkDuty {
         }
         command.mirrors = try await ErasurePeer(source, of: round.link, on: host).addingOrders(
             to: command.mirrors, in: &round)
+        try await AccessDuty.reserve(for: &command.mirrors, in: &round, on: host)
         let names = Set(command.mirrors.map(\.sourceTopic))
         var started: [LinkChange] = []
         for (topic, result) in zip(

@@ -1,8 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import ClusterSecurity
 public import Metadata
 public import Primitives
 internal import Settings
+
+/// A rule by which a link closes a topic to guests.
+public struct LinkReservation: Hashable, Sendable, Codable {
+    let topic: String
+    /// The fingerprint of `entry`, which makes it the link's to remove.
+    let item: CopiedItem
+
+    var entry: AccessControlEntry { .reserving(ResourcePattern(.topic, topic)) }
+
+    public init(of topic: String, fingerprint: (AccessControlEntry) -> CopiedItem) {
+        (self.topic, item) = (topic, fingerprint(.reserving(ResourcePattern(.topic, topic))))
+    }
+}
 
 /// A mirror to create.
 public struct NewMirror: Hashable, Sendable, Codable {
@@ -16,6 +30,8 @@ public struct NewMirror: Hashable, Sendable, Codable {
     /// Orders of an earlier topic of the name that the source has not had, each with one scope. They are placed
     /// together with the mirror, so no consumer gets their records.
     public var erasures: [ErasureOrder]?
+    /// They are added together with the mirror, so no guest gets its records.
+    public var reservations: [LinkReservation]?
 
     public init(_ topic: NewTopic, of sourceTopic: String, id sourceID: TopicID) {
         (self.topic, self.sourceTopic, self.sourceID) = (topic, sourceTopic, sourceID)
@@ -44,6 +60,7 @@ public struct StartMirrors: ControllerCommand {
         var plan = TopicPlan(state)
         var started: [String: Mirror] = [:]
         var orders: [MetadataRecord] = []
+        var reservations: Set<LinkReservation> = []
         let outcome = mirrors.map { new in
             Result { () throws(LinkRefusal) in
                 if let existing = try existing(new, on: state) { return existing }
@@ -59,6 +76,7 @@ public struct StartMirrors: ControllerCommand {
                         generation: max(0, new.generation ?? 0), state: .mirroring)
                     orders += (new.erasures ?? []).records(
                         placedOn: id, named: new.topic.name, as: started[new.topic.name], in: state.image)
+                    reservations.formUnion(new.reservations ?? [])
                     return id
                 } catch {
                     throw .topic(new.topic.name, error)
@@ -66,7 +84,16 @@ public struct StartMirrors: ControllerCommand {
             }
         }
         let records = started.sorted { $0.key < $1.key }.map { MetadataRecord.link(.mirrorSet($0.value)) }
-        return Decision(outcome, records: validateOnly ? [] : plan.records + records + orders)
+        let rules = self.records(adding: reservations, to: state.image.security)
+        return Decision(outcome, records: validateOnly ? [] : rules + plan.records + records + orders)
+    }
+
+    /// A rule that the cluster has already does not become the link's.
+    private func records(adding reservations: Set<LinkReservation>, to security: SecurityImage) -> [MetadataRecord] {
+        let missing = reservations.filter { !security.contains($0.entry) }.sorted { $0.topic < $1.topic }
+        guard !missing.isEmpty else { return [] }
+        let change = CopiedItemsChange(link: link, .acls, added: missing.map(\.item))
+        return [.link(.itemsCopied(change))] + missing.map { .security(.entryAdded($0.entry)) }
     }
 
     private func existing(_ new: NewMirror, on state: ControllerState) throws(LinkRefusal) -> TopicID? {

@@ -140,7 +140,6 @@ package struct AccessPlan {
         lost = plan.lost.filter { !coming.contains($0) }
     }
 
-    /// Returns no ends, and reports that, while this cluster cannot store them.
     /// The rules that keep this cluster's guests out of what a source without guests protects: all its topics, and the
     /// groups and transactional ids that it gives to somebody. Such a source does not tell what its teams own.
     package static func reservations(standingInFor source: [AccessControlEntry]) -> [AccessControlEntry] {
@@ -150,6 +149,7 @@ package struct AccessPlan {
         return Set(given + [ResourcePattern(.topic, ResourcePattern.wildcard)]).sorted().map { .reserving($0) }
     }
 
+    /// Returns no ends, and reports that, while this cluster cannot store them.
     private static func supported(
         _ expiries: [AccessControlEntry: AccessExpiry], in round: inout LinkRound
     ) -> [AccessControlEntry: AccessExpiry] {
