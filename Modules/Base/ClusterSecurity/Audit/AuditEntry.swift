@@ -123,12 +123,15 @@ extension AuditEntry {
         (categoryID, classID, activityID) = (kind.category, kind.class, kind.activity)
         typeID = kind.class * 100 + kind.activity
         action = AuditText.escaped(event.action)
+        // A portal without a certificate has no user, and must not be mistaken for a client without a login.
+        func name(ofPortal user: Principal) -> String { user == .anonymous ? "myelin-portal" : user.name }
         let principal = event.client.principal
+        let userName = event.client.node == .portal ? name(ofPortal: principal) : principal.name
         actor = Actor(
             user: User(
-                name: AuditText.escaped(principal.name), type: principal.kind.rawValue,
+                name: AuditText.escaped(userName), type: principal.kind.rawValue,
                 uid: event.accountID.map { AuditText.escaped($0) }),
-            invokedBy: event.reporter.map { AuditText.escaped($0.name) })
+            invokedBy: event.reporter.map { AuditText.escaped(name(ofPortal: $0)) })
         if let external = event.client.external, external.binding != nil || event.action == AuditEvent.login {
             let identity = external.identity
             actor.user.externalSubject = AuditText.escaped(detail: identity.subject)

@@ -65,6 +65,16 @@ struct AuditChainTests {
         #expect(flaws([writer.records[0], Array(forged.utf8)]) == [.altered])
     }
 
+    @Test("a portal without a certificate is told from a client without a login")
+    func unnamedPortal() throws {
+        var (client, writer) = (ClientIdentity(host: "127.0.0.1", listener: ""), Writer("1-a"))
+        for node in [nil, .portal] as [ClientIdentity.NodeRole?] {
+            client.node = node
+            writer.write(AuditEvent("TopicDelete", by: client, at: Timestamp(1_000)))
+        }
+        #expect(writer.records.map { read($0)?.actor.user.name } == ["ANONYMOUS", "myelin-portal"])
+    }
+
     @Test("an entry says who did what to what, from where and when")
     func entry() throws {
         let entry = try #require(read(written[2]))
