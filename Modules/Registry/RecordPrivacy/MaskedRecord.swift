@@ -17,6 +17,7 @@ struct MaskedRecord {
     }
     /// When a primary key changes, these hold the row's other key.
     private static let keyHeaders = ["oldkey", "newkey"].map { SharedBytes("__debezium.\($0)") }
+    private static let subjectHeader = SharedBytes(SubjectStamps.headerName)
 
     private(set) var record: Record
     private(set) var isChanged = false
@@ -30,12 +31,15 @@ struct MaskedRecord {
     /// What a `TopicMask` asks for beside its fields.
     struct Terms {
         let needsTags, showsKeys, keepsDeletions, keepsRowDeletions, awaitsSubject, hasStandIns: Bool
+        /// Whether the only mask is that of the header in which a derived record names its people.
+        let hidesOnlySubjects: Bool
 
         init(_ mask: TopicMask) {
             (needsTags, showsKeys, keepsDeletions) = (mask.fields.isEmpty, mask.showsKeys, mask.keepsDeletions)
             keepsRowDeletions = mask.keepsRowDeletions
             awaitsSubject = mask.awaitsSubject
             hasStandIns = mask.hasStandIns
+            hidesOnlySubjects = mask.fields == [SubjectStamps.headerName]
         }
     }
 
@@ -44,7 +48,10 @@ struct MaskedRecord {
     init(_ original: Record, _ inspection: Inspection, _ terms: Terms, isLatest: Bool) throws(SubjectReader.Gap) {
         (record, self.inspection) = (original, inspection)
         inspection.begin(notingValues: original.key != nil || !original.headers.isEmpty, value: original.value)
-        if terms.needsTags, try !namesTaggedSchema(isLatest: isLatest) { return }
+        if terms.needsTags || terms.hidesOnlySubjects, try !namesTaggedSchema(isLatest: isLatest) {
+            if terms.hidesOnlySubjects { blankClearSubjects() }
+            return
+        }
         if EventBinding.isBinary(original.headers) {
             let paths = EventPaths(inspection)
             try paths.within(paths.state(ofData: EventBinding.dataName)) { () throws(SubjectReader.Gap) in
@@ -171,6 +178,14 @@ struct MaskedRecord {
         guard !record.headers.isEmpty else { return }
         let masked = record.headers.compactMap { Self.namesSchema($0) ? $0 : mask($0) }
         if masked != record.headers { (record.headers, isChanged) = (masked, true) }
+    }
+
+    /// Stamps reveal nobody, and a query on these records needs them to pass erasures on.
+    private mutating func blankClearSubjects() {
+        let places = record.headers.indices.filter { record.headers[$0].key == Self.subjectHeader }
+        guard !places.contains(where: { record.headers[$0].value.map(SubjectStamps.hasForm) == true }) else { return }
+        for place in places { record.headers[place] = RecordHeader(key: Self.subjectHeader, value: .empty) }
+        isChanged = !places.isEmpty
     }
 
     /// A header counts as a field with a string. One that cannot be shown becomes empty.

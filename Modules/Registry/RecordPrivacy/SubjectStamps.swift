@@ -11,6 +11,7 @@ internal import Text
 /// which a `SubjectReader` without the secret reports as a gap.
 /// - SeeAlso: docs/contributing/formats/erasures.md
 package struct SubjectStamps: Sendable {
+    package static let headerName = "myelin.subject"
     private static let start = SharedBytes(#"{"stampVersion":1,"stamp":""#), end = SharedBytes(#""}"#)
     /// A tag and a digest in Base64.
     private static let textByteCount = 44
@@ -43,10 +44,13 @@ package struct SubjectStamps: Sendable {
         return SharedBytes(joining: [Self.start, SharedBytes(text), Self.end])
     }
 
+    static func hasForm(_ value: SharedBytes) -> Bool {
+        value.count == start.count + textByteCount + end.count && value.slice(from: 0, count: start.count) == start
+    }
+
     /// Nil unless the value is an intact stamp from one of the secrets.
     package func digest(in value: SharedBytes?) -> UInt128? {
-        guard !isEmpty, let value, value.count == Self.start.count + Self.textByteCount + Self.end.count,
-            value.slice(from: 0, count: Self.start.count) == Self.start,
+        guard !isEmpty, let value, Self.hasForm(value),
             let bytes = Base64.decode(value.slice(from: Self.start.count, count: Self.textByteCount).string),
             let numbers = SubjectHash.numbers(in: SharedBytes(bytes)), numbers.count == 2
         else { return nil }

@@ -184,6 +184,24 @@ def test_no_header_or_key_names_a_person_whom_the_query_leaves_out(portal: Porta
     assert [[record.key() for record in committed(one.reader, one.topic)] for one in (sales, stores)] == [[b"order-3"]] * 2
 
 
+@pytest.mark.long
+def test_other_teams_do_not_get_the_subjects_that_were_written_without_stamps() -> None:
+    with closing(Portal()) as portal:
+        # At this level the workers write what those of release 0.6.0 did.
+        portal.node.myelin("cluster", "features", "--set", "myelin.metadata=14", "--allow-downgrade", "--yes")
+        shop, reader = Team(portal, "shop"), Team(portal, "ads").application("reader")
+        orders = Source(shop, "orders", {"email": "string", "store": "string"}, settings={SUBJECT: "field:email"})
+        orders.write([{"email": "ann@example.com", "store": "Rome"}], key="opaque")
+        sales = Derived(shop, "sales", f"SELECT store FROM {orders.topic}")
+        (stored,) = sales.records(1)
+        assert stored.headers() == [("myelin.subject", b"ann@example.com")]
+        shop.grant(reader, sales.topic)
+        (given,) = committed(reader, sales.topic)
+        assert (given.key(), given.value()) == (b"opaque", stored.value()) and not dict(given.headers())["myelin.subject"]
+        assert "example.com" not in str(reader.team.get(f"topics/{sales.topic}/records")["items"])
+        assert erase(portal, orders.topic, "ann@example.com") == [] and committed(sales.reader, sales.topic) == []
+
+
 def test_an_erasure_waits_for_a_stalled_transaction_and_reaches_its_aborted_records(portal: Portal, shop: Team) -> None:
     orders = Source(shop, "orders", {"buyer": "string"}, settings={SUBJECT: "key"}, partitions=2)
     orders.write([{"buyer": "ann"}, {"buyer": "bob"}], partition=0)

@@ -155,7 +155,10 @@ extension Grants<Draft> {
     mutating func mask(_ grants: [TopicAccess], forNew masks: [String], of topic: OwnedTopic) throws {
         var masked: [ApprovalRequest] = []
         for grant in grants where grant.right == .read {
-            guard !FieldMask.additions(in: masks, to: grant.unmaskedFields ?? []).isEmpty else { continue }
+            let new = FieldMask.additions(in: masks, to: grant.unmaskedFields ?? [])
+            // The portal masks this header by itself, which must not take away the fields that a decider has granted.
+            let header = [QueryLineage.subjectHeader]
+            guard !new.isEmpty, try new != header || self.masks(on: grant) == header else { continue }
             guard var request = try find(ApprovalRequest.self, grant.request), var access = request.access else {
                 store(grant, as: .readMasked, unmaskedFields: nil)
                 continue

@@ -67,7 +67,7 @@ package final class RowMasker {
         )
         masks = MaskedTopic(topic, fields: maskedFields + names, learnedMasks: learned)
         masks.withdraw(withdrawnMasks)
-        masks.showsKeys = showsKeys
+        masks.showsKeys = showsKeys || maskedFields + learned == [SubjectStamps.headerName]
         let own = SubjectName(RecordPart.value.subject(of: topic).rawValue, in: scope.context)
         let nested = NestedRecords(of: topic, subjects: subjects + [own], in: scope, registry)
         nested.withdrawnMasks = withdrawnMasks

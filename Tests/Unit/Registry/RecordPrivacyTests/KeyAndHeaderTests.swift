@@ -109,6 +109,16 @@ struct KeyAndHeaderTests {
         #expect(try #require(try topic.mask(record, fields)).headers.first?.value?.string == masked)
     }
 
+    @Test("the mask of a derived record's subjects alone takes nothing but subjects in clear text")
+    func clearSubjects() throws {
+        let name = SubjectStamps.headerName
+        let clear = Record(key: "opaque", json: "not JSON", [name: SharedBytes("ann@example.com")])
+        #expect(try topic.mask(clear, name) == Record(key: "opaque", json: "not JSON", [name: []]))
+        let stamp = try #require(SubjectStamps(secret: 5).stamp(7, at: .empty))
+        let stamped = Record(key: "opaque", json: "{}", [name: stamp])
+        #expect(try topic.mask(stamped, name) == stamped)
+    }
+
     @Test("what the key or a header hides is not repeated by the others")
     func repeats() throws {
         let record = Record(

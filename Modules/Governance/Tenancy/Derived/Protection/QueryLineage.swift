@@ -77,6 +77,8 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     /// True if a record loses that key where it names a person, because the query selects neither the key nor the
     /// subject. A query that release 0.6.0 has saved keeps every key.
     public var dropsSubjectKeys: Bool?
+    /// Whether it was saved in a cluster that has stamps. Otherwise `subjectHeader` may have the subjects themselves.
+    public var isStamped: Bool?
     /// The name of the cluster's life in which the query was saved.
     public var life = ""
 
@@ -88,6 +90,15 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     }
 
     public var input: Source { sources[0] }
+
+    /// Whether a header may name a person in clear text whom the record's key and columns do not name.
+    public var revealsSubjects: Bool {
+        isStamped != true
+            && sources.enumerated().contains { index, source in
+                guard let subject = source.trace.flatMap({ ErasureSubject.read($0.subject) }) else { return false }
+                return SubjectSearch(for: index, under: Protection(subject: subject), in: self).places == nil
+            }
+    }
 
     /// About its length in JSON.
     var byteCount: Int {

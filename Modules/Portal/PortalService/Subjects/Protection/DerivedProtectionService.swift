@@ -38,6 +38,7 @@ package struct DerivedProtectionService: SubjectService {
         let topics = try await facts(of: definition.sources.map(\.topic), in: environment)
         var query = try QueryLineage(analysis, of: definition, under: topics.mapValues(\.protection))
         query.life = info.lifeName
+        query.isStamped = info.supports(.subjectStamps)
         let lineage = DerivedLineage(of: topic, in: environment.name, query)
         let protection = try OutputProtection(
             of: lineage, given: topics, await environment.registryCopy.latest(), isRunning: true)
@@ -95,11 +96,27 @@ package struct DerivedProtectionService: SubjectService {
             try await provisioner.store.change { try $0.derivedLineage.note(subject, of: id) }
         }
         let additions = protection.additions
-        guard !additions.isEmpty else { return }
-        let refusals = try await environment.protection.add(additions)
+        let refusals = additions.isEmpty ? [:] : try await environment.protection.add(additions)
         try await provisioner.refresh(additions.map(\.topic), in: environment)
+        try await maskClearSubjects(of: lineage, in: environment)
         guard let (name, reason) = refusals.min(by: <) else { return }
         throw TenancyRefusal.conflict(.protected, "topic '\(name)' cannot get the protection of its sources: \(reason)")
+    }
+
+    /// Masks the header in which an output's records name people in clear text, and with it the grants on that output.
+    func maskClearSubjects(of lineage: DerivedLineage, in environment: ClusterEnvironment) async throws {
+        guard lineage.queries.contains(where: \.revealsSubjects),
+            let output = try await store.read({ try $0.find(OwnedTopic.self, lineage.id) }),
+            // A later topic of the same name has nothing to do with a deleted query.
+            !output.origins.isEmpty, !output.maskedFields.contains(QueryLineage.subjectHeader)
+        else { return }
+        let mask = [Protection.maskedFieldsName: QueryLineage.subjectHeader]
+        if let reason = try await environment.protection.add([(output.name, mask)])[output.name] {
+            throw TenancyRefusal.conflict(.protected, "topic '\(output.name)' cannot mask its subjects: \(reason)")
+        }
+        try await provisioner.refresh([output.name], in: environment)
+        try await provisioner.settleAccess(
+            AccessScope(environment: environment.name, topic: output.name), in: environment)
     }
 
     private func facts(of names: [String], in environment: ClusterEnvironment) async throws -> [String: ProtectedTopic]
