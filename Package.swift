@@ -726,6 +726,7 @@ let apps: [Target] = [
             "WireProtocol", "AdminProtocol", "Metadata", "AdminClient", "Settings", "ServiceSettings", "Transport",
             "Telemetry", "NodeRuntime", "LakeWorker", "Portal", "BrokerProcess", "Composition", "DuckDBProcess",
             "PortalProcess", "ClusterSecurity", "CommandLineTool", "ToolRoot", "ArgumentParser", "Logging",
+            "Primitives",
         ]),
     program(
         "myelin", at: "Apps/myelin", .off,

@@ -102,6 +102,7 @@ struct Standalone: AsyncParsableCommand {
         try declaration?.check(settings)
         let hasPortalPort = configuration.isGiven("myelin.portal.port")
         let log = ProcessLog(settings)
+        if !noPortal, settings[.rpcEncryption] != .required { RemoteAdmission.suspend(settings) }
         try await BrokerServer.run(
             settings: settings, dataDirectory: folder.path, log: log,
             missingSandboxLayers: SQLSandbox.missingLayers.map(\.rawValue),
@@ -109,6 +110,7 @@ struct Standalone: AsyncParsableCommand {
             readyLine: standIn?.readyLine
         ) { [logins] rpc in
             try await topics.create(at: rpc)
+            try await RemoteAdmission.resumeIfNew(at: rpc)
             guard !noPortal else { return nil }
             guard settings[.rpcEncryption] != .required else {
                 log.logger.warning(
@@ -126,19 +128,24 @@ struct Standalone: AsyncParsableCommand {
             }
             let tools = try Self.lakeTools(settings, in: path, log: log.events)
             let clusters = try ConnectedCluster.Address.all(in: settings, first: "\(rpc)", RPCCredentials())
+            var running: Companions?
             do {
                 try logins.save(log)
                 let started = try await Self.start(portal, mayMove: !hasPortalPort, log: log)
                 // A derived topic with a lookup can be created only after the lake worker has made that table.
                 let companions = await Companions(started, workingWith: tools, clusters: clusters)
                 try await declaration?.apply(to: companions, settings, log: log)
-                return companions
+                running = companions
             } catch let fault as ListenerFault {
                 throw fault
             } catch let error where declaration == nil {
                 log.logger.error("the node serves without its portal, which could not start: \(error)")
-                return nil
             }
+            do { try await RemoteAdmission.resume(at: rpc, after: running?.portal, log: log) } catch {
+                await Task { [running] in await running?.stop() }.value
+                throw error
+            }
+            return running
         }
     }
 

@@ -96,6 +96,9 @@ public struct PortalServer: Sendable {
         }
     }
 
+    /// See `SelfService.protectTeams`.
+    package func protectTeams() async throws { try await service.protectTeams() }
+
     public func status() async -> PortalStatus {
         await PortalStatus(of: store, in: service.environments.map(\.name))
     }

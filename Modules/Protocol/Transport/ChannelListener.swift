@@ -38,6 +38,7 @@ package struct ChannelListener: Sendable {
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(ReserveHandler(keeping: reserve))
+                    try channel.pipeline.syncOperations.addHandler(RemoteConnections.Handler())
                     try channel.pipeline.syncOperations.addHandler(AcceptFailureHandler())
                 }
             }

@@ -4,8 +4,8 @@
 import json
 import subprocess
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future
-from contextlib import closing
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import closing, suppress
 from pathlib import Path
 from typing import Any
 
@@ -31,6 +31,7 @@ from harness.portal.api import PASSWORD, Account, numbers
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.protocol import wire
+from harness.releases import RELEASED, unpack
 from harness.waiting import PATIENCE, briefly, until
 
 CARD = "4111111111111111"
@@ -269,6 +270,47 @@ def test_no_port_gives_away_what_a_team_owns(shop: Shop, way: Way) -> None:
         with shop.server.entered():
             search = ["audit", "search", "--outcome", "denied"]
             until(lambda: CLIENT_ADDRESS in node.myelin(*search, check=False).stdout, "the audit log has the refusals")
+
+
+def first_write(port: int, topic: str) -> int:
+    """Writes to a topic from the moment that the port and the topic are there, and returns the first error code."""
+    def attempt() -> list[int] | None:
+        with suppress(ConnectionRefusedError), wire.Connection(port) as connection:
+            code = wire.produce(connection, topic, wire.batch([wire.record(b"{}")]))[0]
+            return None if code == KafkaError.UNKNOWN_TOPIC_OR_PART else [code]
+        return None
+    return until(attempt, f"the node answers for {topic}")[0]
+
+
+def test_the_teams_of_an_earlier_release_are_closed_from_the_first_moment(tmp_path: Path) -> None:
+    unpack(RELEASED / "acf3b4a9/standalone.tar.zst", tmp_path)
+    with server_and_client() as (server, client), closing(Node(tmp_path / "data")) as node, ThreadPoolExecutor() as pool:
+        def start() -> None:
+            with server.entered():
+                node.start()
+        node.settings = {
+            "listeners": f"PLAINTEXT://:{node.kafka_port}", "advertised.listeners": f"PLAINTEXT://{SERVER_ADDRESS}:{node.kafka_port}",
+            "myelin.rpc.advertised.host": SERVER_ADDRESS}
+        started = pool.submit(start)
+        with client.entered():
+            assert first_write(node.kafka_port, "shop.sales") == KafkaError.TOPIC_AUTHORIZATION_FAILED
+        started.result(PATIENCE)
+
+
+@pytest.mark.long
+def test_a_mirror_of_a_teams_topic_is_closed_from_the_first_moment(shop: Shop) -> None:
+    def rules() -> set[str]:
+        listed = json.loads(standby.myelin("acl", "list", "--user", "ANONYMOUS", "--output", "json").stdout)["rules"]
+        return {rule["resourceName"] for rule in listed if rule["resourceType"] == "topic"}
+    with closing(Node()) as standby:
+        standby.settings = {"listeners": f"PLAINTEXT://:{standby.kafka_port}", "myelin.rpc.advertised.host": SERVER_ADDRESS,
+                            "advertised.listeners": f"PLAINTEXT://{SERVER_ADDRESS}:{standby.kafka_port}"}
+        with shop.server.entered():
+            standby.start().myelin("link", "create", "dr", "--source", shop.node.bootstrap, "--topics", shop.topic)
+        with shop.client.entered():
+            assert first_write(standby.kafka_port, shop.topic) == KafkaError.TOPIC_AUTHORIZATION_FAILED
+        with shop.server.entered():
+            until(lambda: rules() == {f"{shop.team}.", "_schemas"}, "the link has put the source's rule in the place of its own", rules)
 
 
 @pytest.mark.long

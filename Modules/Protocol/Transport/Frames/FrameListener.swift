@@ -135,6 +135,7 @@ public final class FrameListener: Sendable {
             .serverChannelInitializer { [acceptor] channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(ReserveHandler(keeping: .whole))
+                    try channel.pipeline.syncOperations.addHandler(RemoteConnections.Handler())
                     try channel.pipeline.syncOperations.addHandler(AdmissionHandler(acceptor: acceptor))
                 }
             }

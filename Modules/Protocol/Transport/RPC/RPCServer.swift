@@ -65,6 +65,7 @@ public final class RPCServer: Sendable {
                 .serverChannelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
                         try channel.pipeline.syncOperations.addHandler(ReserveHandler(keeping: .half))
+                        try channel.pipeline.syncOperations.addHandler(RemoteConnections.Handler())
                         try channel.pipeline.syncOperations.addHandler(AcceptFailureHandler())
                     }
                 }
