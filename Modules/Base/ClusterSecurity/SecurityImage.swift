@@ -27,6 +27,7 @@ public struct SecurityImage: Equatable, Sendable {
     /// The topic of each bound rule.
     private var bindings: PersistentDictionary<AccessControlEntry, TopicID> = [:]
     public private(set) var expiries = AccessExpiries()
+    private var confirmations: PersistentDictionary<AccessControlEntry, ConfirmedMasks> = [:]
     /// One or two for each user and mechanism, oldest first.
     private var credentials: PersistentDictionary<Principal, PersistentDictionary<SaslMechanism, [ScramCredential]>> =
         [:]
@@ -57,13 +58,15 @@ public struct SecurityImage: Equatable, Sendable {
             change(entry, by: -1) { $0.remove(entry) }
             bindings[entry] = nil
             expiries[entry] = nil
+            confirmations[entry] = nil
         case .entryAdded, .entryRemoved: break
         case .entryBound(let entry, let topic):
             replay(.entryAdded(entry))
             bindings[entry] = topic
         case .entriesUnbound: bindings = [:]
         case .entryExpirySet(let entry, let expiry): if contains(entry) { expiries[entry] = expiry }
-        case .entryExpiriesCleared: expiries = AccessExpiries()
+        case .entryMasksConfirmed(let entry, let masks): if contains(entry) { confirmations[entry] = masks }
+        case .entryExpiriesCleared: (expiries, confirmations) = (AccessExpiries(), [:])
         case .scramCredentialChanged(let user, let mechanism, let credential):
             setCredentials(credential.map { [$0] }, of: .user(user), mechanism)
         case .scramCredentialAdded(let user, let mechanism, let credential):
@@ -151,6 +154,12 @@ public struct SecurityImage: Equatable, Sendable {
     public func topicID(of entry: AccessControlEntry) -> TopicID? { bindings[entry] }
 
     public var hasBoundEntries: Bool { !bindings.isEmpty }
+
+    /// Nil if the rule lasts whatever masks its topic gets.
+    public func confirmedMasks(of entry: AccessControlEntry) -> ConfirmedMasks? { confirmations[entry] }
+
+    /// Whether a time or a mask would end any rule.
+    public var hasEndingEntries: Bool { !expiries.isEmpty || !confirmations.isEmpty }
 
     /// Whether any rule names the operation `readMasked`.
     public var hasMaskedEntries: Bool { maskedEntryCount > 0 }
@@ -328,9 +337,11 @@ public struct SecurityImage: Equatable, Sendable {
         let grants = roleMembers().flatMap { member, roles in
             roles.map { SecurityRecord.roleGranted($0, to: member) }
         }
-        let rules = entries().flatMap { entry in
+        let rules = entries().flatMap { entry -> [SecurityRecord] in
             let added = bindings[entry].map { SecurityRecord.entryBound(entry, to: $0) } ?? .entryAdded(entry)
-            return expiries[entry].map { [added, .entryExpirySet(entry, $0)] } ?? [added]
+            let expiry = expiries[entry].map { SecurityRecord.entryExpirySet(entry, $0) }
+            let masks = confirmations[entry].map { SecurityRecord.entryMasksConfirmed(entry, $0) }
+            return [added, expiry, masks].compactMap(\.self)
         }
         let secret = decoySecret.isEmpty ? [] : [SecurityRecord.decoySecretSet(decoySecret)]
         let remembered = ClientIdentity.NodeRole.allCases.compactMap { role in

@@ -12,7 +12,9 @@ public enum SecurityRecord: Hashable, Sendable {
     case entriesUnbound
     /// Sets the end of a rule that exists. After nil, the rule lasts until it is removed.
     case entryExpirySet(AccessControlEntry, AccessExpiry?)
-    /// All rules stay, and none has an end.
+    /// Sets the masks that a full read is confirmed for. After nil, no mask ends the rule.
+    case entryMasksConfirmed(AccessControlEntry, ConfirmedMasks?)
+    /// All rules stay, and neither a time nor a mask ends any of them.
     case entryExpiriesCleared
     /// Replaces all credentials that the user has for the mechanism. After nil, the user cannot log in with it.
     case scramCredentialChanged(user: String, SaslMechanism, ScramCredential?)
@@ -36,7 +38,7 @@ extension SecurityRecord {
     package var principal: Principal? {
         switch self {
         case .entryAdded(let entry), .entryRemoved(let entry), .entryBound(let entry, _),
-            .entryExpirySet(let entry, _):
+            .entryExpirySet(let entry, _), .entryMasksConfirmed(let entry, _):
             entry.principal
         case .roleGranted(_, let member), .roleRevoked(_, let member): member
         case .entriesUnbound, .entryExpiriesCleared, .scramCredentialChanged, .scramCredentialAdded, .decoySecretSet,

@@ -130,7 +130,7 @@ package struct ClusterRestoreService {
         }
         // Leaving those rules out would drop denies and ends, and a node of an earlier release cannot read them.
         let needs: [(what: String, isUsed: Bool, feature: MetadataFeature)] = [
-            ("ACLs that expire", !lost.image.security.expiries.isEmpty, .accessExpiry),
+            ("ACLs that expire", lost.image.security.hasEndingEntries, .accessExpiry),
             ("the ACLs and roles of groups", lost.image.security.hasGroups, .groupPrincipals),
         ]
         if let need = needs.first(where: { $0.isUsed && !here.supports($0.feature) }) {

@@ -21,17 +21,21 @@ public struct AlterAccessEntries: ControllerCommand {
     /// For each added rule, its end or none. If the list is nil, a rule that exists keeps its end, because Kafka's
     /// clients cannot see it.
     public var expiries: [AccessExpiry?]?
+    /// Likewise, the masks that each added rule is confirmed for. Only a full read that could expire has any.
+    public var confirmedMasks: [ConfirmedMasks?]?
     public var removed: [AccessFilter]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(
         adding added: [AccessControlEntry] = [], boundTo topicIDs: [TopicID?]? = nil,
-        until expiries: [AccessExpiry?]? = nil, removing removed: [AccessFilter] = [], validateOnly: Bool = false
+        until expiries: [AccessExpiry?]? = nil, confirmedFor confirmedMasks: [ConfirmedMasks?]? = nil,
+        removing removed: [AccessFilter] = [], validateOnly: Bool = false
     ) {
         self.added = added
         self.topicIDs = topicIDs
         self.expiries = expiries
+        self.confirmedMasks = confirmedMasks
         self.removed = removed
         self.validateOnly = validateOnly
     }
@@ -48,7 +52,12 @@ public struct AlterAccessEntries: ControllerCommand {
         let added = added.enumerated().map { place, entry in
             Result { () throws(AccessRefusal) in
                 let expiry = expiries.map { $0.dropFirst(place).first ?? nil } ?? draft.image.security.expiries[entry]
-                try draft.add(entry, boundTo: topicIDs?.dropFirst(place).first ?? nil, until: expiry, at: state.time)
+                let masks =
+                    confirmedMasks.map { $0.dropFirst(place).first ?? nil }
+                    ?? draft.image.security.confirmedMasks(of: entry)
+                try draft.add(
+                    entry, boundTo: topicIDs?.dropFirst(place).first ?? nil, until: expiry, confirmedFor: masks,
+                    at: state.time)
                 return Done()
             }
         }
@@ -75,11 +84,13 @@ public struct AlterAccessEntries: ControllerCommand {
 extension Draft {
     /// A rule that is already bound stays so, because Kafka's clients cannot see the binding and would undo it.
     fileprivate mutating func add(
-        _ entry: AccessControlEntry, boundTo topic: TopicID?, until expiry: AccessExpiry?, at now: Timestamp
+        _ entry: AccessControlEntry, boundTo topic: TopicID?, until expiry: AccessExpiry?,
+        confirmedFor masks: ConfirmedMasks?, at now: Timestamp
     ) throws(AccessRefusal) {
         try entry.check(on: image)
         if let topic { try entry.check(binding: topic, on: image) }
         guard expiry == nil || entry.canExpire else { throw .cannotExpire }
+        guard masks == nil || entry.canExpire && entry.operation == .read else { throw .cannotExpire }
         var changes: [SecurityRecord] = []
         if let topic, image.supports(.boundAccessEntries) {
             if image.security.topicID(of: entry) != topic { changes.append(.entryBound(entry, to: topic)) }
@@ -89,8 +100,15 @@ extension Draft {
         if image.supports(.accessExpiry), image.security.expiries[entry] != expiry {
             changes.append(.entryExpirySet(entry, expiry))
         }
+        if image.supports(.accessExpiry), image.security.confirmedMasks(of: entry) != masks {
+            changes.append(.entryMasksConfirmed(entry, masks))
+        }
         try change(changes)
         if let end = image.security.expiries[entry]?.time, end <= now { expire(entry) }
+        guard masks != nil else { return }
+        // The sender may not have heard of the topic's latest mask.
+        let protection = image.protection(of: entry.pattern.name)
+        for record in image.security.records(masking: entry, under: protection) { add(record) }
     }
 
     fileprivate mutating func change(_ changes: [SecurityRecord]) throws(AccessRefusal) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Metadata
 internal import Primitives
 internal import Settings
@@ -39,7 +40,10 @@ struct Inheritance {
         try inheritance.checkOrigins(changedFrom: old)
         // A former dead-letter topic keeps its letters, and may have got them before edges were recorded.
         inheritance.spread(along: CopyGraph(of: old).edges(from: name) + inheritance.graph.edges(into: name))
-        return try inheritance.records() + ForeignIDMarks.records(after: name, in: new)
+        let masking = Set(inheritance.raised.keys).union([name]).sorted().flatMap {
+            new.security.records(maskingReadsOf: $0, under: inheritance.protection(of: $0))
+        }
+        return try inheritance.records() + masking + ForeignIDMarks.records(after: name, in: new)
     }
 
     /// The records that keep the copies of a topic connected to its origins when it is deleted.

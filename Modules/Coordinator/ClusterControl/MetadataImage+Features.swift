@@ -71,7 +71,7 @@ extension MetadataImage {
         // Bound rules do not prevent going back, because every cluster with a portal has some.
         if loses(.boundAccessEntries), security.hasBoundEntries { records.append(.security(.entriesUnbound)) }
         // Below that level, a portal removes the rules of expired grants.
-        if loses(.accessExpiry), !security.expiries.isEmpty { records.append(.security(.entryExpiriesCleared)) }
+        if loses(.accessExpiry), security.hasEndingEntries { records.append(.security(.entryExpiriesCleared)) }
         // A floor that only says what was lowered has no meaning for an earlier release.
         if loses(.securityFloor) {
             for role in ClientIdentity.NodeRole.allCases where !security.floor(of: role).isEmpty {

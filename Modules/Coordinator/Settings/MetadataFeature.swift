@@ -138,7 +138,7 @@ public struct MetadataFeature: Sendable {
     public static let replicaDefaults = Self(level: 15)
     /// Masked readers get stand-ins for withheld records, which earlier lake workers would take for data.
     public static let standIns = Self(level: 15)
-    /// ACLs that the controller removes at a given time.
+    /// ACLs that the controller removes at a given time, or masks with their topic's next mask.
     public static let accessExpiry = Self(level: 15)
     /// Each active controller marks the metadata's history.
     public static let historyMarks = Self(level: 15)

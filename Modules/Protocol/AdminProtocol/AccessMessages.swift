@@ -37,8 +37,12 @@ extension Admin {
         /// When the cluster removes a rule that allows a user something on one topic. Adding the rule again moves its
         /// end, or takes the end away. A filter ignores it, and so does a cluster below metadata level 15.
         public var expiresAt: Timestamp?  // field 9
-        /// Whether a deny of the same operation takes the rule's place at `expiresAt`.
+        /// Whether a deny of the same operation takes the rule's place when a time or a mask ends it.
         public var leavesDeny = false  // field 10
+        /// Whether a rule that allows a full read becomes a masked grant when its topic has a mask beyond
+        /// `confirmedMasks`. It is ignored where `expiresAt` is.
+        public var yieldsToMasks = false  // field 11
+        public var confirmedMasks: [String] = []  // field 12
         public init() {}
     }
 

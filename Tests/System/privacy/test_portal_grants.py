@@ -123,6 +123,18 @@ def test_a_new_mask_applies_to_a_full_grant_unless_the_owner_confirms_it(shop: S
     assert shop.operations() == ["read"] and shop.gets_card()
 
 
+def test_an_operators_mask_holds_when_the_command_returns(shop: Shop) -> None:
+    def mask(fields: str) -> list[str]:
+        shop.portal.node.myelin("topic", "alter", shop.topic, "--set", f"myelin.masked.fields={fields}")
+        return shop.operations()
+    owner, request = shop.tills.account, shop.grant(masked=False)
+    shop.tool(owner, "request", "unmask", request, "--field", "phone")
+    assert mask("card,phone?") == ["read"]
+    assert mask("card,phone?,name?") == ["read-masked"] and not shop.gets_card()
+    until(lambda: shop.tills.get(f"requests/{request}")["masked"], "the portal has masked the grant too")
+    assert shop.operations() == ["read-masked"]
+
+
 def test_a_mask_that_matches_no_field_of_the_records_is_refused(shop: Shop) -> None:
     topic, owner = shop.tills.topic("refunds"), shop.tills.account
     value = {"card_number": CARD, "note": json.dumps({"pin": 1}), "tags": [{"key": "phone", "value": "5"}]}

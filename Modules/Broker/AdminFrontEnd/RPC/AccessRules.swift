@@ -72,10 +72,17 @@ extension Admin.AccessRule {
         (operation, permission) = (filter.operation?.word ?? "", filter.permission?.word ?? "")
     }
 
-    init(_ entry: AccessControlEntry, _ topicID: TopicID? = nil, _ expiry: AccessExpiry? = nil) {
+    /// The rule with its binding and its ends.
+    init(_ entry: AccessControlEntry, in security: SecurityImage) {
+        self.init(entry)
+        let (expiry, masks) = (security.expiries[entry], security.confirmedMasks(of: entry))
+        (topicID, expiresAt) = (security.topicID(of: entry), expiry?.time)
+        leavesDeny = expiry?.leavesDeny ?? masks?.leavesDeny ?? false
+        (yieldsToMasks, confirmedMasks) = (masks != nil, masks?.fields ?? [])
+    }
+
+    init(_ entry: AccessControlEntry) {
         self.init()
-        self.topicID = topicID
-        (expiresAt, leavesDeny) = (expiry?.time, expiry?.leavesDeny ?? false)
         resourceType = entry.pattern.kind.word
         resourceName = entry.pattern.name
         patternType = entry.pattern.match.word

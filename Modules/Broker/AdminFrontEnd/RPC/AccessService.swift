@@ -30,8 +30,7 @@ struct AccessService: RPCSubject {
         return try await Pager.answer(request) { next in
             let entries = security.entries(selection, after: try next.after.map { try AccessControlEntry($0) })
             return .with {
-                $0.fill(
-                    from: entries.lazy.map { Admin.AccessRule($0, security.topicID(of: $0), security.expiries[$0]) })
+                $0.fill(from: entries.lazy.map { Admin.AccessRule($0, in: security) })
                 ($0.isEnforced, $0.bindsRules) = (isEnforced, image.supports(.boundAccessEntries))
                 $0.usesTeamRoles = image.supports(.teamRoles)
                 $0.expiryTime = image.supports(.accessExpiry) ? now : nil
@@ -46,12 +45,15 @@ struct AccessService: RPCSubject {
         let expiries = request.added.map { rule in
             rule.expiresAt.map { AccessExpiry(at: $0, leavesDeny: rule.leavesDeny) }
         }
+        let masks = request.added.map { rule in
+            rule.yieldsToMasks ? ConfirmedMasks(rule.confirmedMasks, leavesDeny: rule.leavesDeny) : nil
+        }
         var removed: Set<AccessControlEntry> = []
         for validateOnly in Self.passes(request.validateOnly) {
             let outcome = try await node.command(
                 AlterAccessEntries(
-                    adding: added, boundTo: request.added.map(\.topicID), until: expiries, removing: filters,
-                    validateOnly: validateOnly))
+                    adding: added, boundTo: request.added.map(\.topicID), until: expiries, confirmedFor: masks,
+                    removing: filters, validateOnly: validateOnly))
             try outcome.added.forEach { try check($0) }
             removed = Set(try outcome.removed.flatMap { try check($0) })
         }

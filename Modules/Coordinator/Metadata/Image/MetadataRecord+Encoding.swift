@@ -58,6 +58,7 @@ private enum RecordType: UInt32 {
     case groupProviderSet = 55
     case accessEntryExpirySet = 56
     case accessEntryExpiriesCleared = 57
+    case accessEntryMasksConfirmed = 58
     case lifeSet = 60
     case historySet = 61
 }
@@ -118,6 +119,7 @@ extension MetadataRecord {
         case .security(.entryBound): .accessEntryBound
         case .security(.entriesUnbound): .accessEntriesUnbound
         case .security(.entryExpirySet): .accessEntryExpirySet
+        case .security(.entryMasksConfirmed): .accessEntryMasksConfirmed
         case .security(.entryExpiriesCleared): .accessEntryExpiriesCleared
         case .security(.scramCredentialAdded): .scramCredentialAdded
         case .security(.roleGranted): .roleGranted
@@ -251,6 +253,9 @@ extension MetadataRecord {
         case .accessEntriesUnbound: .security(.entriesUnbound)
         case .accessEntryExpirySet:
             .security(.entryExpirySet(try AccessControlEntry(reading: fields), try AccessExpiry(reading: fields)))
+        case .accessEntryMasksConfirmed:
+            .security(
+                .entryMasksConfirmed(try AccessControlEntry(reading: fields), try ConfirmedMasks(reading: fields)))
         case .accessEntryExpiriesCleared: .security(.entryExpiriesCleared)
         case .scramCredentialChanged:
             .security(

@@ -15,6 +15,12 @@ extension SecurityRecord {
             guard let expiry else { return }
             fields.integer(8, expiry.time.rawValue)
             if expiry.leavesDeny { fields.integer(9, 1) }
+        case .entryMasksConfirmed(let entry, let masks):
+            entry.write(into: &fields)
+            guard let masks else { return }
+            fields.integer(8, 1)
+            if masks.leavesDeny { fields.integer(9, 1) }
+            fields.texts(10, masks.fields)
         case .entriesUnbound, .entryExpiriesCleared: break
         case .scramCredentialChanged(let user, let mechanism, nil):
             fields.text(1, user)
@@ -65,6 +71,13 @@ extension AccessExpiry {
     init?(reading fields: FieldReader) throws(DecodeError) {
         guard fields.has(8) else { return nil }
         self.init(at: Timestamp(try fields.integer(8, default: nil)), leavesDeny: fields.has(9))
+    }
+}
+
+extension ConfirmedMasks {
+    init?(reading fields: FieldReader) throws(DecodeError) {
+        guard fields.has(8) else { return nil }
+        self.init(try fields.texts(10), leavesDeny: fields.has(9))
     }
 }
 

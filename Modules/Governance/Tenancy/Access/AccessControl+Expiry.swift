@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import Primitives
+internal import Settings
 
 // The ends that the cluster enforces by itself, so that access also ends on time while no portal runs.
 extension AccessControl {
@@ -38,6 +39,15 @@ extension AccessControl {
 extension TopicAccess {
     func outlasts(_ other: TopicAccess) -> Bool { expiresAt?.rawValue ?? .max > other.expiresAt?.rawValue ?? .max }
 
+    /// The masks in spite of which the cluster lets it read in full; nil unless it is a full grant.
+    ///
+    /// It has outlasted every mask that the topic's row knows of, also one that the cluster has yet to remove.
+    func confirmedMasks(of topic: OwnedTopic, leavesDeny: Bool = false) -> ConfirmedMasks? {
+        guard right == .read else { return nil }
+        let known = topic.maskedFields + Protection(settings: topic.inCluster ?? [:]).maskedFields
+        return ConfirmedMasks(known + (unmaskedFields ?? []), leavesDeny: leavesDeny)
+    }
+
     /// - Parameter ends: The earliest of them counts.
     fileprivate func ending(at ends: [Timestamp?]) -> TopicAccess {
         var grant = self
@@ -49,12 +59,16 @@ extension TopicAccess {
 extension Sequence<AccessRule> {
     /// A cluster has each entry once, so an entry that several grants give lasts as long as the last of them.
     var longestLasting: [AccessRule] {
-        Array(Dictionary(map { ($0.entry, $0) }) { $0.outlasts($1) ? $0 : $1 }.values)
+        Array(Dictionary(map { ($0.entry, $0) }) { $0.merged(with: $1) }.values)
     }
 }
 
 extension AccessRule {
-    fileprivate func outlasts(_ other: AccessRule) -> Bool {
-        expiry?.time.rawValue ?? .max > other.expiry?.time.rawValue ?? .max
+    fileprivate func merged(with other: AccessRule) -> AccessRule {
+        var merged = expiry?.time.rawValue ?? .max > other.expiry?.time.rawValue ?? .max ? self : other
+        if let own = confirmedMasks, let others = other.confirmedMasks {
+            merged.confirmedMasks = ConfirmedMasks(own.fields + others.fields, leavesDeny: own.leavesDeny)
+        }
+        return merged
     }
 }

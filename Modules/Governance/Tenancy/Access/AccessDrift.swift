@@ -10,7 +10,7 @@ internal import Primitives
 public struct AccessDrift: Hashable, Sendable {
     /// The rules to add.
     public let missing: [AccessRule]
-    /// The rules that the cluster has with another end.
+    /// The rules that the cluster has with another end, or confirmed for other masks.
     public let rescheduled: [AccessRule]
     /// The portal's rules to remove.
     public let surplus: [AccessRule]
@@ -57,7 +57,7 @@ public struct AccessDrift: Hashable, Sendable {
             }.sortedByEntry
         rescheduled =
             wanted.filter { rule in
-                present[rule.entry].map { $0.topicID == rule.topicID && $0.expiry != rule.expiry } ?? false
+                present[rule.entry].map { $0.topicID == rule.topicID && $0 != rule } ?? false
             }.sortedByEntry
         surplus = own.filter { derived.mayRemove($0, isJustAdded: added.contains($0)) }.sortedByEntry
         extra = others.subtracting(own).sortedByEntry

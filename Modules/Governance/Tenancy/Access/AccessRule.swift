@@ -10,11 +10,17 @@ public struct AccessRule: Hashable, Sendable {
     public var topicID: TopicID?
     /// Nil if the rule lasts until it is removed.
     public var expiry: AccessExpiry?
+    /// Nil unless it is the rule of a full grant, which the cluster masks with the topic's next mask.
+    public var confirmedMasks: ConfirmedMasks?
 
-    public init(_ entry: AccessControlEntry, topicID: TopicID? = nil, expiry: AccessExpiry? = nil) {
+    public init(
+        _ entry: AccessControlEntry, topicID: TopicID? = nil, expiry: AccessExpiry? = nil,
+        confirmedMasks: ConfirmedMasks? = nil
+    ) {
         self.entry = entry
         self.topicID = topicID
         self.expiry = expiry
+        self.confirmedMasks = confirmedMasks
     }
 }
 

@@ -148,9 +148,11 @@ extension AccessControl {
         let granted = Dictionary(
             grouping: usable.filter { $0.opens(topics.named[$0.topic]) && isOpen($0.topic) }, by: \.topic)
         for (name, grants) in granted {
+            guard let topic = topics.named[name] else { continue }
             // Under the application's own prefix, only a deny ends the access.
-            let isTaken = topics.named[name]?.tenant != tenant && claims.cover(.topic, name)
-            let rules = grants.flatMap { $0.rules(on: topics.named[name]?.topicID, leaveDenies: isTaken) }
+            let isTaken = topic.tenant != tenant && claims.cover(.topic, name)
+            let yieldsToMasks = access.expiryTime != nil
+            let rules = grants.flatMap { $0.rules(on: topic, leaveDenies: isTaken, yieldingToMasks: yieldsToMasks) }
             access.rules.formUnion(rules.longestLasting)
         }
         // A worker keeps its storage topics when they get another owner.
@@ -268,9 +270,12 @@ extension TopicAccess {
     /// Quix Streams asks for the settings of each topic that it opens. The portal shows them to a grant's holder too.
     fileprivate var entries: [AccessControlEntry] { [entry, entry(allowing: .describeConfigs)] }
 
-    fileprivate func rules(on topic: TopicID?, leaveDenies: Bool) -> [AccessRule] {
+    fileprivate func rules(on topic: OwnedTopic, leaveDenies: Bool, yieldingToMasks: Bool) -> [AccessRule] {
         let expiry = expiresAt.map { AccessExpiry(at: $0, leavesDeny: leaveDenies && !isMasked) }
-        return entries.map { AccessRule($0, topicID: topic, expiry: expiry) }
+        let masks = yieldingToMasks ? confirmedMasks(of: topic, leavesDeny: leaveDenies) : nil
+        return entries.map {
+            AccessRule($0, topicID: topic.topicID, expiry: expiry, confirmedMasks: $0.operation == .read ? masks : nil)
+        }
     }
 
     private var entry: AccessControlEntry {

@@ -16,12 +16,16 @@ extension DerivedTopics {
             AccessControlEntry(.allow, operation, on: pattern, to: .user(derived.user))
         }
         var rules: [AccessRule] = []
-        func allow(_ operation: AccessOperation, on topic: OwnedTopic, until end: Timestamp?) {
+        func allow(
+            _ operation: AccessOperation, on topic: OwnedTopic, until end: Timestamp?,
+            despite masks: ConfirmedMasks? = nil
+        ) {
             guard let id = topic.topicID, topic.name == scope.topic ?? topic.name else { return }
             rules += [operation, .describeConfigs].map {
                 AccessRule(
                     entry($0, ResourcePattern(.topic, topic.name)), topicID: id,
-                    expiry: end.map { AccessExpiry(at: $0) })
+                    expiry: end.map { AccessExpiry(at: $0) },
+                    confirmedMasks: $0 == .read && expiryTime != nil ? masks : nil)
             }
         }
         func scheduledGrants(for topic: OwnedTopic) throws -> [TopicAccess] {
@@ -37,7 +41,9 @@ extension DerivedTopics {
             }
             let held = try scheduledGrants(for: topic).filter { $0.application.hasPrefix("\(derived.tenant).") }
             let full = held.filter { $0.right == .read }
-            for grant in full { allow(.read, on: topic, until: grant.expiresAt) }
+            for grant in full {
+                allow(.read, on: topic, until: grant.expiresAt, despite: grant.confirmedMasks(of: topic))
+            }
             for grant in held where grant.isMasked && full.allSatisfy(grant.outlasts) {
                 allow(.readMasked, on: topic, until: grant.expiresAt)
             }

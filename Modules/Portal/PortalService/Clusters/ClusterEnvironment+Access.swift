@@ -71,7 +71,8 @@ extension FoundAccess {
         for rule in list.rules {
             guard let entry = AccessControlEntry(rule) else { continue }
             let expiry = rule.expiresAt.map { AccessExpiry(at: $0, leavesDeny: rule.leavesDeny) }
-            rules.insert(AccessRule(entry, topicID: rule.topicID, expiry: expiry))
+            let masks = rule.yieldsToMasks ? ConfirmedMasks(rule.confirmedMasks, leavesDeny: rule.leavesDeny) : nil
+            rules.insert(AccessRule(entry, topicID: rule.topicID, expiry: expiry, confirmedMasks: masks))
         }
         (bindsRules, usesTeamRoles, expiryTime) = (list.bindsRules, list.usesTeamRoles, list.expiryTime)
     }
@@ -86,7 +87,8 @@ extension AccessRule {
                 entry.pattern.match.word, entry.principal.description, entry.host
             )
             ($0.operation, $0.permission, $0.topicID) = (entry.operation.word, entry.permission.word, topicID)
-            ($0.expiresAt, $0.leavesDeny) = (expiry?.time, expiry?.leavesDeny ?? false)
+            ($0.expiresAt, $0.leavesDeny) = (expiry?.time, expiry?.leavesDeny ?? confirmedMasks?.leavesDeny ?? false)
+            ($0.yieldsToMasks, $0.confirmedMasks) = (confirmedMasks != nil, confirmedMasks?.fields ?? [])
         }
     }
 }

@@ -140,6 +140,13 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
                 AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "pay"), to: .user("ann")),
                 AccessExpiry(at: Timestamp(5), leavesDeny: true)))
     ),
+    (
+        "access-entry-masks-confirmed",
+        .security(
+            .entryMasksConfirmed(
+                AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "pay"), to: .user("ann")),
+                ConfirmedMasks(["card"], leavesDeny: true)))
+    ),
     ("access-entry-expiries-cleared", .security(.entryExpiriesCleared)),
     ("access-entries-unbound", .security(.entriesUnbound)),
     ("scram-credential-added", .security(.scramCredentialAdded(user: "ann", .scramSHA256, labeledCredential))),

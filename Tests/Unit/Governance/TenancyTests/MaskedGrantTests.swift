@@ -61,6 +61,25 @@ extension TenancyWorld {
 
 @Suite("masked grants")
 struct MaskedGrantTests {
+    @Test("the rule of a full grant names the masks that it is confirmed for, also those that are yet to come")
+    func confirmedMasks() throws {
+        var world = try TenancyWorld.withMasks()
+        let before = try world.scheduledAccess(of: "web.shop", to: "pay.refunds").rules
+        #expect(before.compactMap(\.confirmedMasks) == [ConfirmedMasks(["card"])])
+        try world.unmask("done", fields: ["name"])
+        let drift = AccessDrift(of: before, from: try world.scheduledAccess(of: "web.shop", to: "pay.refunds"))
+        #expect(drift.rescheduled.map(\.confirmedMasks) == [ConfirmedMasks(["card", "name"])])
+        #expect(try world.access().rules.allSatisfy { $0.confirmedMasks == nil }, "this cluster cannot store them")
+    }
+
+    @Test("the mask of a derived topic's subjects ends no grant that has been confirmed for other masks")
+    func subjectHeader() throws {
+        var (confirmed, plain) = (try TenancyWorld.withMasks(), try TenancyWorld.provisioned())
+        try confirmed.mask(["card", QueryLineage.subjectHeader])
+        try plain.mask([QueryLineage.subjectHeader])
+        #expect(try [confirmed.reading("pay.refunds"), plain.reading("pay.refunds")] == ["full", "masked"])
+    }
+
     @Test("a grant is masked unless both sides choose otherwise", arguments: [nil, false, true], [nil, false, true])
     func choice(asked: Bool?, chosen: Bool?) throws {
         var world = try TenancyWorld.withMasks()

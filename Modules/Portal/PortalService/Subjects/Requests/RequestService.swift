@@ -3,6 +3,7 @@
 package import Primitives
 internal import RowStore
 package import Tenancy
+internal import WireProtocol
 
 /// Requests for approval, and the access that they grant.
 package struct RequestService: SubjectService {
@@ -71,6 +72,15 @@ package struct RequestService: SubjectService {
             try $0.grants.unmask(request: id, fields: fields, reason: reason, by: account)
         }
         try await bringAbout(request)
+        // A grant that stays full is settled already, but its cluster has to know the fields before it gets their masks.
+        for grant in try await store.read({ try $0.products.grants(of: request) }) {
+            guard let scope = grant.accessScope else { continue }
+            do { try await provisioner.settleAccess(scope, in: environment(grant.environment)) } catch let error
+                as RPCError
+            {
+                throw ClusterTrouble.delayed(environment: grant.environment, because: "\(error)")
+            }
+        }
         return request
     }
 
