@@ -140,6 +140,8 @@ public struct MetadataFeature: Sendable {
     public static let standIns = Self(level: 15)
     /// ACLs that the controller removes at a given time, or masks with their topic's next mask.
     public static let accessExpiry = Self(level: 15)
+    /// Mirrors stop at offsets that have expired at their source, until an operator accepts that.
+    public static let acceptedSkips = Self(level: 15)
     /// Each active controller marks the metadata's history.
     public static let historyMarks = Self(level: 15)
 }

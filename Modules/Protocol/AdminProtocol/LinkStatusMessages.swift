@@ -156,12 +156,14 @@ extension Admin {
         public var unverifiedEndOffset: Offset?  // field 12
         /// When the leader sent the last fetch that brought it to the source's end; none if no fetch of its own has.
         public var completeTime = Timestamp.none  // field 13
+        /// Whether the source may have gone on since `sourceEndOffset`, without the leader hearing of it.
+        public var isSourceEndStale = false  // field 14
 
         public init() {}
 
-        /// Counts offsets, also those of markers and of compacted records.
+        /// Counts offsets, also those of markers and of compacted records. Nil if it is not known.
         public var lagRecords: Int64? {
-            guard let highWatermark, let sourceEndOffset else { return nil }
+            guard !isSourceEndStale, let highWatermark, let sourceEndOffset else { return nil }
             return max(0, sourceEndOffset.distance(from: highWatermark))
         }
     }

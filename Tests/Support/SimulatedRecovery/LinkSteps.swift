@@ -131,11 +131,13 @@ final class LinkSteps {
         let view = try await op.standby.read(partition).view
         var request = takeOverRequest(isPlanned: false)
         request.validateOnly = true
-        guard view.records.isEmpty, view.end > .zero,
+        let known = op.standby.site.image.continuity(of: PartitionID(topic: id, index: partition.partition))
+        guard view.records.isEmpty, known.missedOffsetCount > 0,
             case .success(let plan) = await op.standby.call(Admin.linkTakeOver, request)
         else { return }
         (losses, model.suspect) = (Losses(), "a pause")
         losses.add(failover: plan)
+        model.expect(view.end == .zero, "a mirror waits at expired offsets", "it ends at \(view.end)")
         model.expect(losses.coverHistory(of: partition.topic), "a gap in an archive is named", "\(losses)")
     }
 

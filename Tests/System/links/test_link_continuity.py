@@ -8,6 +8,7 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+import requests
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient, OffsetSpec
 
@@ -128,6 +129,8 @@ def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site,
     link_records(target, source, "gaps", ",".join(topics))
     target.myelin("link", "pause", "gaps")
     until(lambda: links.mirror(target, "gaps", "idle")["lagMilliseconds"] > 0, "the mirrors have stopped")
+    assert links.status(target, "gaps")["lagRecordCount"] is None
+    assert "myelin_mirror_lag_records{" not in requests.get(f"http://127.0.0.1:{target.admin_port}/metrics", timeout=PATIENCE).text
     for topic in ("expired", "consents", "table"):
         links.produce(source, topic, [("ann", None), ("bob", "second")])
     alter(source, "expired", LONG_AGO)
@@ -139,21 +142,25 @@ def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site,
 
     until(is_compacted, "the tombstone is gone")
     until_start(source, "expired", 3)
+    alter(source, "expired", {"retention.ms": "86400000"})
     target.myelin("link", "resume", "gaps")
     until_trouble(target, "gaps", "consents", "missed-deletes")
-    for topic in ("expired", "table"):
-        links.until_mirrored(source, target, topic)
+    links.produce(source, "expired", ["after the gap"])
+    until(lambda: links.mirror(target, "gaps", "expired")["skippedOffsetCount"], "the mirror has found the gap")
+    links.until_mirrored(source, target, "table")
     target.restart(kill=True)
-    assert links.mirror(target, "gaps", "consents")["trouble"]["cause"] == "missed-deletes"
+    assert [links.mirror(target, "gaps", topic)["trouble"]["cause"] for topic in ("consents", "expired")] == ["missed-deletes", "expired"]
     assert links.mirror(target, "gaps", "expired")["skippedOffsetCount"] == 2
-    assert links.values(target, "consents") == [b"first"]
-    assert set(drill(target, "gaps")["lack"]) == {"records:consents", "history:expired"}
+    assert links.values(target, "consents") == links.values(target, "expired") == [b"first"]
+    assert set(drill(target, "gaps")["lack"]) == {"records:consents", "records:expired", "history:expired"}
     plan = target.myelin("link", "failover", "gaps", "--dry-run").stdout
     assert "history:expired" in plan and "records:consents" in plan
 
     assert target.myelin("link", "resume", "gaps", "--accept", "records:idle", check=False).returncode != 0
     target.myelin("link", "resume", "gaps", "--accept", "records:consents", "--accept", "history:expired")
-    links.until_mirrored(source, target, "consents")
+    for topic in ("consents", "expired"):
+        links.until_mirrored(source, target, topic)
+    assert links.values(target, "expired") == [b"first", b"after the gap"]
     assert set(drill(target, "gaps")["lack"]) == {"records:consents"}
     target.myelin("topic", "delete", "consents", "--yes")
     assert_same(source, target, "consents")

@@ -131,7 +131,7 @@ struct LinkResume: ParsableCommand, NodeCommand {
         commandName: "resume", abstract: "Resumes a paused cluster link.",
         discussion: """
             Each mirror continues where its log ends. One that may have missed tombstones stays stopped until you accept \
-            records:TOPIC. Accepting history:TOPIC ends the reports of offsets that a mirror has skipped.
+            records:TOPIC, and one whose source has deleted uncopied offsets until you accept history:TOPIC.
 
             EXAMPLES:
               myelin link resume east

@@ -9,21 +9,17 @@ struct MirrorLag {
     let recordCount: Int64?
     let milliseconds: Int64?
 
-    var cells: [Cell] {
+    /// - Parameter isFollowing: False if nothing is being mirrored, so that there is no lag to know.
+    func cells(isFollowing: Bool) -> [Cell] {
         [recordCount.map { Units.count($0) }, milliseconds.map { Units.duration(milliseconds: $0) }].map {
-            Cell($0 ?? "-")
+            Cell($0 ?? (isFollowing ? "unknown" : "-"))
         }
     }
 
     /// `12 records, 1.5 s behind`.
-    ///
-    /// - Parameter isCurrent: Whether the source is being heard, without which the count of records stands still.
-    func phrase(isCurrent: Bool) -> String? {
-        let parts = [
-            recordCount.map { Units.count($0, "record") + (isCurrent ? "" : " when the source last answered") },
-            milliseconds.map { "\(Units.duration(milliseconds: $0)) behind" },
-        ].compactMap(\.self)
-        return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    var phrase: String {
+        let count = recordCount.map { Units.count($0, "record") } ?? "unknown"
+        return count + (milliseconds.map { ", \(Units.duration(milliseconds: $0)) behind" } ?? "")
     }
 
     fileprivate var fields: [JSONMember] {
@@ -42,6 +38,8 @@ extension Admin.LinkStatusResponse {
 }
 
 extension Admin.LinkStatus {
+    var isFollowing: Bool { mirrors.contains { $0.state == .mirroring } }
+
     /// The lag of all mirrors that still follow. It is not known if that of one is not, because a part would look
     /// like the whole.
     var lag: MirrorLag {

@@ -38,7 +38,7 @@ private struct LinkListReport: Report {
             let drill = link.lastDrill.map { $0.hasPassed ? Cell("passed", .good) : Cell("failed", .bad) }
             table.add(
                 [Cell(link.name), Cell(link.source.joined(separator: ",")), "\(link.mirrors.count)"]
-                    + link.lag.cells + [drill ?? "-", link.condition])
+                    + link.lag.cells(isFollowing: link.isFollowing) + [drill ?? "-", link.condition])
         }
         return status.joining(status.links.isEmpty ? [] : [table.lines(on: terminal)], on: terminal)
     }
@@ -48,9 +48,10 @@ struct LinkStatus: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Shows replication lag (RPO), and what the standby lacks.",
         discussion: """
-            LAG counts the offsets that the source had and the mirror has not. BEHIND is the time since the mirror last \
-            had everything. Stopped mirrors come first, then those that are furthest behind. The command does not ask \
-            the source, and exits with 0 whatever it shows: 'myelin doctor' and 'myelin link drill' do not.
+            LAG counts the offsets that the mirror lacks, and is unknown while the source is not heard. BEHIND is the \
+            time since the mirror last had everything. Stopped mirrors come first, then those that are furthest \
+            behind. The command does not ask the source, and exits with 0 whatever it shows: 'myelin doctor' and \
+            'myelin link drill' do not.
 
             EXAMPLES:
               myelin link status
@@ -116,8 +117,7 @@ private struct LinkStatusReport: Report {
         if link.state != .idle {
             facts.add("replicates", Cell(link.parts.isEmpty ? "nothing" : link.parts.joined(separator: ", ")))
         }
-        let isCurrent = link.state == .active && link.mirrors.allSatisfy { $0.trouble == nil }
-        if let lag = link.lag.phrase(isCurrent: isCurrent) { facts.add("lag", Cell(lag)) }
+        if link.isFollowing { facts.add("lag", Cell(link.lag.phrase)) }
         if case let skipping = link.mirrors.filter({ $0.skippedOffsetCount > 0 }), !skipping.isEmpty {
             let count = Units.count(skipping.reduce(0) { $0 + $1.skippedOffsetCount }, "offset")
             facts.add(
@@ -191,7 +191,7 @@ private struct MirrorRow {
         let state =
             stop.map { Cell("stopped: \($0)", .bad) }
             ?? (isPaused ? Cell("paused", .warning) : Cell(mirror.state.phrase))
-        cells = [Cell(mirror.topic)] + place + lag.cells + [state]
+        cells = [Cell(mirror.topic)] + place + lag.cells(isFollowing: mirror.state == .mirroring) + [state]
         urgency = (stop == nil ? 0 : 1, (lag.milliseconds ?? 0) / 1_000)
     }
 }

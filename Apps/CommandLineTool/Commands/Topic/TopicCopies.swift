@@ -75,7 +75,7 @@ extension CopyItem: TableRow {
         [
             Cell(environment ?? "cluster \(cluster ?? "")"), Cell(region), Cell(topic ?? "-"),
             Cell(state.rawValue, [.stopped, .paused].contains(state) ? .warning : .plain),
-            lagRecords.map { Cell(count: $0) } ?? "-",
+            lagRecords.map { Cell(count: $0) } ?? (lagMilliseconds == nil ? "-" : "unknown"),
             Cell(lagMilliseconds.map { Units.duration(milliseconds: $0) } ?? "-"), Cell(request ?? ""),
         ]
     }

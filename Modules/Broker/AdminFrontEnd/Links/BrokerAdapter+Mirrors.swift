@@ -78,7 +78,7 @@ extension Admin.MirrorPartition {
         (endOffset, highWatermark) = (progress.logEnd, progress.highWatermark)
         (stableOffset, sourceEndOffset) = (progress.lastStableOffset, progress.sourceEnd)
         (lagMilliseconds, skippedOffsetCount) = (progress.lagMilliseconds, progress.skippedOffsetCount)
-        completeTime = progress.completeTime
+        (completeTime, isSourceEndStale) = (progress.completeTime, progress.isSourceEndStale)
         (isVerified, unverifiedEndOffset) = (progress.isVerified, progress.unverifiedEnd)
         trouble = progress.fault.map { fault in
             .with {
@@ -120,6 +120,9 @@ extension MirrorFault.Cause {
         case .missedDeletes:
             "Delete the mirror, and the link copies the topic again. To continue with keys that may be deleted at the "
                 + "source, run 'myelin link resume \(link) --accept records:TOPIC'."
+        case .expired:
+            "Raise the source's retention. To continue without those records, run 'myelin link resume \(link) "
+                + "--accept history:TOPIC'."
         case .keysMissing:
             "The mirror resumes by itself once the link can copy the schemas and keys, also those of a copy's origin. "
                 + "See docs/guides/field-encryption.md."

@@ -12,8 +12,8 @@ extension BrokerMetrics {
         Metric(
             "myelin_mirror_lag_records", .gauge, .one, ["link", "topic"],
             help:
-                "Offsets that the source had when it last answered, and that the partitions which this broker leads lack."
-        ).reading(each: \.mirrors, labels: { [$0.link, $0.topic] }, { $0.lagRecordCount }),
+                "Offsets of the source that the partitions which this broker leads lack. Absent while that is not known."
+        ).reading(each: \.mirrorsWithKnownLag, labels: { [$0.link, $0.topic] }, { $0.lagRecordCount ?? 0 }),
         Metric(
             "myelin_mirror_lag_seconds", .greatestGauge, .seconds, ["link", "topic"],
             help: "Longest time since a partition that this broker leads last had all that its source had."
@@ -76,6 +76,13 @@ extension BrokerScrape {
     /// Sorted, so that every scrape keeps the same series if some have to be folded together.
     fileprivate var mirrors: [MirrorProgress] {
         shards.flatMap(\.links.partitions).sorted { ($0.link, $0.topic) < ($1.link, $1.topic) }
+    }
+
+    /// It leaves out a whole topic, because the sum of some partitions would look complete.
+    fileprivate var mirrorsWithKnownLag: [MirrorProgress] {
+        let all = mirrors
+        let unknown = Set(all.filter { $0.lagRecordCount == nil }.map(\.topic))
+        return all.filter { !unknown.contains($0.topic) }
     }
 
     fileprivate var activeDuties: [(link: String, report: Admin.LinkDutyReport)] {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import KafkaProtocol
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import StorageEngine
 
 /// The leader of one partition of a mirror, for one leader epoch and one state of the mirror.
@@ -21,6 +23,8 @@ final class MirrorLeader {
 
     /// How long mirrored records may wait for the replicas before the leader stops counting them as under way.
     private static let commitMilliseconds: Int64 = 10_000
+    /// For how long the source's end counts as known while the leader has records to copy below it.
+    private static let sourceEndMilliseconds: Int64 = 10_000
     /// The pause after a comparison that has failed.
     private static let restMilliseconds: Int64 = 2_000
 
@@ -56,7 +60,9 @@ final class MirrorLeader {
     private var restsUntil = Instant(nanoseconds: .min)
     private var fault: MirrorFault?
     private var schemaPatience = SchemaPatience()
-    private var sourceEnd: Offset?
+    private var sourceEnd: Offset? { didSet { heardAt = shard.now } }
+    /// When the source last named its end.
+    private var heardAt = Instant(nanoseconds: 0)
     private var caughtUpAt: Instant
     private var completeTime = Timestamp.none
     private var byteCount: UInt64
@@ -77,8 +83,13 @@ final class MirrorLeader {
 
     /// What stops the partition until an operator decides, whether or not the source can be reached.
     private var halt: MirrorFault? {
-        guard mirror.state == .mirroring, notes.known.awaitsOperator, let offset = notes.known.missedDeletesStart
-        else { return nil }
+        guard mirror.state == .mirroring else { return nil }
+        if let gap = notes.known.unacceptedSkip(at: logEnd), !start.isNewCopy, shard.image.supports(.acceptedSkips) {
+            return MirrorFault(
+                .expired,
+                "the source has deleted the offsets \(gap.lowerBound) to \(gap.upperBound - 1) before they were copied")
+        }
+        guard notes.known.awaitsOperator, let offset = notes.known.missedDeletesStart else { return nil }
         return MirrorFault(
             .missedDeletes,
             "the source has compacted the records from offset \(offset) on, and the mirror was behind for longer than "
@@ -94,7 +105,7 @@ final class MirrorLeader {
     /// Takes note of changed metadata.
     func refresh() {
         notes.refresh()
-        if fault?.cause == .missedDeletes, halt == nil { fault = nil }
+        if [.missedDeletes, .expired].contains(fault?.cause), halt == nil { fault = nil }
     }
 
     func progress(at now: Instant) -> MirrorProgress {
@@ -108,6 +119,10 @@ final class MirrorLeader {
         let silence = now.milliseconds(since: caughtUpAt)
         let keepsUp = sourceEnd.map { $0 <= logEnd } == true && silence < 2 * Int64(LinkFetcher.waitMilliseconds)
         if mirror.state == .mirroring, !keepsUp { progress.lagMilliseconds = silence }
+        let isHeard =
+            sourceEnd.map { $0 > logEnd } == true
+            ? now.milliseconds(since: heardAt) < Self.sourceEndMilliseconds : keepsUp && progress.fault == nil
+        progress.isSourceEndStale = !isHeard || shard.image.link(named: mirror.link)?.state != .active
         progress.completeTime = completeTime
         return progress
     }
@@ -171,7 +186,9 @@ extension MirrorLeader {
     ///
     /// - Parameter wake: Called when the leader has read its own log, if it first has to.
     func fetchOffset(within budget: KeyCheck.Budget, wake: @escaping () -> Void) -> Offset? {
-        guard !notes.known.awaitsOperator, restsUntil <= shard.now, canWrite() else {
+        let halt = halt
+        if halt?.cause == .expired { note(halt) }
+        guard halt == nil, restsUntil <= shard.now, canWrite() else {
             // Other partitions may wait for its share of the budget.
             matcher.keyCheck = nil
             return nil
@@ -189,7 +206,8 @@ extension MirrorLeader {
         guard sourceStart > logEnd else { return logEnd }
         if !matcher.isVerified { start.seeUnverified(sourceStart) }
         start.see(sourceStart)
-        return notes.hasStoredSkip(of: logEnd..<sourceStart) ? sourceStart : nil
+        guard let gap = notes.known.gap(from: logEnd, to: sourceStart) else { return sourceStart }
+        return notes.hasStoredSkip(of: gap) && self.halt == nil ? sourceStart : nil
     }
 
     /// Where the comparison of keys has to fetch. Nil while it waits for something else, and once it has ended.
@@ -327,9 +345,9 @@ extension MirrorLeader {
         }
         guard logEnd > before else { return }
         matcher.appended(last)
-        guard offset > before, notes.known.skips.contains(where: { !$0.isTrim && $0.offsets.contains(before) }) else {
-            return
-        }
+        let known = notes.known
+        guard offset > before, known.acceptedSkip?.contains(before) == true || known.unacceptedSkip(at: before) != nil
+        else { return }
         shard.mirrors.totals[mirror.link, default: MirrorTotals()].skippedOffsetCount += offset.distance(from: before)
         shard.logger.warning(
             "link '\(mirror.link)' skips the offsets \(before) to \(offset - 1) of \(partition.folder), which the source has deleted",

@@ -27,6 +27,8 @@ package struct MirrorFault: Hashable, Sendable {
         case tooLarge = "too-large"
         /// The source may have compacted tombstones or markers away before the mirror saw them.
         case missedDeletes = "missed-deletes"
+        /// The source has deleted records before the mirror could copy them, perhaps by its retention.
+        case expired
         /// The records may need a wrapped key that the link cannot copy.
         case keysMissing = "keys-missing"
         /// The source withholds encrypted records until the link has copied their schema.
@@ -54,6 +56,8 @@ package struct MirrorProgress: Sendable {
     package let isWritable: Bool
     /// The source's high watermark in its last answer; nil before the first.
     package var sourceEnd: Offset?
+    /// Whether the source may have gone on since, without this leader hearing of it.
+    package var isSourceEndStale = false
     /// How long ago this leader last had all that the source had. It is 0 while the leader keeps up, and counts from
     /// the start of its leadership if it has not caught up since.
     package var lagMilliseconds: Int64 = 0
@@ -69,7 +73,10 @@ package struct MirrorProgress: Sendable {
     /// The leader could not show that the source had the mirror's records below this offset.
     package var unverifiedEnd: Offset?
 
-    package var lagRecordCount: Int64 { max(0, sourceEnd?.distance(from: highWatermark) ?? 0) }
+    /// Nil if it is not known.
+    package var lagRecordCount: Int64? {
+        isSourceEndStale ? nil : sourceEnd.map { max(0, $0.distance(from: highWatermark)) }
+    }
 }
 
 /// What the leaders of one shard have done for a link. Unlike their own counts, it stays when a leadership leaves.

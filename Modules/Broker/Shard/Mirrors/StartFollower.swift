@@ -50,7 +50,7 @@ final class StartFollower {
         return notes.known.historyEnd != nil && partition.highWatermark >= min(seen, logEnd) && readyAt <= shard.now
     }
 
-    private var isSkipUnnoted: Bool { seen > logEnd && !notes.known.hasSkipped(logEnd..<seen) }
+    private var isSkipUnnoted: Bool { notes.known.gap(from: logEnd, to: seen).map(notes.known.hasSkipped) == false }
 
     func reset() { seen = .zero }
 
@@ -119,7 +119,9 @@ final class StartFollower {
             readyAt = shard.now
             // Retention takes the oldest record first. The mirror's is the source's, or an earlier, shorter one.
             let isTrim = keepsNoMore && !own.mayHaveExpired(oldest?.timestamp ?? .none, at: shard.wallClock)
-            if start > logEnd { notes.note(.skips(Continuity.Skip(logEnd..<start, isTrim: isTrim))) }
+            if let gap = notes.known.gap(from: logEnd, to: start) {
+                notes.note(.skips(Continuity.Skip(gap, isTrim: isTrim)))
+            }
             let losesNothing = oldest.map { $0.offset >= start } ?? true
             decide(start, follows: losesNothing || mayFollow)
         }

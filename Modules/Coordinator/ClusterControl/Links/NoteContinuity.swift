@@ -41,7 +41,7 @@ public struct AcceptMirrorGaps: ControllerCommand {
 
     /// These mirrors copy again, although they may have missed tombstones or markers.
     public var missedDeletes: [TopicID]
-    /// These mirrors forget the offsets that they have skipped, or could not verify.
+    /// These mirrors go past the offsets that have expired, and forget those that they have skipped or not verified.
     public var skips: [TopicID]
 
     public init(missedDeletes: [TopicID], skips: [TopicID]) {
@@ -54,7 +54,10 @@ public struct AcceptMirrorGaps: ControllerCommand {
             draft.changeContinuity(of: id) { $0.acceptsMissedDeletes = $0.missedDeletesStart != nil }
         }
         for id in skips.compactMap(state.image.topic).flatMap(\.partitionIDs) {
-            draft.changeContinuity(of: id) { ($0.skips, $0.unverifiedEnd) = ([], nil) }
+            draft.changeContinuity(of: id) {
+                if state.image.supports(.acceptedSkips) { $0.acceptLastSkip() }
+                ($0.skips, $0.unverifiedEnd) = ([], nil)
+            }
         }
         return Decision(Done(), draft)
     }

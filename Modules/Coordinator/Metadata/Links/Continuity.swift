@@ -71,6 +71,8 @@ public struct Continuity: Hashable, Sendable {
     public var recopied: Range<Offset>?
     /// Ascending, and without overlaps.
     public var skips: [Skip] = []
+    /// The expired offsets that an operator has last let the mirror skip. They are no longer among `skips`.
+    public var acceptedSkip: Range<Offset>?
     /// An offset at which the source was seen to lack the mirror's record.
     public var divergence: Offset?
     /// From this offset on, the source may have compacted tombstones or markers away before the mirror saw them.
@@ -87,6 +89,27 @@ public struct Continuity: Hashable, Sendable {
 
     /// Whether the mirror copies nothing until an operator decides.
     public var awaitsOperator: Bool { missedDeletesStart != nil && !acceptsMissedDeletes }
+
+    /// The expired offsets at which a log with this end has to wait for an operator.
+    ///
+    /// Retention goes on while the operator decides. What expires behind an accepted gap is therefore only reported.
+    public func unacceptedSkip(at end: Offset) -> Range<Offset>? {
+        guard acceptedSkip?.contains(end) != true else { return nil }
+        return skips.first { !$0.isTrim && $0.offsets.contains(end) }?.offsets
+    }
+
+    /// The offsets from a log's end to its source's start that no operator has accepted; nil if there are none.
+    public func gap(from end: Offset, to sourceStart: Offset) -> Range<Offset>? {
+        let first = acceptedSkip.flatMap { $0.contains(end) ? $0.upperBound : nil } ?? end
+        return first < sourceStart ? first..<sourceStart : nil
+    }
+
+    /// Lets the mirror go past the latest expired offsets.
+    public mutating func acceptLastSkip() {
+        guard let last = skips.last(where: { !$0.isTrim })?.offsets else { return }
+        let start = acceptedSkip.flatMap { $0.upperBound == last.lowerBound ? $0.lowerBound : nil }
+        acceptedSkip = (start ?? last.lowerBound)..<last.upperBound
+    }
 
     public func hasSkipped(_ offsets: Range<Offset>) -> Bool {
         skips.contains { $0.offsets.lowerBound <= offsets.lowerBound && offsets.upperBound <= $0.offsets.upperBound }
@@ -160,6 +183,7 @@ extension Continuity {
         if let recopied { fields.elements(15, [recopied]) { $1.offsets($0) } }
         fields.flag(16, lacksHistory)
         if let markersEnd { fields.integer(17, markersEnd.rawValue) }
+        if let acceptedSkip { fields.elements(18, [acceptedSkip]) { $1.offsets($0) } }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -179,6 +203,7 @@ extension Continuity {
         recopied = try fields.elements(15) { fields throws(DecodeError) in try fields.offsets() }.first
         (sourceStart, lacksHistory) = (try fields.optionalOffset(13), fields.has(16))
         markersEnd = try fields.optionalOffset(17)
+        acceptedSkip = try fields.elements(18) { fields throws(DecodeError) in try fields.offsets() }.first
     }
 }
 

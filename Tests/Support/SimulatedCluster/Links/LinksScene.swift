@@ -59,9 +59,20 @@ package final class LinksScene: Scene {
 
     private func operate() {
         world.after(world.streams.process.span(.milliseconds(200), .seconds(2))) { [self] in
-            for cluster in clusters { cluster.restartBrokers() }
+            for cluster in clusters {
+                cluster.restartBrokers()
+                acceptGaps(at: cluster)
+            }
             operate()
         }
+    }
+
+    /// A mirror with the longer retention cannot tell a trim from an expiry, and so waits for its operator.
+    private func acceptGaps(at cluster: LinkedCluster) {
+        guard let topic = cluster.topic,
+            topic.partitionIDs.contains(where: { cluster.progress(of: $0)?.fault?.cause == .expired })
+        else { return }
+        _ = cluster.submit(AcceptMirrorGaps(missedDeletes: [], skips: [topic.id]))
     }
 
     package func disturb(with fault: Fault) -> Bool {

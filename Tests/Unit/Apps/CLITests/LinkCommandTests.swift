@@ -109,14 +109,14 @@ struct LinkCommandTests {
                     source      east-1:9092, cluster abc
                     topics      *, except tmp-*
                     replicates  acls, groups
-                    lag         2.5 s behind
+                    lag         unknown, 2.5 s behind
                     last drill  none
 
-                    MIRROR  PARTITIONS    LAG  BEHIND  STATE
-                    c                3      -  900 ms  stopped: forbidden (1 of 3)
-                    d                3      7  900 ms  stopped: forbidden (1 of 3)
-                    b                3  1,500   2.5 s  mirroring
-                    a                3      0    0 ms  mirroring
+                    MIRROR  PARTITIONS      LAG  BEHIND  STATE
+                    c                3  unknown  900 ms  stopped: forbidden (1 of 3)
+                    d                3        7  900 ms  stopped: forbidden (1 of 3)
+                    b                3    1,500   2.5 s  mirroring
+                    a                3        0    0 ms  mirroring
 
                     c and 1 other stopped: the source says \\x1bno
                       Mend it.

@@ -121,6 +121,22 @@ struct PlanTests {
         #expect(response.links[0].mirrors.map(\.lagRecords) == [nil])
     }
 
+    @Test("the status does not pass while a mirror is still copying, or its source is silent")
+    func copying() {
+        func result(end: Int64, _ change: (inout Admin.MirrorPartition) -> Void = { _ in }) -> Admin.Check.Result? {
+            var row = LinkedPair.progress(end: end)
+            change(&row)
+            var response = Admin.LinkStatusResponse(
+                to: .init(), of: [pair.link], in: pair.image, at: pair.cluster.broker)
+            response.judge([row], in: pair.image, at: Timestamp(1))
+            return response.links[0].verdict.checks.first?.result
+        }
+        #expect(result(end: 10) == .passed && result(end: 4) == .failed)
+        #expect(result(end: 4) { $0.completeTime = Timestamp(1) } == .passed, "it keeps up with a busy source")
+        #expect(result(end: 4) { ($0.completeTime, $0.lagMilliseconds) = (Timestamp(1), 60_000) } == .failed)
+        #expect(result(end: 10) { ($0.isSourceEndStale, $0.lagMilliseconds) = (true, 60_000) } == .unknown)
+    }
+
     @Test("a promotion waits for records and transactions, and ends if a mirror has stopped or lacks a partition")
     func promotion() throws {
         let (plan, ends) = (try PromotionPlan(.init(), of: pair.link, in: pair.image), [orders: Offset(10)])

@@ -379,8 +379,14 @@ struct LinkTests {
         let accepted = linked.image.continuity(of: id)
         #expect(!accepted.awaitsOperator && accepted.missedDeletesStart == Offset(9) && accepted.skips == [skip])
         #expect(linked.image.continuity(of: linked.partitions[1]) == Continuity())
+        #expect([3, 8].map { accepted.unacceptedSkip(at: Offset($0)) } == [skip.offsets, nil])
         try linked.deciding.checked(AcceptMirrorGaps(missedDeletes: [], skips: [linked.id]))
-        #expect(linked.image.continuity(of: id).skips.isEmpty)
+        var resumed = linked.image.continuity(of: id)
+        #expect(resumed.skips.isEmpty && resumed.gap(from: Offset(3), to: Offset(8)) == nil)
+        // More has expired while the operator was deciding.
+        let rest = try #require(resumed.gap(from: Offset(3), to: Offset(10)))
+        resumed.apply(.skips(Continuity.Skip(rest, isTrim: false)))
+        #expect(resumed.missedOffsetCount == 2 && resumed.unacceptedSkip(at: Offset(3)) == nil)
         try linked.deciding.checked(DeleteTopics([.name("t")]))
         #expect(!linked.image.hasContinuities)
     }

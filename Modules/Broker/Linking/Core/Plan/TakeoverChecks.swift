@@ -12,6 +12,9 @@ enum TakeoverChecks {
     static let handovers = "handovers"
     static let earlier = "first failover"
 
+    /// A mirror that keeps up with a busy source reaches its end far more often.
+    private static let behindMillisecondsMax: Int64 = 10_000
+
     // MARK: While the source runs
 
     /// The records check of a status, which does not ask the source.
@@ -21,6 +24,20 @@ enum TakeoverChecks {
         RecordsVerdict.check(progress, in: &round)
         if let row = progress.first(where: { $0.trouble == nil && $0.sourceEndOffset == nil }) {
             round.fails("", "the source has not answered for \(row.name) yet")
+        }
+        let behind = progress.filter { row in
+            guard round.link.state == .active, row.trouble == nil, row.sourceEndOffset != nil, row.lagRecords != 0
+            else { return false }
+            return row.completeTime == .none || row.lagMilliseconds ?? 0 > behindMillisecondsMax
+        }
+        for row in behind.firstOfEachTopic {
+            if let count = row.lagRecords {
+                round.lags(
+                    "records:\(row.topic)",
+                    "\(row.name) is still copying, with \(count) offset\(count == 1 ? "" : "s") to go")
+            } else {
+                round.fails("records:\(row.topic)", "the lag of \(row.name) is unknown, because the source is silent")
+            }
         }
     }
 

@@ -120,9 +120,9 @@ extension CopyState {
 
 extension CopyItem {
     fileprivate var lag: String {
-        guard let lagRecords, let lagMilliseconds else { return "–" }
+        guard let lagMilliseconds else { return "–" }
         // A stopped link does not see what the source has got since.
-        if lagRecords == 0, state != .copying { return "–" }
+        guard let lagRecords, lagRecords > 0 || state == .copying else { return "unknown" }
         if lagRecords == 0 { return "up to date" }
         return lagMilliseconds < 1_000
             ? "under a second behind" : "\(Words.duration(milliseconds: lagMilliseconds)) behind"
