@@ -134,12 +134,13 @@ package final class SelfService: Sendable {
         contracts = ContractService(
             context: context, completenessService: completeness, productService: products, schemaService: schemas,
             termsService: terms, topicService: topics)
-        flink = FlinkService(context: context, applicationService: applications, recordService: records)
+        inference = InferenceService(context: context, recordService: records, schemaService: schemas)
+        flink = FlinkService(
+            context: context, applicationService: applications, inferenceService: inference, recordService: records)
         groups = GroupService(context: context, recordService: records, topicService: topics)
         handovers = HandoverService(
             context: context, applicationService: applications, productService: products, tenantService: tenants,
             termsService: terms, topicService: topics)
-        inference = InferenceService(context: context, recordService: records, schemaService: schemas)
         lake = LakeService(
             context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess)
         lineage = LineageService(context: context, regionService: regions, topicService: topics)

@@ -2,6 +2,7 @@
 """The portal writes scripts for Flink (docs/guides/stream-processing.md). Tests/System/interop/flink runs them."""
 
 import html
+import json
 import re
 import subprocess
 from pathlib import Path
@@ -28,6 +29,20 @@ def test_a_script_has_only_topics_that_the_application_may_read(portal: Portal) 
     assert problem(reports.account.post(path, job | {"into": orders}), 422)["field"] == "into"
 
 
+def test_a_script_has_the_fields_of_plain_json_and_drops_records_only_when_told(portal: Portal) -> None:
+    shop = Team(portal, "shop")
+    orders, application = shop.topic("orders"), shop.application("sums")
+    assert not application.write(orders, [{"value": json.dumps({"store name": "Rome", "total": 12.5})}])
+    path = f"applications/{application.name}/flink/sql"
+    script = answered(shop.account.post(path, {"query": f"SELECT `store name`, total FROM {orders}"}))
+    assert "AS `store name`" in script["text"] and "AS DOUBLE) AS `total`" in script["text"] and not script["warnings"]
+    assert "WATERMARK" not in script["text"]
+    job = {"query": f"SELECT * FROM TABLE(TUMBLE(TABLE {orders}, DESCRIPTOR(_timestamp), INTERVAL '1' MINUTE))"}
+    for wrong in ({}, {"lateness": "5"}, {"lateness": "1000d"}):
+        assert problem(shop.account.post(path, job | wrong), 422)["field"] == "lateness"
+    assert "INTERVAL '0 00:02:00.000'" in answered(shop.account.post(path, job | {"lateness": "2 min"}))["text"]
+
+
 def test_the_tool_adds_the_password_and_warns_of_types_that_flink_lacks(portal: Portal, tmp_path: Path) -> None:
     team = Team(portal, "post")
     variables = {"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": team.account.session.headers["authorization"].split()[1]}
@@ -41,7 +56,8 @@ def test_the_tool_adds_the_password_and_warns_of_types_that_flink_lacks(portal: 
              {"type": "record", "name": "Link", "fields": [{"name": "next", "type": ["null", "Link"]}]})
     myelin("app", "create", f"{team.name}.sums", "--program", "flink", "--file", "flink.sql")
     password = re.search(r'password="([^"]+)"', (tmp_path / "flink.sql").read_text())[1]
-    done = myelin("flink", "script", f"{team.name}.sums", "--password-from", "flink.sql", "--shaded", "--file", "job.sql")
+    done = myelin("flink", "script", f"{team.name}.sums", "--password-from", "flink.sql", "--shaded", "--file", "job.sql",
+                  "--lateness", "5s")
     assert "chains has its values only as _value_bytes" in done.stderr
     script = (tmp_path / "job.sql").read_text()
     assert "PASSWORD" not in script and (tmp_path / "job.sql").stat().st_mode & 0o077 == 0

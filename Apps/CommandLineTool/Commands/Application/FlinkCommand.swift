@@ -18,7 +18,7 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "script", abstract: "Writes a script for Flink's SQL client.",
         discussion: """
-            The script has tables with watermarks, the application's login, and the settings for exactly-once.
+            The script has the topics' tables, the application's login, and the settings for exactly-once.
 
             EXAMPLES:
               myelin flink script shop.totals --topic shop.orders
@@ -42,6 +42,12 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("A column by which rows replace earlier ones; may be repeated.", valueName: "column"))
     var key: [String] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "How late a record may arrive before a window drops it. A query with a window needs it.",
+            valueName: "duration"))
+    var lateness: String?
+
     @Flag(help: "Uses the class names of flink-sql-connector-kafka instead of flink-connector-kafka.")
     var shaded = false
 
@@ -59,7 +65,7 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let job = FlinkJob(query: query, topics: topic, into: into, key: key, shaded: shaded)
+        let job = FlinkJob(query: query, topics: topic, into: into, key: key, shaded: shaded, lateness: lateness)
         let script = try await portal.call(
             PortalCall(
                 ApplicationEndpoints.flinkScript, application.name, query: application.environment.query, body: job))

@@ -2,6 +2,7 @@
 
 public import SchemaRegistry
 public import Tenancy
+internal import Text
 
 /// A job for Flink's SQL client: settings, a table for each input, and the query with its output. It has no password.
 public struct FlinkScript: Sendable {
@@ -28,6 +29,7 @@ public struct FlinkScript: Sendable {
     public private(set) var warnings: [String] = []
     private let settings: FlinkSettings
     private let registryURL: String?
+    private let latenessMilliseconds: Int64?
     private var databases: Set<String> = []
     private var statements: [String] = []
 
@@ -38,7 +40,10 @@ public struct FlinkScript: Sendable {
         'ISO-8859-1'), 'UTF-8')
         """
 
-    public init(_ settings: FlinkSettings, registryURL: String?) {
+    /// - Parameter latenessMilliseconds: How late a record may arrive, below 1,000 days. Without it the tables have no
+    ///   watermark, so Flink drops no record, and refuses what needs a time attribute.
+    public init(_ settings: FlinkSettings, registryURL: String?, latenessMilliseconds: Int64? = nil) {
+        self.latenessMilliseconds = latenessMilliseconds
         self.settings = settings
         self.registryURL = registryURL
     }
@@ -49,7 +54,7 @@ public struct FlinkScript: Sendable {
         return FlinkSettings.preamble + ([naming] + creations + statements).map { "\n\($0);\n" }.joined()
     }
 
-    /// - Parameter schema: The latest schema of the topic's values.
+    /// - Parameter schema: The latest schema of the topic's values, or the one inferred from plain JSON.
     public mutating func read(_ table: Table, schema: ParsedSchema?) {
         switch schema {
         case nil: addSource(table, columns: ["`_value` STRING"])
@@ -105,6 +110,19 @@ public struct FlinkScript: Sendable {
         return (Set(places.map { words[$0] }), Set(sure.map { words[$0] }))
     }
 
+    /// Whether a query has a window that a watermark closes.
+    public static func hasWindow(_ query: String) -> Bool {
+        query.contains(#/(?i)\b(?:tumble|hop|cumulate|session)\s*\(/#.wordBoundaryKind(.simple))
+    }
+
+    private var watermark: [String] {
+        guard let latenessMilliseconds else { return [] }
+        let (days, rest) = latenessMilliseconds.quotientAndRemainder(dividingBy: 86_400_000)
+        let clock = [rest / 3_600_000, rest / 60_000 % 60, rest / 1_000 % 60].map { $0.zeroPadded(to: 2) }
+        let interval = "\(days) \(clock.joined(separator: ":")).\((rest % 1_000).zeroPadded(to: 3))"
+        return ["WATERMARK FOR `_timestamp` AS `_timestamp` - INTERVAL '\(interval)' DAY(3) TO SECOND(3)"]
+    }
+
     /// - Parameter ownPrefix: Goes before `_key` and the metadata columns, if the value has such names itself.
     private mutating func addSource(
         _ table: Table, suffix: String = "", columns: [String], format: FlinkSettings.Options = ["value.format": "raw"],
@@ -115,7 +133,9 @@ public struct FlinkScript: Sendable {
         options["key.format"] = "raw"
         options["key.fields"] = ownPrefix + "_key"
         options["value.fields-include"] = "EXCEPT_KEY"
-        let own = (["`_key` STRING"] + FlinkSettings.metadataColumns).map { $0.replacing("`_", with: "`\(ownPrefix)_") }
+        let own = (["`_key` STRING"] + FlinkSettings.metadataColumns + watermark).map {
+            $0.replacing("`_", with: "`\(ownPrefix)_")
+        }
         databases.insert(table.database)
         statements.append(
             FlinkSettings.creation(of: table.sql(suffix: suffix), columns: columns + own, options: options))
@@ -137,18 +157,19 @@ public struct FlinkScript: Sendable {
     /// Nil for a name that a JSON path would have to escape. Such a field is still in `_value`.
     private static func jsonColumn(_ field: FieldTree) -> String? {
         let isPlain = field.name.unicodeScalars.allSatisfy {
-            $0.properties.isAlphabetic || "0123456789_-".unicodeScalars.contains($0)
+            $0.properties.isAlphabetic || "0123456789_-. ".unicodeScalars.contains($0)
         }
         guard isPlain, !field.name.isEmpty, !ownColumns.contains(field.name) else { return nil }
-        let arguments = "(`_value`, \(FlinkSettings.literal("$." + field.name)))"
+        let arguments = "(`_value`, \(FlinkSettings.literal("$['\(field.name)']")))"
+        // Each of the two functions gives null for the values of the other.
+        let text = "COALESCE(JSON_VALUE\(arguments), JSON_QUERY\(arguments))"
         let value =
             switch field.kind {
-            case .integer: "CAST(JSON_VALUE\(arguments) AS BIGINT)"
-            case .number: "CAST(JSON_VALUE\(arguments) AS DOUBLE)"
-            case .boolean: "CAST(JSON_VALUE\(arguments) AS BOOLEAN)"
-            case .object, .array: "JSON_QUERY\(arguments)"
-            case .string, .date, .time, .timestamp: "JSON_VALUE\(arguments)"
-            case nil: "COALESCE(JSON_VALUE\(arguments), JSON_QUERY\(arguments))"
+            // Flink would cast 19.5 to 19. With a comma in place of the point, the job fails instead.
+            case .integer: "CAST(REPLACE(REGEXP_REPLACE(\(text), '\\.0*$', ''), '.', ',') AS BIGINT)"
+            case .number: "CAST(\(text) AS DOUBLE)"
+            case .boolean: "CAST(\(text) AS BOOLEAN)"
+            case .object, .array, .string, .date, .time, .timestamp, nil: text
             }
         return "\(value) AS \(FlinkSettings.name(field.name))"
     }

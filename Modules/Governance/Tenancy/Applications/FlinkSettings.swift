@@ -19,7 +19,6 @@ public struct FlinkSettings: Sendable {
     public static let metadataColumns = [
         "`_partition` INT METADATA FROM 'partition' VIRTUAL", "`_offset` BIGINT METADATA FROM 'offset' VIRTUAL",
         "`_timestamp` TIMESTAMP_LTZ(3) METADATA FROM 'timestamp' VIRTUAL",
-        "WATERMARK FOR `_timestamp` AS `_timestamp` - INTERVAL '5' SECOND",
     ]
 
     public let user: String
@@ -80,6 +79,8 @@ public struct FlinkSettings: Sendable {
         -- For a whole job with its tables, run: myelin flink script \(user)\(proof.isPassword ? " --password-from flink.sql" : "")
         -- Or start Flink with sql-client.sh -i flink.sql, and declare each topic like this:
         --   CREATE TABLE orders (id BIGINT) WITH ('topic' = 'TOPIC', 'format' = 'json') LIKE myelin_source
+        -- A window also needs a watermark among the columns, and then drops the records that arrive later than that:
+        --   WATERMARK FOR _timestamp AS _timestamp - INTERVAL '1' MINUTE
         -- With flink-sql-connector-kafka, put org.apache.flink.kafka.shaded. before the name of the login module.
 
         \(Self.preamble)

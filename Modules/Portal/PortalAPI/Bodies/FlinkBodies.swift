@@ -12,18 +12,22 @@ package struct FlinkJob: APIBody {
     package var key: [String]?
     /// Whether Flink has `flink-sql-connector-kafka`, which renames Kafka's classes.
     package var shaded: Bool?
+    /// How late a record may arrive before windows and joins by time drop it, such as `30s`. Absent: none is dropped,
+    /// and the query cannot have a window.
+    package var lateness: String?
 
-    package init(query: String?, topics: [String]?, into: String?, key: [String]?, shaded: Bool?) {
+    package init(query: String?, topics: [String]?, into: String?, key: [String]?, shaded: Bool?, lateness: String?) {
         self.query = query
         self.topics = topics
         self.into = into
         self.key = key
         self.shaded = shaded
+        self.lateness = lateness
     }
 
     package static let example = FlinkJob(
         query: "SELECT store, count(*) AS sales FROM payments.orders GROUP BY store", topics: ["payments.orders"],
-        into: "payments.sales", key: ["store"], shaded: true)
+        into: "payments.sales", key: ["store"], shaded: true, lateness: "30s")
 }
 
 /// A script for Flink's SQL client, with `PASSWORD` in place of the application's password.

@@ -34,6 +34,21 @@ struct FlinkScriptTests {
         }
     }
 
+    @Test("only a stated lateness gives a table a watermark, behind which Flink drops records")
+    func lateness() {
+        func text(lateBy milliseconds: Int64?) -> String {
+            var script = FlinkScript(
+                FlinkSettings(user: "shop.sums", clientConfig: [:]), registryURL: nil,
+                latenessMilliseconds: milliseconds)
+            script.read(.init(topic: "shop.orders", database: "shop", name: "orders"), schema: nil)
+            return script.text
+        }
+        #expect(!text(lateBy: nil).contains("WATERMARK"))
+        #expect(text(lateBy: 90_061_500).contains("`_timestamp` - INTERVAL '1 01:01:01.500' DAY(3) TO SECOND(3)"))
+        #expect(FlinkScript.hasWindow("FROM TABLE(Tumble (TABLE shop.orders))"))
+        #expect(!FlinkScript.hasWindow("SELECT session, shop(1) FROM shop.orders"))
+    }
+
     @Test("a key stays a name, and a comment does not swallow the end of the query")
     func quoting() {
         var script = FlinkScript(FlinkSettings(user: "shop.sums", clientConfig: [:]), registryURL: nil)

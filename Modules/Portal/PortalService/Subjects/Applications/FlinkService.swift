@@ -2,10 +2,11 @@
 
 internal import DataContracts
 package import PortalAPI
+internal import Primitives
 internal import SchemaRegistry
 package import Tenancy
 
-/// Writes scripts for Flink from an application's rights and the topics' schemas. It reads no record.
+/// Writes scripts for Flink from an application's rights and the topics' schemas, which it infers for plain JSON.
 package struct FlinkService: SubjectService {
     private struct NamedTopic: Sendable {
         let topic: OwnedTopic
@@ -14,16 +15,20 @@ package struct FlinkService: SubjectService {
 
     package let context: ServiceContext
     @Given var applicationService: ApplicationService
+    @Given var inferenceService: InferenceService
     @Given var recordService: RecordService
 
     /// Each costs calls to the registry.
     private static let topicCountMax = 20
     private static let queryBytesMax = 64 << 10
+    private static let latenessDayCountMax: Int64 = 999
 
-    package func script(for job: FlinkJob, of application: ClientApplication, by account: Account) async throws
-        -> FlinkFile
+    /// - Parameter host: The address of the client, for the audit log.
+    package func script(for job: FlinkJob, of application: ClientApplication, by account: Account, from host: String)
+        async throws -> FlinkFile
     {
         try Self.check(job, application)
+        let lateness = try Self.latenessMilliseconds(of: job)
         let cluster = try environment(application.environment)
         let readable = try await readableTopics(of: application)
         let names = job.query.map(FlinkScript.names)
@@ -38,10 +43,15 @@ package struct FlinkService: SubjectService {
         let login = try await applicationService.clientConfig(of: application.user, in: cluster)
         var script = FlinkScript(
             FlinkSettings(user: application.user, clientConfig: login, isShaded: job.shaded ?? false),
-            registryURL: await cluster.schemas.registryURL())
+            registryURL: await cluster.schemas.registryURL(), latenessMilliseconds: lateness)
+        var bare: [String] = []
         for input in inputs {
-            let schemas = try await recordService.writingSchemas(of: input.topic, for: account)
-            script.read(input.table, schema: schemas[.value]?.schema)
+            let schema = try await schema(of: input.topic, for: account, from: host)
+            script.read(input.table, schema: schema)
+            guard schema == nil else { continue }
+            bare.append(
+                "\(input.table.fullName) has its values only as _value, because it has no schema, and no recent JSON "
+                    + "object that you may read.")
         }
         if let query = job.query { script.run(query, into: output, key: job.key ?? []) }
 
@@ -52,7 +62,34 @@ package struct FlinkService: SubjectService {
             "Erasures in \($0.topic.name) do not reach Flink's state and checkpoints. They reach the output only if it "
                 + "names that topic in myelin.copy.of."
         }
-        return FlinkFile(text: script.text, warnings: missing + script.warnings + personal)
+        return FlinkFile(text: script.text, warnings: missing + bare + script.warnings + personal)
+    }
+
+    private func schema(of topic: OwnedTopic, for account: Account, from host: String) async throws -> ParsedSchema? {
+        if let latest = try await recordService.writingSchemas(of: topic, for: account)[.value] { return latest.schema }
+        do {
+            let inferred = try await inferenceService.inferredSchema(
+                of: topic.name, in: topic.environment, for: account, from: host)
+            return try ParsedSchema(.json, SchemaSource(inferred.text))
+        } catch TenancyRefusal.conflict(.wrongState, _), TenancyRefusal.forbidden {
+            return nil
+        }
+    }
+
+    private static func latenessMilliseconds(of job: FlinkJob) throws(TenancyRefusal) -> Int64? {
+        func refusal(_ reason: String) -> TenancyRefusal { .invalid(field: "lateness", reason, validValue: "30s") }
+        guard let text = job.lateness else {
+            guard job.query.map(FlinkScript.hasWindow) == true else { return nil }
+            throw refusal(
+                "is needed for a window, because Flink drops the records that arrive after it has closed. To drop "
+                    + "none, group by FLOOR(_timestamp TO MINUTE) instead, and give the output a key")
+        }
+        let milliseconds: Int64
+        do { milliseconds = try DurationText.read(text) } catch { throw refusal("\(error)") }
+        guard (0...latenessDayCountMax * 86_400_000).contains(milliseconds) else {
+            throw refusal("has to be from 0 to \(latenessDayCountMax) days")
+        }
+        return milliseconds
     }
 
     private static func check(_ job: FlinkJob, _ application: ClientApplication) throws(TenancyRefusal) {

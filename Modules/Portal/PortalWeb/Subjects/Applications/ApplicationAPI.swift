@@ -71,7 +71,7 @@ struct ApplicationAPI: SubjectAPI {
             on: ApplicationPath.page(":application"), ApplicationPath.program(of: ":application"),
             by: "app settings")
         Route(ApplicationEndpoints.flinkScript) { call, job in
-            OK(try await service.flink.script(for: job, of: namedApplication(call), by: call.account))
+            OK(try await service.flink.script(for: job, of: namedApplication(call), by: call.account, from: call.host))
         }
         .offered(on: FlinkPath.script(of: ":team"), by: "flink script")
         Route(ApplicationEndpoints.deleteApplication) { call in

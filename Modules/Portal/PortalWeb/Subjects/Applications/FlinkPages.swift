@@ -25,8 +25,8 @@ struct FlinkPages: SubjectPages {
         let job = FlinkJob(
             query: visit.values.filled("query"), topics: nil, into: visit.values.filled("into"),
             key: visit.values["key"].split { $0 == "," || $0.isWhitespace }.map(String.init),
-            shaded: visit.values.filled("shaded") != nil)
-        return try await service.flink.script(for: job, of: application, by: visit.account)
+            shaded: visit.values.filled("shaded") != nil, lateness: visit.values.filled("lateness"))
+        return try await service.flink.script(for: job, of: application, by: visit.account, from: visit.host)
     }
 
     private func page(_ visit: Visit, with file: FlinkFile?) async throws -> PageAnswer {
@@ -70,6 +70,10 @@ struct FlinkPages: SubjectPages {
             .name("into", "Output topic", values, help: "A topic of the team that has no schema.", isOptional: true),
             .name(
                 "key", "Key columns", values, help: "For rows that change, such as running totals.", isOptional: true),
+            .text(
+                "lateness", "Lateness", values,
+                help: "A window needs it, and drops the records that arrive later than this. For example, 30s.",
+                isOptional: true),
             .checkbox(
                 "shaded", "Flink has flink-sql-connector-kafka", isOn: values.filled("shaded") != nil,
                 help: "That jar has other names for Kafka’s classes than flink-connector-kafka."),
