@@ -134,6 +134,8 @@ public struct MetadataFeature: Sendable {
     public static let headerOrigins = Self(level: 15)
     /// Derived topics name people by stamps, which erasures open with the cluster's secret.
     public static let subjectStamps = Self(level: 15)
+    /// Derived topics write plain JSON, and the types of their inputs widen.
+    public static let derivedJSON = Self(level: 15)
     /// Leaders and controllers take an unset `min.insync.replicas` from the number of a partition's replicas.
     public static let replicaDefaults = Self(level: 15)
     /// Masked readers get stand-ins for withheld records, which earlier lake workers would take for data.

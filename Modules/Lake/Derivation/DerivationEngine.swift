@@ -4,7 +4,7 @@ package import DuckDBProcess
 internal import LakeRows
 internal import Primitives
 
-/// Applies the query of a derived topic to slices of its input: batches go in, and Avro records and failures come out.
+/// Applies the query of a derived topic to slices of its input: batches go in, and records and failures come out.
 ///
 /// It remembers no offset, so a caller may drop a result and pass the same batches again.
 package actor DerivationEngine {
@@ -25,7 +25,7 @@ package actor DerivationEngine {
     private var isRunning = false
 
     /// - Parameters:
-    ///   - schemaID: The id under which `plan.avroSchema` is registered.
+    ///   - schemaID: The id under which `plan.avroSchema` is registered. Plain JSON has no use for it.
     ///   - folder: Chooses the disk for unnamed files.
     ///   - countCPUTime: Gets the CPU time of each call to DuckDB, also when the slice fails.
     package init(
@@ -109,7 +109,7 @@ package actor DerivationEngine {
     }
 
     private func encode(_ text: [UInt8], of numbers: Range<Int>) throws(DerivationFault) -> EncodedRows {
-        do { return try RowEncoder.encode(text, of: plan.query, numbers: numbers, schemaID: schemaID) } catch {
+        do { return try RowEncoder.encode(text, of: plan, numbers: numbers, schemaID: schemaID) } catch {
             throw .duckDB(.failed("its rows do not have the query's columns"))
         }
     }

@@ -7,20 +7,27 @@ internal import Primitives
 internal import SchemaRegistry
 package import Text
 
-/// A query whose result can be written as Avro records.
+/// A query whose result can be written as records.
 package struct DerivationPlan: Sendable {
+    enum Encoding {
+        case avro(ParsedSchema)
+        case json([JSONForm.Member])
+    }
+
     let query: ResidentQuery.Definition
     let valuePlaces: ValuePlaces
-    private let schema: ParsedSchema
+    let encoding: Encoding
 
     /// - Parameters:
     ///   - schemas: Those with which the query was analyzed. The query never sees other columns.
     ///   - key: The name of a column of the result, in any letter case.
-    package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], key: String?) throws(DerivedRefusal)
+    ///   - hasSchema: Whether the output is Avro. Otherwise it is plain JSON.
+    package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], key: String?, hasSchema: Bool)
+        throws(DerivedRefusal)
     {
         var query = ResidentQuery.Definition(analysis, schemas: schemas)
         let record = OutputType.record(query.fields)
-        if let name = record.firstInvalidName {
+        if hasSchema, let name = record.firstInvalidName {
             throw .invalid(
                 "'\(name.prefix(200))' cannot be the name of an Avro field; give it a name of letters, digits and "
                     + "underscores with AS")
@@ -32,10 +39,14 @@ package struct DerivationPlan: Sendable {
                 throw .invalid("the key '\(key.prefix(200))' is not a column of the result, which has \(names)")
             }
         }
-        if let key = query.key { try Self.requireMaskable(key) }
+        if let key = query.key { try Self.requireMaskable(key, hasSchema: hasSchema) }
         self.query = query
         valuePlaces = try ValuePlaces(readBy: query)
-        do { schema = try ParsedSchema(.avro, SchemaSource(record.avroSchema(in: "derived").text)) } catch {
+        guard hasSchema else {
+            encoding = .json(JSONForm.members(of: query))
+            return
+        }
+        do { encoding = .avro(try ParsedSchema(.avro, SchemaSource(record.avroSchema(in: "derived").text))) } catch {
             throw .invalid("the result has no Avro schema: \(error)")
         }
     }
@@ -45,8 +56,14 @@ package struct DerivationPlan: Sendable {
         OutputType.record(query.fields).avroSchema(in: AvroName.namespace(ofTopic: topic))
     }
 
-    /// The record's value as people read it; null if it is too large to decode.
+    /// The record's value as people read it, by the names of the columns; null if it is too large to decode.
     package func row(of record: DerivedRecord) -> JSONValue {
+        guard case .avro(let schema) = encoding else {
+            guard case .object(let members)? = try? JSONValue(parsing: record.value, depthMax: 256) else {
+                return .null
+            }
+            return .object(zip(query.fields, members).map { JSONMember($0.name, $1.value) })
+        }
         let payload = record.value.array.dropFirst(RowEncoder.tagByteCount)
         guard let value = try? schema.plainValue(of: payload) else { return .null }
         return OutputType.record(query.fields).withoutUnions(value)
@@ -63,14 +80,19 @@ package struct DerivationPlan: Sendable {
             fields: query.columns(of: stream).filter { used.contains($0.name) || OwnColumn($0) != nil })
     }
 
-    /// A broker hides a key that repeats a masked value, so it has to recognize the key's text in the Avro field.
-    private static func requireMaskable(_ key: OutputType.Field) throws(DerivedRefusal) {
+    /// A broker hides a key that repeats a masked value, so it has to recognize the key's text in the field.
+    private static func requireMaskable(_ key: OutputType.Field, hasSchema: Bool) throws(DerivedRefusal) {
+        let isRecognized: Bool
         switch key.type {
         case .list, .map, .record:
             throw .invalid("the key '\(key.name)' has to be a single value; use ->> or concat_ws")
-        case .boolean, .float, .double, .decimal:
+        case .boolean, .float: isRecognized = false
+        case .double, .decimal: isRecognized = !hasSchema
+        case .bytes: isRecognized = hasSchema
+        case .int, .long, .string, .json, .uuid, .date, .time, .localTimestamp, .timestamp: isRecognized = true
+        }
+        guard isRecognized else {
             throw .invalid("masks cannot hide a key of the type of '\(key.name)'; cast it to VARCHAR")
-        case .int, .long, .string, .uuid, .bytes, .date, .time, .localTimestamp, .timestamp: break
         }
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeRows
 package import SchemaRegistry
 package import Settings
 package import Tenancy
@@ -112,9 +113,16 @@ package struct OutputProtection: Sendable {
         }
         // Only an unchanged struct still has its masked fields in their places.
         let isUnchanged = column.copyOf.map { column.sources == [$0] } ?? false
-        guard revealed.isEmpty, own.isEmpty || isUnchanged, own != [[]] else { return [column.name] }
-        return own.map { FieldMask.entry(for: [column.name] + $0) }
+        guard revealed.isEmpty, own.isEmpty || isUnchanged, own != [[]] else { return entries(for: [column.name]) }
+        return own.flatMap { entries(for: [column.name] + $0) }
             + column.sources.flatMap { sources[$0.source]?.shortenedMasks(for: $0) ?? [] }
+    }
+
+    /// Plain JSON has the names of the records' fields, where Avro has those of their columns. The first name may be
+    /// either, because the query may have chosen it.
+    private static func entries(for path: [String]) -> [String] {
+        let fields = path.map(ColumnName.field)
+        return [path, fields, [path[0]] + fields.dropFirst()].map(FieldMask.entry)
     }
 
     private static func headerMasks(of query: QueryLineage, _ sources: [SourceMasks?]) -> [String] {

@@ -34,9 +34,11 @@ extension QueryLineage {
         let columns = analysis.columns.map { column in
             let equated = column.revealed.subtracting(column.sources).sorted().map(field)
             let members = column.rewritten.sorted().map { field($0).anyMember }
+            // Plain JSON has bytes in Base64, where no erasure would recognize them.
+            let isChanged = !definition.hasSchema && column.type == .scalar("BLOB")
             return Column(
                 name: column.name, sources: column.sources.sorted().map(field), equated: equated + members,
-                copyOf: column.copyOf.map(field))
+                copyOf: isChanged ? nil : column.copyOf.map(field))
         }
         self.init(sources: sources, columns: columns, keepsKey: definition.key == nil)
         usedFields = used

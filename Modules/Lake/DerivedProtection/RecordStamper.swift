@@ -49,10 +49,11 @@ package struct RecordStamper: Sendable {
     private let columnReader: SubjectReader?
 
     /// - Parameters:
+    ///   - output: Nil for plain JSON.
     ///   - masking: That of the input, refreshed after the slice was fetched.
     ///   - stamps: If empty, the headers have the subjects themselves.
     package init(
-        _ lineage: DerivedLineage, output: ParsedSchema, input: Protection, access: Access, masking: TopicMasking,
+        _ lineage: DerivedLineage, output: ParsedSchema?, input: Protection, access: Access, masking: TopicMasking,
         stamps: SubjectStamps
     ) {
         query = lineage.current

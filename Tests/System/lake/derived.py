@@ -107,6 +107,8 @@ class Derived:
         return self.records(count, self.dead_letter_topic)
 
     def decode(self, record: Message) -> Row:
+        if record.value().startswith(b"{"):
+            return json.loads(record.value())
         _, schema_id = struct.unpack_from(">bi", record.value())
         while schema_id not in self._schemas:
             version = self.team.get(f"topics/{self.topic}/schemas/value/versions/{len(self._schemas) + 1}")

@@ -100,6 +100,9 @@ def test_publishing_registers_no_key_of_a_masked_object(portal: Portal) -> None:
 def test_a_derived_topic_shows_strangers_only_the_names_in_its_query(portal: Portal) -> None:
     team, other = Team(portal, "shop"), Team(portal, "reports")
     topic = topic_of_orders(team)
+    # The outputs get schemas because the input has one, and its columns stay inferred because its table's are.
+    answered(team.account.call("PUT", f"topics/{topic}/table", {"infer": True}))
+    answered(team.account.post(f"topics/{topic}/schemas/value/versions", {"format": "JSON", "schema": '{"type":"object"}'}), 201)
     derived = f"tenants/{team.name}/derived-topics"
     for columns in ("*", "card", "[card] AS cards", "card.*", "unnest(card)"):
         refusal = answered(team.account.post(derived, {"name": "all", "query": f"SELECT {columns} FROM {topic}"}), 409)

@@ -38,7 +38,7 @@ struct DerivedPreviewCommand: ParsableCommand, PortalCommand {
 
 struct DerivedCreate: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Keeps a query running, and writes its rows to a new Avro topic.",
+        commandName: "create", abstract: "Keeps a query running, and writes its rows to a new topic.",
         discussion: """
             The query starts at the earliest record of its input.
 

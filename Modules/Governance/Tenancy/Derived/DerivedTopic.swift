@@ -24,7 +24,7 @@ public struct DerivedTopic: Row, Hashable {
     public var phase = Phase.preparing
     /// Why the last attempt to prepare it has failed.
     public var trouble: ProvisioningTrouble?
-    /// The registry's id of `definition.schema`; nil while it is being prepared.
+    /// The registry's id of `definition.schema`; nil while it is being prepared, and for plain JSON.
     public var schemaID: Int32?
     /// The ids of its output and its dead letter topic by their names, from its first preparation on. A later topic of
     /// the same name has not inherited the sources' protection.
@@ -107,11 +107,14 @@ public struct DerivedDefinition: Codable, Hashable, Sendable {
     public var input: DerivedSource
     public var lookups: [DerivedSource]
     public var columns: [Column]
-    /// The Avro schema of the output's values.
+    /// The Avro schema of the output's values; empty if they are plain JSON.
     public var schema: String
     /// Nil if the query meets no encrypted field.
     public var encryption: Encryption?
+    /// Nil in a query that release 0.6.0 has saved, whose `*` has the metadata columns too.
+    public var starOmitsMetadata: Bool?
 
+    public var hasSchema: Bool { !schema.isEmpty }
     public var sources: [DerivedSource] { [input] + lookups }
 
     public init(
@@ -133,7 +136,7 @@ public struct DerivedSource: Codable, Hashable, Sendable {
     public var table: String
     public var topic: String
     public var topicID: TopicID
-    /// The Iceberg schema with which the query was saved, in JSON. Thus `SELECT *` gains no column without an edit.
+    /// The Iceberg schema with which the query was saved or last widened, in JSON.
     public var schema: String
 
     public init(table: String, topic: String, topicID: TopicID, schema: String) {

@@ -4,7 +4,7 @@ internal import Primitives
 
 extension DerivedTopics<Draft> {
     /// Records that the cluster has all that a definition needs, unless an edit has replaced it meanwhile.
-    public mutating func confirm(_ prepared: DerivedTopic, schemaID: Int32) throws {
+    public mutating func confirm(_ prepared: DerivedTopic, schemaID: Int32?) throws {
         guard var derived = try stillPreparing(prepared) else { return }
         for name in derived.writtenTopics where derived.writtenIDs[name] == nil {
             guard let id = try topic(name, withID: nil, in: derived.environment)?.topicID else {

@@ -14,7 +14,7 @@ enum ErrorText {
             out of range for destination type Overflow in addition subtraction multiplication division Division by zero \
             invalid date time timestamp field format expected parse according specifier Malformed JSON at byte input \
             More than one row returned a subquery used as an expression scalar subqueries can only return single \
-            cannot take logarithm square root negative number Avro has no infinite or \
+            cannot take logarithm square root negative number has no infinite or \
             BOOL INT8 INT16 INT32 INT64 INT128 FLOAT DOUBLE DECIMAL DATE TIMESTAMP UUID
             """.utf8)
 

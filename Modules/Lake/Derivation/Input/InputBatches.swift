@@ -2,6 +2,8 @@
 
 package import Primitives
 package import RecordBatch
+internal import RecordPrivacy
+internal import SchemaRegistry
 
 package struct InputRecord: Sendable {
     package let partition: Int32
@@ -35,6 +37,13 @@ package struct InputBatches: Sendable {
         self.partition = partition
         self.batches = batches
         self.start = start
+    }
+
+    /// Whether one of the first values names its schema.
+    package func hasSchemaIDs() throws(DerivationFault) -> Bool {
+        let limits = DerivationLimits()
+        return try unpack(countMax: limits.inputCountMax, byteCountMax: limits.inputByteCountMax, using: Decompressor())
+            .records.contains { record in record.value.flatMap { MaskedTopic.tag(of: .value, $0, in: record) } != nil }
     }
 
     func unpack(countMax: Int, byteCountMax: Int, using decompressor: Decompressor) throws(DerivationFault) -> Unpacked

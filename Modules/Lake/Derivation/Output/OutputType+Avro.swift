@@ -34,7 +34,7 @@ extension OutputType {
         case .long: "long"
         case .float: "float"
         case .double: "double"
-        case .string: "string"
+        case .string, .json: "string"
         case .bytes: "bytes"
         case .uuid: ["type": "string", "logicalType": "uuid"]
         case .date: ["type": "int", "logicalType": "date"]

@@ -63,6 +63,13 @@ struct PrintedCursor {
         throw Malformed()
     }
 
+    /// Replaces `text` with the next string as it is printed, with its quotes and escapes.
+    mutating func readQuoted(into text: inout [UInt8]) throws(Malformed) {
+        let start = position
+        try readString(into: &text)
+        text.replaceSubrange(text.indices, with: bytes[start..<position])
+    }
+
     /// Looks at eight bytes at once. The standard library's SIMD comparisons take many times as long here.
     private var nextQuoteOrBackslash: Int? {
         let quote = UInt8(ascii: "\"")

@@ -4,7 +4,7 @@ internal import DuckDBProcess
 internal import Primitives
 internal import Text
 
-/// The rows of one run of a query, as keys and Avro values.
+/// The rows of one run of a query, as keys and values.
 struct EncodedRows {
     struct Row {
         /// The number of its input record.
@@ -21,27 +21,27 @@ struct EncodedRows {
     subscript(place: Range<Int>) -> SharedBytes { bytes.slice(from: place.lowerBound, count: place.count) }
 }
 
-/// Turns the lines that a `ResidentQuery` prints into Avro's binary encoding.
+/// Turns the lines that a `ResidentQuery` prints into Avro's binary encoding, or into plain JSON.
 struct RowEncoder {
     typealias Malformed = PrintedCursor.Malformed
 
     /// A zero, and the id of the schema.
     static let tagByteCount = 5
 
-    private var cursor: PrintedCursor
-    private var writer: ByteWriter
+    var cursor: PrintedCursor
+    var writer: ByteWriter
     /// The last string. It is reused to spare allocations.
-    private var text: [UInt8] = []
+    var text: [UInt8] = []
 
     /// - Parameter numbers: Those of the records that the query was given.
-    static func encode(_ lines: [UInt8], of query: ResidentQuery.Definition, numbers: Range<Int>, schemaID: Int32)
+    static func encode(_ lines: [UInt8], of plan: DerivationPlan, numbers: Range<Int>, schemaID: Int32)
         throws(Malformed) -> EncodedRows
     {
         var encoder = RowEncoder(lines)
         var rows: [EncodedRows.Row] = []
-        let keyType = query.key?.type
+        let keyIndex = plan.query.fields.firstIndex { $0.name == plan.query.key?.name }
         while !encoder.cursor.isAtEnd {
-            let row = try encoder.writeRow(of: query.fields, keyType: keyType, schemaID: schemaID)
+            let row = try encoder.writeRow(of: plan, keyIndex: keyIndex, schemaID: schemaID)
             guard numbers.contains(row.number) else { throw Malformed() }
             rows.append(row)
         }
@@ -54,9 +54,10 @@ struct RowEncoder {
         writer = ByteWriter(capacity: lines.count)
     }
 
-    private mutating func writeRow(of fields: [OutputType.Field], keyType: OutputType?, schemaID: Int32)
+    private mutating func writeRow(of plan: DerivationPlan, keyIndex: Int?, schemaID: Int32)
         throws(Malformed) -> EncodedRows.Row
     {
+        let keyType = plan.query.key?.type
         try cursor.skip("[")
         let number = Int(try cursor.readInteger())
         try cursor.skip(",")
@@ -68,9 +69,21 @@ struct RowEncoder {
         }
         try cursor.skip(",")
         let start = writer.count
-        writer.writeUInt8(0)
-        writer.writeInt32(schemaID)
-        try write(fields)
+        switch plan.encoding {
+        case .avro:
+            writer.writeUInt8(0)
+            writer.writeInt32(schemaID)
+            try write(plan.query.fields)
+        case .json(let members):
+            // The key has the text of its field, and DuckDB spells numbers and times in other ways.
+            if let place = try write(members, keyIndex: keyIndex), key != nil {
+                switch keyType {
+                case .decimal?, .double?: key = place
+                case .date?, .time?, .timestamp?, .localTimestamp?: key = place.dropFirst().dropLast()
+                default: break
+                }
+            }
+        }
         try cursor.skip("]")
         try cursor.skip("\n")
         return EncodedRows.Row(number: number, key: key, value: start..<writer.count)
@@ -95,7 +108,7 @@ struct RowEncoder {
         case .float: writer.writeInteger(Float(try cursor.readDouble()).bitPattern.byteSwapped)
         case .double: writer.writeInteger(try cursor.readDouble().bitPattern.byteSwapped)
         case .decimal: write(unscaled: try cursor.readUnscaled())
-        case .string, .uuid:
+        case .string, .uuid, .json:
             try cursor.readString(into: &text)
             writeText()
         case .bytes:

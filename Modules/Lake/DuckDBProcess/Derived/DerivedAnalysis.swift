@@ -23,6 +23,9 @@ public struct DerivedAnalysis: Sendable {
     public let unnests: Bool
     /// The statement of a `MatchProbe`; nil if the query has no inner join with a lookup.
     package let unmatchedText: String?
+    /// Whether a further field of the stream may become a column of the result, as with `*`.
+    public let selectsAllFields: Bool
+    package let valueAliases: ValueAliases
 
     /// The result stays the same if the table's other columns are null.
     public func usedColumns(of table: TableName) -> Set<String> {

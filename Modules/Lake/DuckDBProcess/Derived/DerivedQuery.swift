@@ -43,22 +43,27 @@ public struct DerivedQuery: Sendable {
         let streams = tables.filter { !isLookup($0) }
         guard let stream = streams.first else { throw Self.withoutStream }
         guard streams.count == 1 else { throw .needsState(.twoStreams) }
-        _ = try tracedSyntax(for: stream)
+        _ = try Self.traced(syntax, for: stream)
         return stream
     }
 
     /// Binds the query to empty tables, in a process that can read no file.
     ///
-    /// - Parameter schemas: Those of the stream and of every lookup.
+    /// - Parameters:
+    ///   - schemas: Those of the stream and of every lookup.
+    ///   - starOmitsMetadata: Whether `*` means only the fields of the records.
     public func analyze(
-        stream: TableName, schemas: [TableName: IcebergSchema]
+        stream: TableName, schemas: [TableName: IcebergSchema], starOmitsMetadata: Bool = true
     ) async throws(DerivedRefusal) -> DerivedAnalysis {
-        let traced = try tracedSyntax(for: stream)
+        var stars = StarRewriter(for: syntax, stream: stream, schemas: schemas)
+        let meant = starOmitsMetadata ? stars.rewrite(syntax).node : syntax
+        let traced = try Self.traced(meant, for: stream)
         let rewriting = Self.writing(traced)
         let variants = tables.count > 1 ? MatchProbe.variants(of: traced, stream: stream, schemas: schemas) : []
         let probing = variants.map(Self.writing).flatMap { [Self.planning($0), "SELECT to_json(\($0))"] }
         let creations = schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: $1.fields)) }
-        let original = SQL.encoded(text)
+        // Only in the author's own text does an error have its place.
+        let original = meant == syntax ? SQL.encoded(text) : Self.writing(meant)
         let questions = [
             "SELECT to_json(list({name:column_name,type:column_type})) FROM (DESCRIBE FROM query(\(original)))",
             Self.planning(original),
@@ -87,7 +92,8 @@ public struct DerivedQuery: Sendable {
             usedFields: lineage.uses.all(with: lineage.result.columns), conditionFields: lineage.uses.conditions,
             equalities: lineage.result.equalities.sorted { ($0.left, $0.right) < ($1.left, $1.right) },
             mixedLookups: lineage.mixedTables.subtracting([stream]), unnests: lineage.unnests,
-            unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))))
+            unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))),
+            selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases)
     }
 
     /// An expression for the text of a syntax tree.
@@ -112,7 +118,7 @@ public struct DerivedQuery: Sendable {
     private static let withoutStream = DerivedRefusal.invalid(
         "a derived topic reads one topic, such as shop.orders, and may join current-state tables to it")
 
-    private func tracedSyntax(for stream: TableName) throws(DerivedRefusal) -> JSONValue {
+    private static func traced(_ syntax: JSONValue, for stream: TableName) throws(DerivedRefusal) -> JSONValue {
         guard let traced = try RecordTracer(stream: stream).trace(syntax) else { throw Self.withoutStream }
         try Repeatability.check(syntax)
         return traced

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The type of a derived topic's field. Each is a type of Avro, and has one spelling in what `ResidentQuery` prints.
+/// The type of a derived topic's field. Each has a type in Avro, and one spelling in what `ResidentQuery` prints.
 package indirect enum OutputType: Sendable {
     package struct Field: Sendable {
         package let name: String
@@ -13,6 +13,8 @@ package indirect enum OutputType: Sendable {
     }
 
     case boolean, int, long, string, uuid
+    /// Printed as a string, which has the document.
+    case json
     /// Printed as numbers, or as a bare `NaN`, `Infinity` or `-Infinity`.
     case float, double
     /// Printed as a string with exactly `scale` decimal places.
@@ -54,6 +56,7 @@ package indirect enum OutputType: Sendable {
         case "TIMESTAMP WITH TIME ZONE": .timestamp
         case "UUID": .uuid
         case "BLOB": .bytes
+        case "JSON": .json
         default: .string
         }
     }
@@ -63,11 +66,11 @@ package indirect enum OutputType: Sendable {
         let item = "item\(depth)"
         // DuckDB would make a null of an infinite time.
         func finite(_ count: String) -> String {
-            "CASE WHEN isinf(\(value)) THEN error('Avro has no infinite date or timestamp') ELSE \(count) END"
+            "CASE WHEN isinf(\(value)) THEN error('the date or timestamp is infinite') ELSE \(count) END"
         }
         switch self {
         case .boolean, .int, .long, .float, .double: return value
-        case .string, .uuid: return "\(value)::VARCHAR"
+        case .string, .uuid, .json: return "\(value)::VARCHAR"
         case .decimal(let precision, let scale): return "\(value)::DECIMAL(\(precision),\(scale))::VARCHAR"
         case .date: return finite("\(value)-DATE '1970-01-01'")
         case .time: return "epoch_us(\(value))"

@@ -94,7 +94,9 @@ actor LoadedQuery: SliceQuery {
         if tools.settings.requiresSQLSandbox, let gap = SQLSandbox.gap {
             throw DerivedTrouble(.obstacle, "The lake worker runs no SQL, because its sandbox lacks \(gap)")
         }
-        guard let schemaID = derived.schemaID else { throw DerivedTrouble(.hold, "Its schema is not registered yet.") }
+        guard let schemaID = derived.definition.hasSchema ? derived.schemaID : 0 else {
+            throw DerivedTrouble(.hold, "Its schema is not registered yet.")
+        }
         let topic = derived.definition.input.topic
         var stream = StreamSource(topic: topic, masking: TopicMasking(of: topic, source.brokers.registry))
         stream.maskedFields = terms.maskedFields
@@ -127,13 +129,15 @@ actor LoadedQuery: SliceQuery {
             memoryBytes: tools.settings[.derivedMemoryBytes],
             threadCount: 1, rowCountMax: 10_000, byteCountMax: 8 << 20)
         let analysis = try await DerivedQuery(parsing: definition.query, by: duckDB, limits: limits)
-            .analyze(stream: definition.input.tableName, schemas: schemas)
+            .analyze(
+                stream: definition.input.tableName, schemas: schemas,
+                starOmitsMetadata: definition.starOmitsMetadata == true)
         // Records would be written with other types than their schema id says.
         guard analysis.columns.map({ DerivedDefinition.Column(name: $0.name, type: $0.typeName) }) == definition.columns
         else {
             throw DerivedTrouble(
                 .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
         }
-        return try DerivationPlan(analysis, schemas: schemas, key: definition.key)
+        return try DerivationPlan(analysis, schemas: schemas, key: definition.key, hasSchema: definition.hasSchema)
     }
 }

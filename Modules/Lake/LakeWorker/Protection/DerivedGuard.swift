@@ -80,7 +80,8 @@ actor DerivedGuard {
         for lookup in derived.definition.lookups {
             try await requireProtection(of: lookup, protection.sources[lookup.topic], before[lookup.topicID] ?? [:])
         }
-        let output = try ParsedSchema(.avro, SchemaSource(derived.definition.schema))
+        let output =
+            derived.definition.hasSchema ? try ParsedSchema(.avro, SchemaSource(derived.definition.schema)) : nil
         return RecordStamper(
             lineage, output: output, input: protection.input, access: access, masking: masking,
             stamps: try await stamps(for: lineage.current, in: info))

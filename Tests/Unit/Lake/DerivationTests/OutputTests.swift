@@ -38,6 +38,40 @@ import Text
         #expect(plan.avroSchema(forTopic: "shop.1st-orders")["namespace"] == "shop._1st_orders")
     }
 
+    @Test("each type of SQL becomes plain JSON")
+    func plainTypes() async throws {
+        let cases: KeyValuePairs = [
+            "id = 0": "true", "NULL::INT": "null", "(-9223372036854775808)::BIGINT": "-9223372036854775808",
+            "18446744073709551615::UBIGINT": "18446744073709551615", "0.1::FLOAT": "0.1", "12::DOUBLE": "12",
+            "1.1::DOUBLE * 3": "3.3000000000000003", "'nan'::DOUBLE": #""NaN""#, "'-inf'::FLOAT": #""-Infinity""#,
+            "19.5::DECIMAL(38,9)": "19.5", "100::DECIMAL(38,9)": "100", "-0.05::DECIMAL(2,2)": "-0.05",
+            "0::DECIMAL(2,2)": "0", "note": #""é\"\\\n\u0000😀""#, "'ab'::BLOB": #""YWI=""#,
+            #"'{"a": [1]}'::JSON"#: #"{"a":[1]}"#, "DATE '1969-12-31'": #""1969-12-31""#,
+            "TIME '01:02:03.5'": #""01:02:03.500""#, "_timestamp": #""1970-01-01T00:00:01Z""#,
+            "TIMESTAMP '1927-01-02 03:04:05.000006'": #""1927-01-02T03:04:05.000006""#,
+            "[[1,NULL],[],NULL]": "[[1,null],[],null]",
+            "MAP{1:{a:[1.5]},2:NULL}": #"{"1":{"a":[1.5]},"2":null}"#,
+        ]
+        let shop = try Shop()
+        let columns = cases.enumerated().map { #"\#($1.key) AS "c \#($0)""# }.joined(separator: ",")
+        let plan = try await shop.plan("SELECT \(columns) FROM shop.orders", hasSchema: false)
+        let slice = try await shop.engine(plan).run([InputBatches(shop.orders(notes: ["é\"\\\n\0😀"]))])
+        let members = cases.enumerated().map { #""c \#($0)":\#($1.value)"# }.joined(separator: ",")
+        #expect(slice.records.map { String(decoding: $0.value.array, as: UTF8.self) } == ["{\(members)}"])
+    }
+
+    @Test(
+        "a key of plain JSON has the text of its field, by which masks find it",
+        arguments: [("19.5::DECIMAL(38,9)", "19.5"), ("_timestamp", "1970-01-01T00:00:01Z"), ("to_json([id])", "[0]")])
+    func plainKeys(column: String, key: String) async throws {
+        let shop = try Shop()
+        let plan = try await shop.plan("SELECT \(column) AS k FROM shop.orders", key: "k", hasSchema: false)
+        let slice = try await shop.engine(plan).run([InputBatches(shop.orders(notes: [""]))])
+        let record = try #require(slice.records.first)
+        let field = try #require(plan.row(of: record)["k"])
+        #expect(record.key == SharedBytes(key) && (field.stringValue ?? field.text) == key)
+    }
+
     @Test("a join and an unnest keep the order of the input, and see the lookups that were set last")
     func lookups() async throws {
         let shop = try Shop()

@@ -27,6 +27,15 @@ import Testing
             ])
     }
 
+    @Test("a filter passes plain JSON on with the names that its fields have")
+    func names() async throws {
+        let shop = try Shop(fields: nil)
+        let value = SharedBytes(#"{"id":1,"ID":2,"_key":"k","service.name":"a","is-gift":true,"b":[{"c.d":2.5}]}"#)
+        let input = InputBatches([value])
+        let plan = try await shop.plan("FROM shop.orders WHERE id = 1", samples: [input], hasSchema: false)
+        #expect(try await shop.engine(plan).run([input]).records.map(\.value) == [value])
+    }
+
     @Test(
         "a first JSON Schema breaks no query, not even one from before inferred columns",
         arguments: [("id", true), ("_value->>'id'", true), ("_value->>'id'", false)])

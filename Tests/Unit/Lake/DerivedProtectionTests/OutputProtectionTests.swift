@@ -69,6 +69,12 @@ struct OutputProtectionTests {
         #expect(try masks(of: joined, under: "email") == ["out"])
     }
 
+    @Test("a mask has the name that a column has in plain JSON, without the characters that would split it")
+    func plainNames() throws {
+        #expect(try masks(of: copy(field("email"), as: "to, cc"), under: "email") == ["tocc"])
+        #expect(try masks(of: copy(field("email"), as: "a_x2Eb__2"), under: "email") == ["a.b", "a_x2Eb__2"])
+    }
+
     @Test("an unchanged struct loses only its masked fields, and a computed one is masked as a whole")
     func structs() throws {
         #expect(try masks(of: copy(field("address")), under: "address.street") == ["out.street", "street"])

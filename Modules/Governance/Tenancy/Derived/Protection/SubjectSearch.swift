@@ -36,7 +36,7 @@ package struct SubjectSearch {
         guard !paths.isEmpty, !query.sources[source].isMixed else { return nil }
         for path in paths {
             let carriers = carriers(of: path)
-            if let column = column(among: carriers) {
+            if let column = spelledColumn(among: carriers) {
                 trace.inColumns.append(column)
             } else if let field = carriers.first(where: { $0.source == 0 }), let place = Self.place(of: field) {
                 trace.inInput.append("\(place)")
@@ -58,7 +58,7 @@ package struct SubjectSearch {
                 carriers.contains(where: { $0.source == 0 && $0.steps == Self.keyPath })
             {
                 places.insert(.key)
-            } else if let column = column(among: carriers) {
+            } else if let column = spelledColumn(among: carriers) {
                 places.insert(.field(column))
             } else {
                 return nil
@@ -103,13 +103,20 @@ package struct SubjectSearch {
         query.columns.first { $0.copyOf.map(fields.contains) == true }?.name
     }
 
+    /// Plain JSON has a field under its own name, which may differ from its column's or be no valid subject.
+    private func spelledColumn(among fields: [LineageField]) -> String? {
+        column(among: fields).flatMap { Self.isSpelledAsItIs($0) ? $0 : nil }
+    }
+
+    private static func isSpelledAsItIs(_ name: String) -> Bool {
+        !name.contains("__") && !name.contains("_x2E")
+            && name.allSatisfy { $0.isLetter || $0.isNumber || "_-".contains($0) }
+    }
+
     /// Nil for a metadata column, and for a name that a subject cannot spell.
     private static func place(of field: LineageField) -> ErasureSubject? {
         guard field.steps != keyPath else { return .key }
-        let isPlain = field.steps.allSatisfy { step in
-            step.first?.isLetter == true && !step.contains("__") && !step.contains("_x")
-                && step.allSatisfy { $0.isLetter || $0.isNumber || "_-".contains($0) }
-        }
+        let isPlain = field.steps.allSatisfy { $0.first?.isLetter == true && !$0.contains("_x") && isSpelledAsItIs($0) }
         return isPlain ? .field(field.name) : nil
     }
 

@@ -102,7 +102,11 @@ struct DerivedPlanner: SubjectService {
         schemas = schemas.mapValues(query.valueAliases.hidingColumns)
         let analysis = try await query.analyze(stream: stream, schemas: schemas)
         let key = request.key?.isEmpty == true ? nil : request.key
-        let plan = try DerivationPlan(analysis, schemas: schemas, key: key)
+        if analysis.selectsAllFields, schemas[stream]?.fields.allSatisfy({ OwnColumn($0) != nil }) == true {
+            throw DerivedRefusal.invalid(
+                "* means the fields of the records, and the latest ones of \(stream) have none. Send a record first, "
+                    + "or select _value")
+        }
         func source(_ table: TableName) throws -> DerivedSource {
             guard let topic = named[table]?.topic, let id = topic.topicID, let schema = schemas[table] else {
                 throw TenancyRefusal.conflict(.busy, "the topic of '\(table)' is still being created")
@@ -116,17 +120,41 @@ struct DerivedPlanner: SubjectService {
             try budget.require()
             return found
         }
+        let hasSchema = try await hasSchema(request, reading: input, passing: ciphertext)
+        let plan = try DerivationPlan(analysis, schemas: schemas, key: key, hasSchema: hasSchema)
         let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: ciphertext.tags)
         var definition = DerivedDefinition(
             query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
             columns: analysis.columns.map { .init(name: $0.name, type: $0.typeName) },
-            schema: documentation.added(to: plan.avroSchema(forTopic: request.output)).text)
+            schema: hasSchema ? documentation.added(to: plan.avroSchema(forTopic: request.output)).text : "")
+        definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
         let protection = try await derivedProtection.plan(
             definition, analysis, for: request.output, in: request.cluster)
         return BoundQuery(
             definition: definition, analysis: analysis, protection: protection, plan: plan, input: input,
             lookups: lookups, unspelledNames: UnspelledNames(in: definition, reading: schemas.values))
+    }
+
+    /// An output keeps its format. A new one is plain JSON if its input has no schema.
+    private func hasSchema(_ request: Request, reading input: BoundInput, passing ciphertext: PassedCiphertext)
+        async throws -> Bool
+    {
+        // Only the rules of a schema let consumers decrypt.
+        let encrypted = ciphertext.encryption?.columns ?? []
+        guard
+            let present = try await store.read({ try $0.derived.writer(of: request.output, in: request.cluster.name) })
+        else {
+            let subject = RecordPart.value.subject(of: input.named.topic.name)
+            let versions = input.sample.masking.registry?.versions(of: subject) ?? []
+            return try !encrypted.isEmpty || !versions.isEmpty || input.sample.parts.contains { try $0.hasSchemaIDs() }
+        }
+        guard present.definition.hasSchema || encrypted.isEmpty else {
+            throw DerivedRefusal.invalid(
+                "'\(encrypted[0])' is encrypted, and nobody could decrypt it in plain JSON. Create another derived "
+                    + "topic, which then gets a schema")
+        }
+        return present.definition.hasSchema
     }
 
     private func input(_ named: NamedSource, for request: Request) async throws -> BoundInput {

@@ -20,13 +20,10 @@ struct DerivedPreparation {
         do {
             try await createTopics(of: derived)
             try await protection.protect(derived, in: cluster)
-            let schemaID = try await cluster.schemas.askRegistry(within: .projectSchemas) {
-                try await cluster.schemas.registry.register(
-                    derived.definition.avro, in: RecordPart.value.subject(of: derived.topic))
-            }
+            let schemaID = try await registerSchema(of: derived)
             try await InheritedKeySchemas(cluster: cluster).give(to: derived)
             try await admit(derived)
-            try await store.change { try $0.derived.confirm(derived, schemaID: schemaID.rawValue) }
+            try await store.change { try $0.derived.confirm(derived, schemaID: schemaID) }
         } catch {
             try Task.checkCancellation()
             let reason = Self.reason(for: error)
@@ -41,6 +38,15 @@ struct DerivedPreparation {
             guard let topic else { throw TenancyRefusal.notFound("topic", name: name) }
             try await provisioner.settle(topic)
         }
+    }
+
+    /// - Returns: Nil for plain JSON.
+    private func registerSchema(of derived: DerivedTopic) async throws -> Int32? {
+        guard derived.definition.hasSchema else { return nil }
+        return try await cluster.schemas.askRegistry(within: .projectSchemas) {
+            try await cluster.schemas.registry.register(
+                derived.definition.avro, in: RecordPart.value.subject(of: derived.topic))
+        }.rawValue
     }
 
     /// Gives its application the rules for its present sources, and its key.

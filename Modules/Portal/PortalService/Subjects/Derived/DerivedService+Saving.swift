@@ -35,9 +35,11 @@ extension DerivedService {
         let bound = try await planner.bind(request)
         let decision = try await change(of: present, to: bound, request)
         // This comes first, so that the present query keeps running if the readers of a product are owed notice.
-        _ = try await ChangeTerms.suspended {
-            try await schemaService.register(
-                bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: account)
+        if bound.definition.hasSchema {
+            _ = try await ChangeTerms.suspended {
+                try await schemaService.register(
+                    bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: account)
+            }
         }
         return try await prepared(store.change(decision))
     }
@@ -125,6 +127,7 @@ extension DerivedService {
             return edited
         }
         _ = try await rehearse(decision)
+        guard bound.definition.hasSchema else { return decision }
         let check = try await schemaService.check(
             bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: request.account)
         try await bound.definition.requireScales(of: present, in: request.cluster)

@@ -4,7 +4,7 @@ internal import Iceberg
 internal import LakeRows
 internal import Tenancy
 
-/// The names that a query's output takes from records of plain JSON although the query does not have them, as with `*`.
+/// The names that an output's schema takes from records of plain JSON although the query lacks them, as with `*`.
 ///
 /// Only readers of the records may see such a name, and it may even be data. But every account sees the schema of a
 /// topic that is not confidential, and a mask on an object cannot hide the keys that a schema lists.
@@ -17,14 +17,17 @@ struct UnspelledNames: Sendable {
     private let nestedWords: Set<String>
 
     init(in definition: DerivedDefinition, reading sources: some Collection<IcebergSchema>) {
-        let inferred = Self.words(in: sources.flatMap(OwnColumn.inferredNames))
+        let sources = definition.hasSchema ? sources.filter(OwnColumn.hasInferredColumns) : []
+        let fields = sources.flatMap(\.fields).filter { OwnColumn($0) == nil }
+        let inferred = Self.words(inNamesOf: fields)
         words = inferred.intersection(Self.words(inColumnsOf: definition))
             .subtracting(Self.words(in: [definition.query]))
         let types = definition.columns.map(\.type).filter { $0.contains("STRUCT(") }
         // `card.*` and `unnest(card)` turn the keys of an object into columns.
         let topLevel = Self.words(in: sources.flatMap(\.fields).map(\.name))
         let unnested = Self.words(in: definition.columns.map(\.name)).subtracting(topLevel)
-        nestedWords = words.intersection(Self.words(in: types).union(unnested))
+        nestedWords = words.intersection(Self.words(inNamesOf: fields.flatMap(\.type.children)))
+            .intersection(Self.words(in: types).union(unnested))
     }
 
     var isEmpty: Bool { words.isEmpty }
@@ -62,6 +65,11 @@ struct UnspelledNames: Sendable {
 
     private static func words(inColumnsOf definition: DerivedDefinition) -> Set<String> {
         words(in: definition.columns.flatMap { [$0.name, $0.type] })
+    }
+
+    /// At all levels.
+    private static func words(inNamesOf fields: [IcebergField]) -> Set<String> {
+        words(in: IcebergSchema(fields: fields).allFields.map { ColumnName.field(of: $0.name) })
     }
 
     private static func words(in texts: [String]) -> Set<String> {

@@ -30,10 +30,11 @@ package struct DerivedProtectionService: SubjectService {
         in environment: ClusterEnvironment
     ) async throws -> Plan {
         let info = try await environment.admin.clusterInfo()
-        guard info.supports(.derivedTopics) else {
-            let level = MetadataFeature.derivedTopics.level
+        // The workers and portals of an earlier release would misread the definition.
+        guard info.supports(.derivedJSON) else {
+            let level = MetadataFeature.derivedJSON.level
             throw TenancyRefusal.conflict(
-                .notConfigured, "derived topics need metadata level \(level): run 'myelin cluster upgrade --finalize'")
+                .notConfigured, "saving a query needs metadata level \(level): run 'myelin cluster upgrade --finalize'")
         }
         let topics = try await facts(of: definition.sources.map(\.topic), in: environment)
         var query = try QueryLineage(analysis, of: definition, under: topics.mapValues(\.protection))

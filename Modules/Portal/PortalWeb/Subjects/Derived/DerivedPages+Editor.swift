@@ -79,7 +79,7 @@ extension DerivedPages {
             editor.earlier == nil
             ? PageHead(
                 heading: "Create derived topic", tags: environmentTags(editor.environment),
-                intro: "The query runs on each record of its input, from the earliest on, and fills a new Avro topic.")
+                intro: "The query runs on each record of its input, from the earliest on, and fills a new topic.")
             : PageHead(
                 heading: "Change the query", tags: environmentTags(editor.environment),
                 intro: "The change applies from the next record on. The records in the output stay as they are.")

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+internal import Text
+
+/// How a value of a query's result is written in plain JSON.
+indirect enum JSONForm: Sendable {
+    struct Member: Sendable {
+        /// `"name":`
+        let label: [UInt8]
+        let form: JSONForm
+
+        init(_ name: String, _ form: JSONForm) {
+            label = Array("\(JSONValue.string(name).text):".utf8)
+            self.form = form
+        }
+    }
+
+    case boolean, integer, float, double, decimal, string, date, time
+    case timestamp(isLocal: Bool)
+    /// A string that holds JSON, which takes its place.
+    case document
+    case array(JSONForm)
+    case map(JSONForm)
+    case object([Member])
+
+    /// The members of an output record. A field that the query copies gets back the name that it has in the records.
+    static func members(of query: ResidentQuery.Definition) -> [Member] {
+        let sources = query.analysis.columns.map { column -> IcebergField? in
+            guard let source = column.copyOf, source.jsonPath.isEmpty else { return nil }
+            return IcebergSchema(fields: query.columns(of: source.table)).allFields.first { $0.id == source.id }
+        }
+        return zip(query.fields.indices, names(of: query.fields, copying: sources)).map { index, name in
+            let field = query.fields[index]
+            let form = JSONForm(field.type, copying: sources[index])
+            // A broker hides a key that repeats a masked value, so the field has to have the key's text.
+            if case .document = form, field.name == query.key?.name { return Member(name, .string) }
+            return Member(name, form)
+        }
+    }
+
+    /// - Parameter isText: Whether the strings are documents, because the list or map around them is marked so.
+    private init(_ type: OutputType, copying source: IcebergField?, isText: Bool = false) {
+        let isText = isText || source?.isJSONText == true
+        let inner = source?.type.children ?? []
+        switch type {
+        case .boolean: self = .boolean
+        case .int, .long: self = .integer
+        case .float: self = .float
+        case .double: self = .double
+        case .decimal: self = .decimal
+        case .string: self = isText ? .document : .string
+        case .uuid, .bytes: self = .string
+        case .json: self = .document
+        case .date: self = .date
+        case .time: self = .time
+        case .localTimestamp: self = .timestamp(isLocal: true)
+        case .timestamp: self = .timestamp(isLocal: false)
+        case .list(let element): self = .array(JSONForm(element, copying: inner.last, isText: isText))
+        case .map(let element): self = .map(JSONForm(element, copying: inner.last, isText: isText))
+        case .record(let fields):
+            let sources = fields.map { field in inner.first { $0.name == field.name } }
+            self = .object(
+                zip(fields.indices, Self.names(of: fields, copying: sources)).map {
+                    Member($1, JSONForm(fields[$0].type, copying: sources[$0]))
+                })
+        }
+    }
+
+    /// A column keeps its own name if another one has that of its field.
+    private static func names(of fields: [OutputType.Field], copying sources: [IcebergField?]) -> [String] {
+        var taken = Set(fields.map(\.name))
+        return zip(fields, sources).map { field, source in
+            let original = ColumnName.field(of: field.name)
+            return source?.name == field.name && taken.insert(original).inserted ? original : field.name
+        }
+    }
+}
