@@ -16,6 +16,7 @@ package actor DerivationEngine {
     private let schemaID: Int32
     private let limits: DerivationLimits
     private let writer: StreamWriter
+    private let outgrowths: OutgrowthSearch
     private let process: QueryProcess
     private var search = FailureSearch()
     /// The records that have cost a process since the query last succeeded.
@@ -39,6 +40,7 @@ package actor DerivationEngine {
         let writer = source.writer(of: plan.writtenColumns)
         writer.valuePlaces = plan.valuePlaces
         self.writer = writer
+        outgrowths = OutgrowthSearch(for: plan, reading: source)
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits, countCPUTime: countCPUTime)
     }
 
@@ -81,8 +83,17 @@ package actor DerivationEngine {
         try await source.refresh()
         while true {
             let input = try SliceInput(inTurn, by: writer, source.masking, limits)
-            guard try await source.maybeResolve() else { return input }
+            guard try await source.maybeResolve() else { return try fitting(input, of: inTurn) }
         }
+    }
+
+    /// Ends the slice before a record that needs other columns. It is a fault once its partition has reached it.
+    private func fitting(_ input: SliceInput, of batches: [InputBatches]) throws(DerivationFault) -> SliceInput {
+        guard let (number, outgrowth) = try outgrowths.first(in: input, written: writer.schema) else { return input }
+        guard !input.parts.contains(where: { $0.numbers.lowerBound == number }) else { throw .outgrown(outgrowth) }
+        var shorter = limits
+        shorter.inputCountMax = number
+        return try SliceInput(batches, by: writer, source.masking, shorter)
     }
 
     /// Runs the query once. If that fails for several records, they all stay open.

@@ -10,6 +10,8 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
     case corruptBatch(partition: Int32, offset: Offset)
     /// The paths of fields that the query uses, and that the team may no longer see.
     case maskedColumns([String])
+    /// All records before it in its partition are dealt with.
+    case outgrown(Outgrowth)
     case lookupChanged(TableName)
     case lookupsTooLarge
     /// It fails without any input.
@@ -21,7 +23,7 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
     package var mayPass: Bool {
         switch self {
         case .duckDB, .registry, .corruptBatch: true
-        case .maskedColumns, .lookupChanged, .lookupsTooLarge, .queryFails, .tooCostly: false
+        case .maskedColumns, .outgrown, .lookupChanged, .lookupsTooLarge, .queryFails, .tooCostly: false
         }
     }
 
@@ -33,8 +35,15 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
             "The batch at offset \(offset) of partition \(partition) has a wrong checksum."
         case .maskedColumns(let names):
             "The query reads fields that are now masked for its team: \(names.joined(separator: ", ")). Edit the query."
+        case .outgrown(let outgrowth):
+            if case .secondColumn(let field) = outgrowth.need {
+                "\(outgrowth.record) has another type in '\(field)' than its column. Save the query again. If records "
+                    + "of both types remain, edit it to read both columns, of which the second ends in __2."
+            } else {
+                "\(outgrowth.record) needs wider columns than the query has."
+            }
         case .lookupChanged(let table):
-            "A column of \(table) that the query uses is gone, is masked, or has another type. Edit the query."
+            "A column of \(table) that the query uses is gone or is masked. Edit the query."
         case .lookupsTooLarge: "The lookup tables do not fit into the query's memory. Use fewer of their columns."
         case .queryFails(let cause): "The query fails even without input records: \(cause)"
         case .tooCostly: "The query exceeds its limit of CPU time or memory even for single records. Simplify it."

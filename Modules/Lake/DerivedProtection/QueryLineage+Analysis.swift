@@ -61,6 +61,11 @@ extension QueryLineage {
     }
 }
 
+extension DerivedAnalysis {
+    /// As a definition stores them.
+    package var definedColumns: [DerivedDefinition.Column] { columns.map { .init(name: $0.name, type: $0.typeName) } }
+}
+
 extension LineageField {
     /// The last step of `anyMember`. The analysis follows only plain names, so no real member has it.
     static let wildcard = "*"

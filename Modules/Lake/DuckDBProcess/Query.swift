@@ -23,7 +23,7 @@ public struct TableName: Hashable, Sendable, CustomStringConvertible {
 
 /// A table as files on the local disk.
 public struct LocalTable: Sendable {
-    let schema: IcebergSchema
+    package let schema: IcebergSchema
     let files: [String]
     private var copies: [UnnamedFile] = []
     /// The table's other files, which the query's plan does not need.

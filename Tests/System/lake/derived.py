@@ -48,8 +48,12 @@ class Source:
         self.team = team
         self.topic = team.topic(name, **topic)
         self.writer = team.application(f"writer{next(numbers)}")
+        self.evolve(fields)
+
+    def evolve(self, fields: Row) -> None:
+        """Registers the schema of the following records."""
         schema = {"type": "record", "name": "Row", "fields": [{"name": field, "type": kind} for field, kind in fields.items()]}
-        version = answered(team.account.post(f"topics/{self.topic}/schemas/value/versions", {"schema": json.dumps(schema)}), 201)
+        version = answered(self.team.account.post(f"topics/{self.topic}/schemas/value/versions", {"schema": json.dumps(schema)}), 201)
         self._header = struct.pack(">bi", 0, version["id"])
         self._schema = fastavro.parse_schema(schema)
         self._key = next(iter(fields))

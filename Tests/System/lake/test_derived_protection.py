@@ -93,9 +93,9 @@ def test_masks_follow_protobuf_fields_and_what_is_cut_out_of_their_json(portal: 
 
 
 def test_masks_and_erasures_follow_plain_json_into_a_plain_output(portal: Portal, shop: Team) -> None:
-    topic = shop.topic("orders", settings={SUBJECT: "field:buyer"})
+    topic, writer = shop.topic("orders", partitions=1, settings={SUBJECT: "field:buyer"}), shop.application("writer")
     orders = [{"buyer": buyer, "sales_value": 47.11, "card": {"holder.name": "canary", "kind": 1}} for buyer in ("ann", "bob")]
-    assert not shop.application("writer").write(topic, [{"value": json.dumps(order)} for order in orders])
+    assert not writer.write(topic, [{"value": json.dumps(order)} for order in orders])
     sales = Derived(shop, "sales", f'SELECT * RENAME (card AS payment, sales_value AS "net, due") FROM {topic}', key="net, due")
     assert sales.rows(2) == [{"buyer": order["buyer"], "net, due": 47.11, "payment": order["card"]} for order in orders]
     assert shop.account.get(f"topics/{sales.topic}/schemas/value/versions/1").status_code == 404
@@ -103,9 +103,15 @@ def test_masks_and_erasures_follow_plain_json_into_a_plain_output(portal: Portal
     portal.node.myelin("topic", "alter", topic, "--set", "myelin.masked.fields=card.holder.name,sales_value")
     until(lambda: "netdue" in shop.get(f"topics/{sales.topic}").get("maskedFields", []))
     assert erase(portal, topic, "ann") == []
-    [record] = committed(masked_reader(portal, shop, sales.topic), sales.topic)
+    [record] = committed(ads := masked_reader(portal, shop, sales.topic), sales.topic)
     assert record.key() is None
     assert sales.decode(record) == {"buyer": "bob", "net, due": None, "payment": {"holder.name": None, "kind": 1}}
+
+    # A new field reaches the output only after its mask.
+    portal.node.myelin("topic", "alter", topic, "--set", "myelin.masked.fields=card.holder.name,sales_value,card.pin")
+    assert not writer.write(topic, [{"value": json.dumps({"buyer": "eve", "card": {"pin": 1234}, "gift": True})}])
+    assert [(row["payment"]["pin"], row["gift"]) for row in sales.rows(2)[1:]] == [(1234, True)]
+    assert "1234" not in str([record.value() for record in committed(ads, sales.topic)])
 
 
 def test_members_of_json_are_masked_once_they_can_be_attributes_of_cloudevents(portal: Portal, shop: Team) -> None:

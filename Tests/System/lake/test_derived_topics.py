@@ -307,3 +307,31 @@ def test_a_query_of_plain_json_misses_no_record_after_the_topic_gets_a_schema(sh
     tagged = version["id"].to_bytes(5, "big") + b'{"id":1}'
     assert not writer.write(topic, [{"key": "a", "value": value} for value in (tagged, b'{"id":2}')])
     assert derived.rows(2) == numbered(1, 2)
+
+
+def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team) -> None:
+    topic, writer = shop.topic("plain"), shop.application("writer")
+
+    def write(*totals: object) -> None:
+        assert not writer.write(topic, [{"key": "a", "value": json.dumps({"total": total})} for total in totals])
+    write(12)
+    derived = Derived(shop, "large", f"SELECT total FROM {topic} WHERE total > 1")
+    write(19.5, 1.1 * 3, "n/a", *[0] * 1000, 40)
+    cause = derived.reaches("stopped")["cause"]
+    assert "offset 3" in cause and "TRY_CAST(total AS DOUBLE)" in cause
+    assert [row["total"] for row in derived.rows(3)] == [12, 19.5, 1.1 * 3]
+    # Only the record that has stopped it, and none of the latest ones, makes the column text.
+    derived.edit(f"SELECT total FROM {topic} WHERE total LIKE 'n/%' OR total = '40'")
+    assert [row["total"] for row in derived.rows(5)][3:] == ["n/a", "40"]
+    assert not committed(derived.reader, derived.dead_letter_topic)
+
+
+def test_an_output_with_a_schema_stops_when_its_input_outgrows_it(shop: Team) -> None:
+    orders = Source(shop, "orders", {"id": "int"})
+    orders.write([{"id": 1}])
+    derived = Derived(shop, "copy", query := f"SELECT id FROM {orders.topic}")
+    orders.evolve({"id": "long"})
+    orders.write([{"id": 1 << 40}])
+    assert "'id' no longer fits the output's schema. Save the query again" in derived.reaches("stopped")["cause"]
+    derived.edit(query)
+    assert derived.rows(2) == numbered(1, 1 << 40) and not committed(derived.reader, derived.dead_letter_topic)

@@ -38,6 +38,17 @@ public struct DerivedStatus: Row, Hashable {
         }
     }
 
+    /// A record of the input.
+    public struct Position: Codable, Hashable, Sendable {
+        public var partition: Int32
+        public var offset: Int64
+
+        public init(partition: Int32, offset: Offset) {
+            self.partition = partition
+            self.offset = offset.rawValue
+        }
+    }
+
     private static let jumpCountMax = 10
 
     /// That of the `DerivedTopic`.
@@ -54,6 +65,8 @@ public struct DerivedStatus: Row, Hashable {
     var gaps: [Gap]?
     /// Of the input records since the last edit that gave a row or a dead letter, which is a failure.
     public var outcomes: RecentOutcomes?
+    /// The last record whose types have stopped the query. An edit is bound to columns that hold it.
+    public var outgrownAt: Position?
     /// What portals have found in the offsets of its group; nil while it keeps up.
     var progress: FlowProgress?
 

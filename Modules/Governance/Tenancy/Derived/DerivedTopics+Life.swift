@@ -61,6 +61,18 @@ extension DerivedTopics<Draft> {
         return revise(derived, by: account)
     }
 
+    /// Binds a running query to wider columns of its sources, unless it has been changed meanwhile.
+    ///
+    /// The lineage comes with it, so workers write no new column before the output has that column's masks.
+    public mutating func widen(_ seen: DerivedTopic, to definition: DerivedDefinition, lineage: QueryLineage) throws {
+        guard var derived = try find(DerivedTopic.self, seen.id), derived == seen else { return }
+        derived.definition = definition
+        derived.revision += 1
+        try noteSources(of: derived)
+        try draft.derivedLineage.widenCurrent(of: derived, to: lineage)
+        put(derived)
+    }
+
     public mutating func setPaused(
         _ isPaused: Bool, _ name: String, of tenant: String, in environment: String, by account: Account
     ) throws -> DerivedTopic {

@@ -35,8 +35,8 @@ package struct StreamSource: Sendable {
         }
     }
 
-    func writer(of columns: IcebergSchema?) -> StreamWriter {
-        StreamWriter(topic: topic, maskedFields: maskedFields, home: home, columns: columns)
+    func writer(of columns: IcebergSchema?, widens: Bool = false) -> StreamWriter {
+        StreamWriter(topic: topic, maskedFields: maskedFields, home: home, columns: columns, widens: widens)
     }
 
     /// A producer registers its schema first, so afterwards the schemas of all fetched records are at hand.

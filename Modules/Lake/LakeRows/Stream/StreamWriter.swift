@@ -28,9 +28,11 @@ package final class StreamWriter {
     ///   - maskedFields: Nil for a reader that may see everything. Otherwise these fields and those that schemas tag
     ///     get no column, so that no query takes a blank for data.
     ///   - columns: The only ones to write. With nil, schemas and records add columns as they do to a new table.
-    package init(topic: String, maskedFields: [String]?, home: RowWriter.Home, columns: IcebergSchema?) {
+    package init(
+        topic: String, maskedFields: [String]?, home: RowWriter.Home, columns: IcebergSchema?, widens: Bool = false
+    ) {
         var table = TableColumns(columns, lastID: 0, .latest)
-        table.isClosed = columns != nil
+        table.isClosed = columns != nil && !widens
         plans = TablePlans(table, topic: topic, maskedFields: maskedFields ?? [], learnedMasks: [])
         plans.home = home
         if maskedFields == nil { plans.ignoreTags() }

@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import Derivation
+internal import DerivedProtection
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
@@ -26,8 +27,7 @@ actor LoadedQuery: SliceQuery {
     }
 
     private let derived: DerivedTopic
-    private let source: SourceCluster
-    private let tools: WorkerTools
+    private let context: DerivedContext
     private let folder: String
     private var prepared: (engine: DerivationEngine, terms: Terms)?
     private var lookups: LookupFiles?
@@ -35,10 +35,12 @@ actor LoadedQuery: SliceQuery {
 
     init(_ derived: DerivedTopic, in context: DerivedContext, folder: String) {
         self.derived = derived
-        source = context.source
-        tools = context.tools
+        self.context = context
         self.folder = folder
     }
+
+    private var source: SourceCluster { context.source }
+    private var tools: WorkerTools { context.tools }
 
     var residentByteCount: Int { get async { await prepared?.engine.residentByteCount ?? 0 } }
 
@@ -59,7 +61,7 @@ actor LoadedQuery: SliceQuery {
             await engine.setLookups(files.tables)
             lookups = files
         }
-        let result = try await engine.run(inputs)
+        let result = try await run(engine, on: inputs)
         for (index, offset) in result.nextOffsets where result.awaitingSchemas.contains(index) {
             let logEnd = ends.input.partitions[Int(index)].highWatermark
             guard schemaGraces[index, default: SchemaGrace()].miss(at: offset, logEnd: logEnd, at: tools.wallClock),
@@ -76,6 +78,21 @@ actor LoadedQuery: SliceQuery {
     func rest() async {
         lookups = nil
         await prepared?.engine.setLookups([:])
+    }
+
+    private func run(_ engine: DerivationEngine, on inputs: [InputBatches]) async throws -> DerivedSlice {
+        do throws(DerivationFault) { return try await engine.run(inputs) } catch {
+            let widening = QueryWidening(derived: derived, context: context, duckDB: try makeDuckDB())
+            if case .outgrown(let outgrowth) = error { try await widening.follow(outgrowth) }
+            if case .lookupChanged(let table) = error, let columns = lookups?.tables[table]?.schema {
+                try await widening.follow(table, having: columns)
+            }
+            throw error
+        }
+    }
+
+    private func makeDuckDB() throws -> DuckDB {
+        try DuckDB(setting: tools.settings[.duckDBPath], requiresSandbox: tools.settings.requiresSQLSandbox)
     }
 
     private func input(of slice: PartitionSlice) -> InputBatches {
@@ -105,8 +122,7 @@ actor LoadedQuery: SliceQuery {
         var limits = DerivationLimits()
         limits.memoryBytes = tools.settings[.derivedMemoryBytes]
         limits.recordByteCountMax = terms.recordByteCountMax
-        let duckDB = try DuckDB(
-            setting: tools.settings[.duckDBPath], requiresSandbox: tools.settings.requiresSQLSandbox)
+        let duckDB = try makeDuckDB()
         let engine = DerivationEngine(
             try await plan(by: duckDB), source: stream, schemaID: schemaID, duckDB: duckDB, folder: folder,
             limits: limits
@@ -120,24 +136,13 @@ actor LoadedQuery: SliceQuery {
 
     private func plan(by duckDB: DuckDB) async throws -> DerivationPlan {
         let definition = derived.definition
-        var schemas: [TableName: IcebergSchema] = [:]
-        for source in definition.sources {
-            schemas[source.tableName] = try IcebergSchema(json: JSONValue(parsing: source.schema, depthMax: 256))
-        }
-        let limits = QueryLimits(
-            timeoutMilliseconds: tools.settings[.sqlTimeoutMilliseconds],
-            memoryBytes: tools.settings[.derivedMemoryBytes],
-            threadCount: 1, rowCountMax: 10_000, byteCountMax: 8 << 20)
-        let analysis = try await DerivedQuery(parsing: definition.query, by: duckDB, limits: limits)
-            .analyze(
-                stream: definition.input.tableName, schemas: schemas,
-                starOmitsMetadata: definition.starOmitsMetadata == true)
+        let analysis = try await definition.analysis(by: duckDB, tools)
         // Records would be written with other types than their schema id says.
-        guard analysis.columns.map({ DerivedDefinition.Column(name: $0.name, type: $0.typeName) }) == definition.columns
-        else {
+        guard analysis.definedColumns == definition.columns else {
             throw DerivedTrouble(
                 .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
         }
-        return try DerivationPlan(analysis, schemas: schemas, key: definition.key, hasSchema: definition.hasSchema)
+        return try DerivationPlan(
+            analysis, schemas: definition.schemas, key: definition.key, hasSchema: definition.hasSchema)
     }
 }

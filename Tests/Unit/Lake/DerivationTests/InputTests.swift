@@ -35,7 +35,7 @@ import Text
         }
     }
 
-    @Test("a query keeps its columns when fields are added, renamed, dropped or given another type")
+    @Test("a query keeps its columns when fields are added, renamed or dropped, and stops at one of another type")
     func evolution() async throws {
         let shop = try Shop()
         let plan = try await shop.plan("SELECT COLUMNS('^[a-z]') FROM shop.orders")
@@ -50,7 +50,8 @@ import Text
         values.append(try shop.order(["id": "three"]))
         let slice = try await engine.run([InputBatches(values)])
         #expect(slice.rows(plan) == [#"{"id":1,"note":"renamed"}"#, #"{"id":2,"note":null}"#])
-        #expect(slice.failures.map(\.reason) == ["'id' has another type than its column."])
+        #expect(slice.failures.isEmpty && slice.isCut && slice.nextOffsets == [0: Offset(2)])
+        #expect(try await engine.outgrowth(in: InputBatches(values, from: Offset(2)))?.need == .secondColumn("id"))
     }
 
     @Test("a tagged field has a column under a full grant, and stops the query under a masked one")

@@ -10,21 +10,17 @@ import Testing
 @Suite(.serialized, .needsDuckDB) struct PlainJSONTests {
     private static let order = #"{"id":"o-1","total":2.5}"#
 
-    @Test("a query names the fields of plain JSON, and a record that does not fit them fails")
+    @Test("a query names the fields of plain JSON, and a record that is no object fails")
     func columns() async throws {
         let shop = try Shop(fields: nil)
         let samples = [#"{"total":1}"#, Self.order].enumerated().map {
             InputBatches([SharedBytes($1)], partition: Int32($0))
         }
         let plan = try await shop.plan("SELECT (total * 2)::INT AS n FROM shop.orders", samples: samples)
-        let values = [Self.order, #"{"id":7,"total":4,"new":1}"#, #"{"total":"4"}"#, "hello"]
+        let values = [Self.order, #"{"id":7,"total":4,"new":1}"#, "hello"]
         let slice = try await shop.engine(plan).run([InputBatches(values.map { SharedBytes($0) })])
         #expect(slice.rows(plan) == [#"{"n":5}"#, #"{"n":8}"#])
-        #expect(
-            slice.failures.map(\.reason) == [
-                "'total' has another type than its column.",
-                "The value is not a JSON object, but the query reads its columns.",
-            ])
+        #expect(slice.failures.map(\.reason) == ["The value is not a JSON object, but the query reads its columns."])
     }
 
     @Test("a filter passes plain JSON on with the names that its fields have")

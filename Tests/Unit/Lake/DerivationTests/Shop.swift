@@ -88,9 +88,15 @@ final class Shop {
     func plan(_ text: String, key: String? = nil, samples: [InputBatches] = [], hasSchema: Bool = true) async throws
         -> DerivationPlan
     {
+        try await plan(text, key: key, columns: source.columns(sampling: samples), hasSchema: hasSchema)
+    }
+
+    func plan(_ text: String, key: String? = nil, columns: IcebergSchema, hasSchema: Bool) async throws
+        -> DerivationPlan
+    {
         let limits = QueryLimits(
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
-        let schemas = [Self.orders: try await source.columns(sampling: samples), Self.customers: Self.customerColumns]
+        let schemas = [Self.orders: columns, Self.customers: Self.customerColumns]
         let query = try await DerivedQuery(parsing: text, by: duckDB, limits: limits)
         let analysis = try await query.analyze(stream: Self.orders, schemas: schemas)
         return try DerivationPlan(analysis, schemas: schemas, key: key, hasSchema: hasSchema)

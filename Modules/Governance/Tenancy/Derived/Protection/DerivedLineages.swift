@@ -63,10 +63,35 @@ extension DerivedLineages<Draft> {
             lineage = known
             lineage.queries = known.queries.filter { $0 != query } + [query]
         }
+        try store(lineage)
+    }
+
+    /// Replaces the lineage of the present query by one for wider columns, which also covers the earlier records.
+    /// What the query writes into headers and keys stays the same.
+    mutating func widenCurrent(of derived: DerivedTopic, to wider: QueryLineage) throws {
+        guard var lineage = try find(DerivedLineage.self, derived.id) else {
+            throw TenancyRefusal.notFound("lineage", name: derived.topic)
+        }
+        var query = lineage.queries.removeLast()
+        // A new field can take the name of a lookup's column, whose masks and subject would then be misplaced.
+        let sources = Dictionary(wider.columns.map { ($0.name, Set($0.sources)) }) { $1 }
+        if let moved = query.columns.first(where: { sources[$0.name]?.isSuperset(of: $0.sources) != true }) {
+            throw TenancyRefusal.conflict(.outdated, "the column '\(moved.name)' would come from other fields")
+        }
+        for index in query.sources.indices { query.sources[index].schema = wider.sources[index].schema }
+        query.columns = wider.columns
+        query.usedFields = wider.usedFields
+        query.conditionFields = wider.conditionFields
+        query.equalities = wider.equalities
+        lineage.queries = lineage.queries.filter { $0 != query } + [query]
+        try store(lineage)
+    }
+
+    private mutating func store(_ lineage: DerivedLineage) throws {
         guard lineage.queries.reduce(0, { $0 + $1.byteCount }) <= Self.byteCountMax else {
             throw TenancyRefusal.conflict(
                 .limitReached,
-                "the queries of '\(derived.topic)' use too many fields to keep their lineage: select fewer columns, "
+                "the queries of '\(lineage.topic)' use too many fields to keep their lineage: select fewer columns, "
                     + "or create a new derived topic")
         }
         put(lineage)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Derivation
+internal import DerivedProtection
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
@@ -92,7 +93,7 @@ struct DerivedPlanner: SubjectService {
         let stream = try query.stream { named[$0]?.isLookup == true }
         guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
         let input = try await input(streamed, for: request)
-        var schemas = [stream: try await input.source.columns(sampling: input.sample.parts)]
+        var schemas = [stream: try await input.source.columns(sampling: input.sample.outgrown + input.sample.parts)]
         var lookups: [TableName: LakeEntry] = [:]
         for table in query.tables where table != stream {
             let entry = try await lakeService.served(table.description, in: request.cluster.name, to: request.account)
@@ -125,7 +126,7 @@ struct DerivedPlanner: SubjectService {
         let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: ciphertext.tags)
         var definition = DerivedDefinition(
             query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
-            columns: analysis.columns.map { .init(name: $0.name, type: $0.typeName) },
+            columns: analysis.definedColumns,
             schema: hasSchema ? documentation.added(to: plan.avroSchema(forTopic: request.output)).text : "")
         definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
@@ -160,9 +161,17 @@ struct DerivedPlanner: SubjectService {
     private func input(_ named: NamedSource, for request: Request) async throws -> BoundInput {
         let topic = named.topic
         let cluster = request.cluster
+        let outgrownAt = try await store.read { rows in
+            try rows.derived.writer(of: request.output, in: cluster.name).flatMap {
+                try rows.derived.status(of: $0).outgrownAt
+            }
+        }
         let (live, sample) = try await ScanWorker.searching.admitting(in: cluster) {
             try await cluster.within(.trial) {
-                try await (cluster.topics.describe(topic.name, readers: false), InputSample(of: topic, in: cluster))
+                try await (
+                    cluster.topics.describe(topic.name, readers: false),
+                    InputSample(of: topic, outgrownAt: outgrownAt, in: cluster)
+                )
             }
         }
         var source = StreamSource(topic: topic.name, masking: sample.masking)

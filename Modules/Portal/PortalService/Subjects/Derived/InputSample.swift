@@ -18,24 +18,41 @@ struct InputSample: Sendable {
 
     let masking: TopicMasking
     private(set) var parts: [InputBatches] = []
+    /// The record whose types have stopped the query that is being edited, with the rest of its batch.
+    private(set) var outgrown: [InputBatches] = []
     /// Whether records are left out because they could not be masked.
     private(set) var hasGaps = false
 
-    init(of topic: OwnedTopic, in cluster: ClusterEnvironment) async throws {
+    init(of topic: OwnedTopic, outgrownAt position: DerivedStatus.Position?, in cluster: ClusterEnvironment)
+        async throws
+    {
         masking = TopicMasking(of: topic.name, cluster.registryCopy)
-        let ranges = try await ScanBounds(of: topic.name, RecordQuery(), in: cluster).ranges
-            .filter { !$0.offsets.isEmpty }.prefix(Self.partitionCountMax)
+        let all = try await ScanBounds(of: topic.name, RecordQuery(), in: cluster).ranges
+        let ranges = all.filter { !$0.offsets.isEmpty }.prefix(Self.partitionCountMax)
         // The registry has the schemas of all records up to these ends.
         try await masking.refresh()
         for (partition, offsets) in ranges {
             let count = Self.offsetCountMax / Int64(ranges.count)
             let start = max(offsets.lowerBound, Offset(offsets.upperBound.rawValue - count))
             let byteCountMax = Self.byteCountMax / ranges.count
-            let stored = try await Self.latest(start..<offsets.upperBound, of: partition, byteCountMax, in: cluster)
-            let batches = try await mask(stored, of: topic, byteCountMax: byteCountMax, in: cluster)
-            guard !batches.isEmpty else { continue }
-            parts.append(InputBatches(partition: partition.partition.rawValue, batches: batches, from: start))
+            let part = try await read(start..<offsets.upperBound, of: partition, topic, byteCountMax, in: cluster)
+            parts += part
         }
+        for (partition, offsets) in all where partition.partition.rawValue == position?.partition {
+            guard let offset = position.map({ Offset($0.offset) }), offsets.contains(offset) else { continue }
+            outgrown = try await read(offset..<offset.next, of: partition, topic, Self.byteCountMax, in: cluster)
+        }
+    }
+
+    /// - Returns: Nothing if no record is left after masking.
+    private mutating func read(
+        _ offsets: Range<Offset>, of partition: TopicPartition, _ topic: OwnedTopic, _ byteCountMax: Int,
+        in cluster: ClusterEnvironment
+    ) async throws -> [InputBatches] {
+        let stored = try await Self.latest(offsets, of: partition, byteCountMax, in: cluster)
+        let batches = try await mask(stored, of: topic, byteCountMax: byteCountMax, in: cluster)
+        guard !batches.isEmpty else { return [] }
+        return [InputBatches(partition: partition.partition.rawValue, batches: batches, from: offsets.lowerBound)]
     }
 
     private static func latest(

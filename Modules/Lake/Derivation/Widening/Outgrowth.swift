@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Iceberg
+package import Primitives
+
+/// A valid record that the columns of a query's input cannot hold.
+package struct Outgrowth: Equatable, Sendable {
+    package enum Need: Equatable, Sendable {
+        /// The query can go on once it is bound to these.
+        case columns(IcebergSchema)
+        /// The record's schema gives the field at this path a type that its column cannot widen to.
+        case secondColumn(String)
+    }
+
+    package let partition: Int32
+    package let offset: Offset
+    package let need: Need
+
+    /// The subject of a sentence.
+    package var record: String { "The record at offset \(offset.rawValue) of input partition \(partition)" }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Derivation
+internal import DerivedProtection
+internal import DuckDBProcess
+internal import Iceberg
+internal import Primitives
+internal import Settings
+internal import Tenancy
+internal import Text
+
+/// Binds a running query to the wider columns that one of its sources needs, or says which edit that takes.
+///
+/// The wider definition is stored as a new revision. So all workers use the same types, and the portal shows them.
+/// - SeeAlso: docs/contributing/decisions/0067-derived-topics.md
+struct QueryWidening {
+    let derived: DerivedTopic
+    let context: DerivedContext
+    let duckDB: DuckDB
+
+    /// - Throws: `RoundEnd.overtaken` once a new revision exists, and `DerivedTrouble` if the query has to stop.
+    func follow(_ outgrowth: Outgrowth) async throws -> Never {
+        do {
+            guard case .columns(let columns) = outgrowth.need else {
+                throw DerivedTrouble(DerivationFault.outgrown(outgrowth))
+            }
+            try await widen(derived.definition.input.tableName, to: columns, for: outgrowth.record)
+        } catch let trouble as DerivedTrouble {
+            let position = DerivedStatus.Position(partition: outgrowth.partition, offset: outgrowth.offset)
+            try await context.rows.changeStatus(of: derived) { $0.outgrownAt = position }
+            throw trouble
+        }
+    }
+
+    /// Returns only if no column that the lookup still has is of another type.
+    func follow(_ lookup: TableName, having columns: IcebergSchema) async throws {
+        guard let saved = try derived.definition.schemas[lookup] else { return }
+        let wider = ColumnWidening(of: saved, to: columns, adding: .none).schema
+        if wider != saved { try await widen(lookup, to: wider, for: "The table \(lookup)") }
+    }
+
+    /// - Parameter cause: What needs the columns, as the subject of a sentence.
+    private func widen(_ table: TableName, to columns: IcebergSchema, for cause: String) async throws -> Never {
+        let change = Self.firstChange(from: try derived.definition.schemas[table]?.fields ?? [], to: columns.fields)
+        let fact = "\(cause) " + (change.map { "widens '\($0.path)' to \($0.new)" } ?? "has a new field")
+        guard try await context.source.brokers.clusterInfo().supports(.derivedJSON) else {
+            throw DerivedTrouble(.obstacle, "\(fact). That needs 'myelin cluster upgrade --finalize'.")
+        }
+        do {
+            try await store(definition(reading: table, as: columns), because: fact)
+        } catch DerivedRefusal.invalid(let reason) {
+            let cast = change?.former.map { ", for example with TRY_CAST(\(change?.path ?? "") AS \($0))" } ?? ""
+            throw DerivedTrouble(.query, "\(fact), on which the query fails. Edit it\(cast). The error: \(reason)")
+        } catch TenancyRefusal.conflict(_, let reason), TenancyRefusal.invalid(_, let reason, _) {
+            throw DerivedTrouble(.query, "\(fact), which the query cannot take up by itself. Edit it: \(reason).")
+        }
+        throw RoundEnd.overtaken
+    }
+
+    private func definition(reading table: TableName, as columns: IcebergSchema) -> DerivedDefinition {
+        func widened(_ source: DerivedSource) -> DerivedSource {
+            var source = source
+            if source.tableName == table { source.schema = columns.json.text }
+            return source
+        }
+        var definition = derived.definition
+        definition.input = widened(definition.input)
+        definition.lookups = definition.lookups.map(widened)
+        return definition
+    }
+
+    private func store(_ wider: DerivedDefinition, because fact: String) async throws {
+        var definition = wider
+        let analysis = try await definition.analysis(by: duckDB, context.tools)
+        definition.columns = analysis.definedColumns
+        if definition.hasSchema, case let former = derived.definition.columns, definition.columns != former {
+            let column = (former.first { !definition.columns.contains($0) }?.name).map { "'\($0)'" } ?? "the result"
+            throw DerivedTrouble(
+                .query,
+                "\(fact), so \(column) no longer fits the output's schema. Save the query again if the schema can "
+                    + "take the new type. Otherwise edit it to give that column a new name, or to cast it.")
+        }
+        _ = try DerivationPlan(
+            analysis, schemas: definition.schemas, key: definition.key, hasSchema: definition.hasSchema)
+        let lineage = try QueryLineage(analysis, of: definition, under: [:])
+        try await context.rows.change { [derived, definition] in
+            try $0.derived.widen(derived, to: definition, lineage: lineage)
+        }
+    }
+
+    /// The first field whose type differs. A type with fields is not spelled out, because their names may be data.
+    private static func firstChange(from former: [IcebergField], to new: [IcebergField])
+        -> (path: String, former: String?, new: String)?
+    {
+        func name(of type: IcebergType) -> String? { type.children.isEmpty ? type.sqlName : nil }
+        for field in former {
+            guard let wider = new.first(where: { $0.name == field.name }), wider.type != field.type else { continue }
+            guard case (.structure(let members), .structure(let widerMembers)) = (field.type, wider.type) else {
+                return (field.name, name(of: field.type), name(of: wider.type) ?? "another nested type")
+            }
+            if let inner = firstChange(from: members, to: widerMembers) {
+                return ("\(field.name).\(inner.path)", inner.former, inner.new)
+            }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Derivation
+import Iceberg
+import Primitives
+import TestDuckDB
+import Testing
+import Text
+
+@Suite(.serialized, .needsDuckDB) struct WideningTests {
+    /// Each is spelled as an output spells it.
+    private static let values = [
+        "null", "12", "-7", "19.5", "0.123456", "3.3000000000000003", "true", #""n/a""#, #""01067""#, #""2027-01-05""#,
+        #""2027-01-05T12:00:00Z""#, "[1,2]", "[2.5]", #"{"x":1}"#, #"{"x":0.5}"#,
+    ]
+
+    /// Does what a worker does: it begins with the columns of the first record, and binds the query again on demand.
+    private func output(
+        of query: String, on texts: [String], hasSchema: Bool = false, sliceLength: () -> Int = { .max }
+    ) async throws -> [JSONValue] {
+        let shop = try Shop(fields: nil)
+        let values = texts.map { SharedBytes($0) }
+        var plan = try await shop.plan(query, samples: [InputBatches([values[0]])], hasSchema: hasSchema)
+        var engine = shop.engine(plan)
+        var rows: [JSONValue] = []
+        var next = 0
+        while next < values.count {
+            let end = next + min(sliceLength(), values.count - next)
+            let input = InputBatches(Array(values[..<end]), from: Offset(Int64(next)))
+            do throws(DerivationFault) {
+                let slice = try await engine.run([input])
+                #expect(slice.errors == [])
+                rows += slice.records.map(plan.row)
+                next = Int(slice.nextOffsets[0]?.rawValue ?? .max)
+            } catch {
+                guard case .outgrown(let outgrowth) = error, case .columns(let wider) = outgrowth.need else {
+                    throw error
+                }
+                #expect(outgrowth.offset == input.start)
+                plan = try await shop.plan(query, columns: wider, hasSchema: hasSchema)
+                engine = shop.engine(plan)
+            }
+        }
+        return rows
+    }
+
+    /// A row's values as text, which is the widest type. A field that a row lacks is null.
+    private func texts(in row: JSONValue) -> [String: String] {
+        guard case .object(let members) = row else { return [:] }
+        return Dictionary(
+            uniqueKeysWithValues: members.filter { $0.value != .null }.map {
+                ($0.name, $0.value.stringValue ?? $0.value.text)
+            })
+    }
+
+    @Test(
+        "a derived topic gives what its query gives on the table, however fields change their types", arguments: 1...3)
+    func property(seed: Int) async throws {
+        var entropy = Entropy(seed: UInt64(seed))
+        var current: [String: String] = ["a": "1"]
+        let records = (0..<30).map { number in
+            if number > 0, Bool.random(using: &entropy), let name = ["a", "b", "c"].randomElement(using: &entropy) {
+                current[name] = Self.values.randomElement(using: &entropy)
+            }
+            return #"{"n":\#(number),"# + current.sorted(by: <).map { #""\#($0)":\#($1)"# }.joined(separator: ",") + "}"
+        }
+        let query = "SELECT *, a IS NULL AS lacks FROM shop.orders WHERE n % 7 <> 6"
+        let derived = try await output(of: query, on: records) { Int.random(in: 1...12, using: &entropy) }.map(texts)
+
+        // A table's columns hold all its records.
+        let shop = try Shop(fields: nil)
+        let all = InputBatches(records.map { SharedBytes($0) })
+        let plan = try await shop.plan(query, samples: [all], hasSchema: false)
+        #expect(try await derived == shop.engine(plan).run([all]).records.map(plan.row).map(texts))
+
+        let sent = try records.enumerated().filter { $0.offset % 7 != 6 }.map { try texts(in: JSONValue(parsing: $1)) }
+        #expect(derived.map { $0.filter { $0.key != "lacks" } } == sent)
+    }
+
+    @Test("numbers widen in the middle of a slice, and keep their digits")
+    func numbers() async throws {
+        let totals = ["12", "30", "19.5", "3.3000000000000003", "40"]
+        let records = totals.map { #"{"total":\#($0),"other":\#($0)}"# }
+        let rows = try await output(of: "SELECT total FROM shop.orders WHERE total > 1", on: records)
+        #expect(rows.map { $0["total"]?.text } == totals)
+    }
+
+    @Test(
+        "a new field reaches only plain JSON, and only through a star or a whole object",
+        arguments: [
+            ("*", false, #"{"o":{"a":1,"b":2},"c":3}"#), ("o", false, #"{"o":{"a":1,"b":2}}"#),
+            ("o.a", false, #"{"a":1}"#), ("*", true, #"{"o":{"a":1}}"#),
+        ])
+    func newFields(columns: String, hasSchema: Bool, last: String) async throws {
+        let records = [#"{"o":{"a":0}}"#, #"{"o":{"a":1,"b":2},"c":3}"#]
+        let rows = try await output(of: "SELECT \(columns) FROM shop.orders", on: records, hasSchema: hasSchema)
+        #expect(rows.last?.text == last)
+    }
+
+    @Test(
+        "a schema's wider number needs a wider column, also while its values would fit",
+        arguments: [("long", IcebergType.long), ("double", .double)])
+    func schemas(name: String, type: IcebergType) async throws {
+        let shop = try Shop(fields: #"{"name":"id","type":"int"}"#)
+        let engine = shop.engine(try await shop.plan("SELECT id FROM shop.orders"))
+        var values = [try shop.order(["id": 1])]
+        shop.register(fields: #"{"name":"id","type":"\#(name)"}"#)
+        values.append(try shop.order(["id": 2]))
+        #expect(try await engine.run([InputBatches(values)]).origins == [0])
+        let need = try await engine.outgrowth(in: InputBatches(values, from: Offset(1)))?.need
+        let found: IcebergType? = if case .columns(let wider)? = need { wider.fields[0].type } else { nil }
+        #expect(found == type)
+    }
+}
+
+extension DerivationEngine {
+    func outgrowth(in input: InputBatches) async throws -> Outgrowth? {
+        do { _ = try await run([input]) } catch DerivationFault.outgrown(let outgrowth) { return outgrowth }
+        return nil
+    }
+}
