@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What keeps a capture safe, and the health of running connectors (docs/reference/connectors.md)."""
 
+import re
 from contextlib import closing
 
 import pytest
@@ -37,6 +38,16 @@ def test_the_form_refuses_a_table_whose_topic_a_policy_forbids(portal: Portal, t
     refusal = answered(team.call("PUT", "crm/postgresql", FORM | {"tables": ["customers", "Orders"]}), 422)["detail"]
     assert f"'{team.name}.crm.public.Orders' breaks the policy" in refusal and not team.worker.connectors
     answered(team.call("PUT", "crm/postgresql", FORM | {"tables": ["customers", "order_items"]}))
+
+
+def test_a_source_that_is_resumed_with_a_lost_slot_fails_and_names_it(team: Team) -> None:
+    answered(team.call("PUT", "crm/postgresql", FORM))
+    config = team.worker.connectors["crm"].config
+    error = re.search(r"RAISE ''(.+?)''", config["database.initial.statements"])[1]
+    answered(team.call("POST", "crm/stop"))
+    team.worker.fail("crm", f"org.postgresql.util.PSQLException: ERROR: {error}")
+    health = answered(team.call("POST", "crm/resume"))["health"]
+    assert health["state"] == "failing" and config["slot.name"] in health["cause"] and "Drop the slot" in health["remedy"]
 
 
 def test_an_old_debezium_is_refused_and_then_keeps_a_warning(team: Team) -> None:

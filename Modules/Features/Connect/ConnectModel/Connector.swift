@@ -21,7 +21,7 @@ public struct Connector: Row, Hashable {
         case access
         /// The worker's answer whether it has offsets under the name of a new source.
         case offsets
-        /// The team's choice what becomes of such offsets.
+        /// The team's choice what becomes of such offsets, or of offsets that may be ahead of its topics.
         case decision
         /// The end of a reset of its offsets.
         case reset
@@ -40,6 +40,8 @@ public struct Connector: Row, Hashable {
     public var keyFormat = ConnectorFormat.avro
     public var system: ExternalSystem?
     public var hold: Hold?
+    /// True if the hold `decision` is about `lostRecords`, and else nil.
+    var isHeldForLoss: Bool?
     /// The state that it had before the hold `reset`.
     public var stateAfterReset: ConnectorState?
     /// Of the cluster to which a source writes. A failover or a restore leads to another one.
@@ -81,10 +83,14 @@ public struct Connector: Row, Hashable {
     var isDebeziumSource: Bool { direction == .source && className.hasPrefix("io.debezium.") }
     var wasGivenKey: Bool { keyFingerprint != nil }
 
+    public static let lossCause =
+        "Its topics may lack records, so it continues only when you have reset its offsets or accepted that loss."
+
     public var holdCause: String? {
         switch hold {
         case .access: "It starts when \(user) has access to all its topics. See the team's requests."
         case .offsets: "It starts when the worker has listed its offsets. If this lasts, open them to see the error."
+        case .decision where isHeldForLoss == true: Self.lossCause
         case .decision: "It starts when you have reset or accepted the offsets of an earlier connector."
         case .reset: "The portal finishes the reset of its offsets when the worker answers."
         case nil: nil

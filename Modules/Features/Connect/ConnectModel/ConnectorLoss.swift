@@ -84,9 +84,11 @@ extension Connector {
         stateAfterReset = earlier.stateAfterReset
         clusterLife = earlier.clusterLife
         lacksSnapshot = earlier.lacksSnapshot
+        lostAt = earlier.lostAt
         settledLostAt = earlier.settledLostAt
         if let loss = earlier.lostRecords, names.contains(loss.name) { settledLostAt = earlier.lostAt }
-        if hold == .decision, names.contains(earlier.formerOffsets.name) { hold = nil }
+        if hold == .decision, let loss = earlier.openLoss, names.contains(loss.name) { hold = nil }
+        isHeldForLoss = hold == .decision ? earlier.isHeldForLoss : nil
         let widened = hasNeverRun || hold == .offsets ? [] : settings(capturingMoreThan: earlier)
         guard !widened.isEmpty else { return exposure }
         lacksSnapshot = true
@@ -119,7 +121,28 @@ extension Connector {
     }
 
     /// The loss that has no command yet, and that a save can accept.
-    public var openLoss: ConnectorLoss? { hold == .decision ? formerOffsets : lostRecords }
+    public var openLoss: ConnectorLoss? { hold == .decision && isHeldForLoss != true ? formerOffsets : lostRecords }
+
+    /// Whether the portal has to stop it, because it would go on beyond records that its topics may lack.
+    ///
+    /// - Parameter state: As its worker reports it.
+    public func mustStop(in state: ConnectorState) -> Bool {
+        lostRecords != nil && [nil, .decision].contains(hold) && ![.paused, .stopped].contains(state)
+    }
+
+    /// Notes that the portal has stopped it for that reason. A reset or the acceptance starts it again.
+    public mutating func holdForLoss() {
+        guard hold == nil else { return }
+        hold = .decision
+        isHeldForLoss = true
+    }
+
+    /// Ends the hold of a reset, and a `decision` that the reset has made needless.
+    public mutating func endHold() {
+        hold = nil
+        stateAfterReset = nil
+        isHeldForLoss = nil
+    }
 
     private var writesErrorTexts: Bool {
         direction == .sink && config[ConnectorPolicy.errorHeadersSetting, default: "false"].lowercased() != "false"

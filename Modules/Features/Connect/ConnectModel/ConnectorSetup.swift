@@ -66,13 +66,24 @@ public struct ConnectorSetup: Sendable {
         if source.keepsHistory { defaults[Connector.historySetting] = source.defaultHistoryTopic }
         if let product = source.product { defaults.add(SourceHeartbeat.defaults(for: product, beside: settings)) }
         defaults.add(source.product?.tlsDefaults(beside: settings) ?? [:])
+        if source.product == .postgresql { defaults[Self.initialStatements] = statements(of: source, beside: settings) }
+        return defaults
+    }
+
+    /// What Debezium runs in PostgreSQL before it opens its slot, and before it publishes the tables.
+    private func statements(of source: Connector, beside settings: [String: String]) -> String? {
         var configured = source
         configured.config = settings
-        if source.product == .postgresql, settings["publication.autocreate.mode"] == "filtered" {
-            // Debezium runs this before it publishes the tables, and splits it at single semicolons.
-            defaults[Self.initialStatements] = DatabaseSource(configured)?.identityStatement.replacing(";", with: ";;")
+        var statements: [String] = []
+        // PostgreSQL allows no other characters in the name of a slot, so this one needs no quoting.
+        if let slot = settings["slot.name", default: "debezium"].wholeMatch(of: #/[a-z0-9_]+/#)?.output {
+            statements.append(DatabaseSource.slotCheck(of: String(slot)))
         }
-        return defaults
+        if settings["publication.autocreate.mode"] == "filtered", let database = DatabaseSource(configured) {
+            statements.append(database.identityStatement)
+        }
+        // Debezium splits the setting at single semicolons.
+        return statements.isEmpty ? nil : statements.map { $0.replacing(";", with: ";;") }.joined(separator: ";")
     }
 
     private func converterSettings(_ format: ConnectorFormat, of connector: Connector, _ login: [String: String])

@@ -34,6 +34,21 @@ extension DatabaseSource {
             """
     }
 
+    /// If the slot is lost, this makes the session's queries of `pg_replication_slots` fail. Debezium would otherwise
+    /// wait for the slot, and count as running meanwhile. It would also retry an error of this statement forever.
+    static func slotCheck(of slot: String) -> String {
+        // Before version 13, PostgreSQL has no column wal_status, and loses no slot.
+        """
+        DO $$BEGIN IF EXISTS (SELECT FROM pg_replication_slots s WHERE slot_name = '\(slot)' \
+        AND to_jsonb(s) ->> 'wal_status' = 'lost') THEN \
+        CREATE FUNCTION pg_temp.lost() RETURNS SETOF pg_replication_slots LANGUAGE plpgsql \
+        AS 'BEGIN RAISE ''the replication slot \(slot) \(lostSlotSign)''; END'; \
+        CREATE TEMP VIEW pg_replication_slots AS SELECT * FROM pg_temp.lost(); END IF; END$$
+        """
+    }
+
+    private static let lostSlotSign = "has lost changes that were not read yet"
+
     func postgresLoginRules(quoting message: String) -> [LoginRule] {
         let role = Self.quoted(user)
         return [
@@ -99,7 +114,7 @@ extension DatabaseSource {
             (
                 [
                     "no longer available on the server", "obtain valid replication slot", "no longer get changes",
-                    "no longer access replication slot",
+                    "no longer access replication slot", Self.lostSlotSign,
                 ],
                 "The replication slot is gone or lost, and so are the changes that it kept. Drop the slot if it is listed as lost, and reset the connector's offsets to read all rows again.",
                 ["SELECT slot_name, wal_status FROM pg_replication_slots;"]

@@ -71,6 +71,21 @@ struct ConnectorLossTests {
         }
     }
 
+    @Test("a source has to stop after a failover, and is held until that very loss is accepted")
+    mutating func holdAfterFailover() throws {
+        try expectGaps(0, inCluster: "east", at: 1_000)
+        #expect(try !stored().mustStop(in: .running))
+        try expectGaps(1, inCluster: "west", at: 2_000)
+        let states: [ConnectorState] = [.running, .failed, .paused, .stopped]
+        #expect(try states.map(stored().mustStop) == [true, true, false, false])
+        try change { $0.holdForLoss() }
+        let (held, name) = (try stored(), try #require(try stored().lostRecords).name)
+        try change { _ = $0.succeed($0, accepting: [held.formerOffsets.name]) }
+        #expect(try stored().holdCause == Connector.lossCause && stored().openLoss?.name == name)
+        try change { _ = $0.succeed($0, accepting: [name]) }
+        #expect(try stored().hold == nil && !stored().mustStop(in: .running))
+    }
+
     @Test("each unclean election since a source was created is a loss, however often it is reported")
     mutating func uncleanElections() throws {
         let topic = try #require(try world.topic("pay.orders"))

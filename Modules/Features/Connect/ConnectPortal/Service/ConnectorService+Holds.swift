@@ -27,6 +27,27 @@ extension ConnectorService {
         _ = try await entry(afterChanging: started, on: worker)
     }
 
+    /// Stops the sources whose offsets may be ahead of their topics, and enters that in what the worker has reported.
+    func stopSourcesAfterLoss(among managed: [Connector], _ seen: inout [ConnectorStatus], with client: ConnectClient)
+        async throws
+    {
+        for (index, status) in seen.enumerated() {
+            guard let source = managed.first(where: { $0.name == status.name }), source.mustStop(in: status.state)
+            else { continue }
+            do {
+                _ = try await claiming(source) { claimed in
+                    guard claimed.mustStop(in: status.state) else { return }
+                    try await client.perform(.stop, on: claimed.name)
+                    claimed.holdForLoss()
+                    seen[index].take(ConnectorTask(id: -1, state: .stopped), tasks: [])
+                }
+            } catch TenancyRefusal.conflict(.busy, _), WorkerFault.refused {
+                // Another portal or a request is changing it, or the worker is rebalancing. The next look tries again.
+                continue
+            }
+        }
+    }
+
     /// Connect keeps offsets by a connector's name, also after its deletion.
     func startNew(_ source: inout Connector, hasOffsets: Bool, with client: ConnectClient) async throws {
         try await client.perform(hasOffsets ? .stop : .resume, on: source.name)
@@ -49,7 +70,6 @@ extension ConnectorService {
     private func endReset(of connector: inout Connector, with client: ConnectClient) async throws {
         let state = connector.stateAfterReset
         if state != .stopped { try await client.perform(state == .paused ? .pause : .resume, on: connector.name) }
-        connector.hold = nil
-        connector.stateAfterReset = nil
+        connector.endHold()
     }
 }

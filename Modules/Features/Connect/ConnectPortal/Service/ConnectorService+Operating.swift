@@ -13,7 +13,8 @@ extension ConnectorService {
         let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .developer)
         let client = try await client(for: connector, on: worker)
         let changed = try await claiming(connector) { claimed in
-            if let cause = claimed.holdCause {
+            let skipsRecords = claimed.lostRecords != nil && [.resume, .restart].contains(action)
+            if let cause = claimed.holdCause ?? (skipsRecords ? Connector.lossCause : nil) {
                 throw TenancyRefusal.conflict(.wrongState, "connector '\(name)' is waiting. \(cause.dropLast())")
             }
             try await client.perform(action, on: name)

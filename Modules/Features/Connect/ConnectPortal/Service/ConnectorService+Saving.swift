@@ -92,6 +92,8 @@ extension ConnectorService {
         let (password, application) = try await key(for: plan, parts, by: account)
         connector.noteKey(password, of: application)
         if lacksAccess || connector.awaitsAccess { connector.hold = lacksAccess ? .access : nil }
+        // After a failover, the new worker gets each source anew.
+        if plan.copy == nil, connector.lostRecords != nil { connector.holdForLoss() }
         let config = plan.setup.config(of: connector, with: plan.settings, password: password)
         let client = try ConnectClient(plan.worker, clock: clock)
             .hiding(ConnectorSecrets(of: config, declared: connector.secretNames))

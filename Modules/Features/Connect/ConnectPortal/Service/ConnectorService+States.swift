@@ -27,6 +27,7 @@ extension ConnectorService {
             for (index, status) in seen.enumerated() {
                 seen[index].isManaged = managed.contains { $0.name == status.name }
             }
+            try await stopSourcesAfterLoss(among: managed, &seen, with: client)
             if withTopics { await addTopics(to: &seen, from: client) }
             let due = try await store.changeIfNeeded { [seen] in
                 try $0.connectors.record(seen, from: worker, askedAt: askedAt)
