@@ -50,7 +50,7 @@ public struct Completeness: Hashable, Sendable {
             case expired
             /// The group committed beyond records that none of its users was sent.
             case skipped
-            /// It looks like a skip, but there is another explanation, such as a crash that took reports along.
+            /// The group may have skipped them: a crash took reports along, or the reads may be another group's.
             case unverified
             /// It looks like a skip, but the reports of the reads may still arrive.
             case unconfirmed

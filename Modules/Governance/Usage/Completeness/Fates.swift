@@ -67,6 +67,9 @@ struct Fates {
         // A member may hold records that it has not committed yet, so they are judged once it has moved on.
         decide(position.isAssigned ? .pending : .expired, committed, logStart)
         decide(.pending, max(committed, position.firstUnread), Self.all.upperBound)
+        decide(.unverified, .zero, min(position.sharedBelow, position.settled, committed))
+        // The reports that prove these reads may still arrive.
+        decide(.pending, .zero, min(position.sharedBelow, committed))
         decide(.read, undecided)
     }
 

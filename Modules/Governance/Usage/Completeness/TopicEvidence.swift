@@ -109,6 +109,8 @@ public struct GroupPosition: Hashable, Sendable {
     public var isAssigned: Bool
     /// The group passed the offsets below this one so long ago that its reads of them have been reported.
     public var settled = Offset.zero
+    /// Below this offset, what the group's users were sent may have gone to another of their groups alone.
+    public var sharedBelow = Offset.zero
 
     public init(committed: Offset, firstUnread: Offset, isAssigned: Bool = false) {
         self.committed = committed

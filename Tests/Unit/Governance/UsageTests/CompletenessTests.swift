@@ -22,6 +22,7 @@ private struct Story {
     private var count = PartitionCount()
     private var windows: [WriteWindow] = []
     private var contacts: [Contact] = []
+    private var flows: [Flow] = []
     private var watch = CommitWatch()
 
     var end: Int64 { Int64(log.count) }
@@ -44,6 +45,7 @@ private struct Story {
     mutating func send(_ range: Range<Int64>, to user: String = "app") {
         var fact = ReadFact(partition: Self.index, principal: user)
         fact.offsets.insert(offsets(range))
+        fact.traffic.recordCount = Int64(range.count)
         report(reads: [fact])
     }
 
@@ -70,6 +72,7 @@ private struct Story {
             return GroupEvidence(name: group, positions: [Self.index: position])
         }
         watch.settle(&evidence, reportedUntil: now.advanced(byMilliseconds: -60_000), at: now)
+        evidence.noteSharedReads(in: flows)
         return evidence
     }
 
@@ -107,6 +110,7 @@ private struct Story {
         for topic in tally.takeChanges().topics {
             count = topic.count.partitions[Self.index] ?? count
             contacts += topic.contacts
+            flows += topic.flows
             for window in topic.windows { windows.add(window) }
         }
     }
@@ -207,7 +211,23 @@ extension Completeness {
         let found = story.settled()
         #expect(found["late"] == ["before": 95, "read": 5])
         #expect(found["idle"] == ["before": 100])
-        #expect(found["new"] == ["read": 20, "unverified": 80])
+        #expect(found["new"] == ["read": 10, "unverified": 90])
+    }
+
+    @Test("the groups of one user are complete only if that user was sent each record once for each of them")
+    func sharedUser() {
+        var story = Story()
+        story.write(10)
+        for group in ["billing", "search"] { story.read(0..<10, for: group) }
+        #expect(story.look().verdict == .complete)
+        story.write(100)
+        story.read(10..<110, for: "search")
+        story.commit(110, for: "billing")
+        #expect(story.look().verdict == .pending)
+        #expect(story.settled()["billing"] == ["unverified": 110])
+        // Records that the other group reads again do not make up for the skipped ones.
+        story.send(0..<110)
+        #expect(story.settled().verdict == .unverified)
     }
 
     @Test("retention loses nothing, and a marker that expires unread is no missed record")

@@ -57,6 +57,10 @@ package struct ClusterCompleteness: ClusterPart {
         // the group read in between.
         evidence.groups = try await readers(of: topic, including: named)
         evidence = await memory.settle(evidence, of: description.topicID, reportedUntil: reportedUntil, at: clock.now)
+        if evidence.hasSharedUsers, let first = evidence.firstReportedAt {
+            let days = min(Day(first), clock.today).advanced(by: -1)...clock.today
+            evidence.noteSharedReads(in: try await cluster.usage.read { try $0.flows(of: .topic(topic), in: days) })
+        }
         evidence.groups = try await shows(evidence.groups)
         var completeness = Completeness(of: evidence, in: times)
         // In a compacted log, an offset without a record need not be a marker.
