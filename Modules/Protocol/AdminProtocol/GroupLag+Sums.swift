@@ -25,19 +25,19 @@ extension Admin.GroupLag {
     ///
     /// It makes one pass, since this module is not optimized and a listing has a partition for every committed offset.
     public mutating func sumUp() {
-        var (isAnyKnown, isAnyBehind, isAnyLeftOut) = (false, false, false)
+        var (isAnyBehind, isAnyLeftOut) = (false, false)
         var oldest: Int64?
         recordLag = 0
         for partition in partitions {
             if partition.uncommittedRecordCount ?? 1 > 0 { isAnyLeftOut = true }
             guard let lag = partition.recordLag else { continue }
-            isAnyKnown = true
             recordLag = recordLag.clampedPlus(lag)
             guard lag != 0 else { continue }
             isAnyBehind = true
             if let age = partition.timeLagMilliseconds, age > oldest ?? .min { oldest = age }
         }
         timeLagMilliseconds = isAnyBehind ? oldest ?? -1 : 0
-        if isAnyLeftOut, !isAnyKnown { (recordLag, timeLagMilliseconds) = (-1, -1) }
+        // A lag of 0 would say that nothing waits.
+        if isAnyLeftOut, !isAnyBehind { (recordLag, timeLagMilliseconds) = (-1, -1) }
     }
 }

@@ -49,7 +49,7 @@ def test_a_partition_without_a_commit_is_listed_and_counted_apart(node, topic):
     commit(node, topic, topic, {0: 10})
     found = lag(node, topic)
     assert [place["recordLag"] for place in found["partitions"]] == [0, None]
-    assert (found["recordLag"], found["uncommittedPartitionCount"], found["uncommittedRecordCount"]) == (0, 1, 10)
+    assert (found["recordLag"], found["uncommittedPartitionCount"], found["uncommittedRecordCount"]) == (None, 1, 10)
     assert "and 1 partition without a commit, 10 records" in node.myelin("group", "lag", topic).stdout
 
     moved = json.loads(

@@ -5,7 +5,7 @@ internal import Primitives
 /// The likely reason why a group is behind, or that it is not.
 package enum LagCause: Hashable, Sendable {
     case upToDate
-    /// The group has committed nothing, or the leaders of its partitions do not answer.
+    /// The group has committed nothing in a partition with records, or a leader does not answer.
     case unknown
     case stopped
     /// Its members lack a right, or its dead-letter topic takes no letters.
@@ -34,9 +34,7 @@ package enum LagCause: Hashable, Sendable {
             // In the other types of group, members go on reading while partitions move.
             self = .rebalancing
         } else if group.lag == 0 {
-            let partitions = group.partitions
-            self =
-                partitions.contains { $0.lag != nil } && partitions.allSatisfy { $0.end != nil } ? .upToDate : .unknown
+            self = group.isLagKnown ? .upToDate : .unknown
         } else if group.members.isEmpty, isCommittingAlone != true {
             self = .stopped
         } else {
@@ -53,7 +51,7 @@ package enum LagCause: Hashable, Sendable {
             }
             if let stuck { return .stuck(topic: topic.name, partition: stuck.index) }
         }
-        guard group.lagMilliseconds >= toleranceMilliseconds else { return .upToDate }
+        guard group.lagMilliseconds >= toleranceMilliseconds else { return group.isLagKnown ? .upToDate : .unknown }
         guard let (read, written) = group.rates else { return .behind }
         if read > written { return .catchingUp(seconds: Int64(min(Double(group.lag) / (read - written), 1e9))) }
         return hotPartition(of: group) ?? (written > 0 ? .slowerThanWriters(read: read, written: written) : .behind)
@@ -125,6 +123,11 @@ package enum LagCause: Hashable, Sendable {
 extension GroupStatus {
     package var cause: LagCause { LagCause(of: self) }
 
+    fileprivate var isLagKnown: Bool {
+        let all = partitions
+        return all.contains { $0.lag != nil } && all.allSatisfy { $0.end != nil && $0.uncommittedCount == 0 }
+    }
+
     /// The cause of the lag, what helps, and which member blocks a rebalance.
     package var explanation: String {
         let blockers = members.filter(\.blocksRebalance)
@@ -136,6 +139,7 @@ extension GroupStatus {
     /// The cause of the lag, and what helps in this type of group.
     private var causeSentence: String {
         switch (kind, cause) {
+        case (.classic, .unknown), (.consumer, .unknown): uncommittedSentence ?? cause.sentence
         case (.share, .unknown): "Its lag is not known: it has not read anything yet, or a partition has no leader."
         case (.share, .stuck(let topic, let partition)):
             "It is stuck: its consumers run, but do not finish the oldest record in partition \(partition) of "
@@ -148,6 +152,16 @@ extension GroupStatus {
                 + "does not give up its partitions because it takes long for a batch."
         default: cause.sentence
         }
+    }
+
+    private var uncommittedSentence: String? {
+        for topic in topics {
+            guard let partition = topic.partitions.first(where: { $0.uncommittedCount > 0 }) else { continue }
+            return
+                "Its lag is not known: it has never committed in partition \(partition.index) of \(topic.name), which "
+                + "has records. A consumer may be failing on the first one, or may have begun after the last."
+        }
+        return nil
     }
 
     /// Records a second over the last minutes; nil until the portal has watched long enough.

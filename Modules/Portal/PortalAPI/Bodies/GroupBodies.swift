@@ -60,7 +60,7 @@ package struct GroupBody: APIBody {
     package var settings: [Setting]
     package var members: [Member]
     package var partitions: [Partition]
-    /// The unread records, and the age of the oldest.
+    /// The unread records, and the age of the oldest. With the cause `unknown`, there may be more.
     package var lag, lagMilliseconds: Int64
     /// The likely cause of the lag in a word or two, and as a sentence.
     package var cause, explanation: String

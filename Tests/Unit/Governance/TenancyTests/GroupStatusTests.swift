@@ -111,6 +111,16 @@ import Testing
         #expect(Self.reading(at: 0, [(nil, 5)]).cause == .unknown)
         #expect(Self.reading(at: 0, [(5, 5), (5, nil)]).cause == .unknown)
         #expect(!Self.reading(at: 0, [(5, 5), (5, nil)]).isMoving)
+        #expect(Self.reading(at: 0, [(4, 5), (5, nil)], age: 3).cause == .unknown)
+    }
+
+    @Test(
+        "a group that has never committed in a partition is up to date only while that has no records",
+        arguments: [4, 5])
+    func uncommitted(committed: Int64) {
+        #expect(Self.reading(at: 0, [(committed, 5), (nil, 0)], age: 3).cause == .upToDate)
+        let group = Self.reading(at: 0, [(committed, 5), (nil, 100)], age: 3)
+        #expect(group.cause == .unknown && group.explanation.contains("never committed in partition 1 of orders"))
     }
 
     @Test("a group that reads less than arrives is slower than the writers")

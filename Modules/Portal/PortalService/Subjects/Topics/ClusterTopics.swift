@@ -159,10 +159,13 @@ extension TopicReader {
             $0.topic == topic && ($0.committedOffset != nil || !$0.memberID.isEmpty)
         }
         guard !partitions.isEmpty else { return nil }
-        let records = partitions.compactMap(\.recordLag)
+        var own = lag
+        own.partitions = lag.partitions.filter { $0.topic == topic }
+        own.sumUp()
+        let isKnown = own.recordLag >= 0 && partitions.contains { $0.recordLag != nil }
         self.init(
-            group: lag.groupID, state: lag.state, recordLag: records.isEmpty ? nil : records.clampedSum(),
-            timeLagMilliseconds: partitions.compactMap(\.timeLagMilliseconds).max())
+            group: lag.groupID, state: lag.state, recordLag: isKnown ? own.recordLag : nil,
+            timeLagMilliseconds: isKnown && own.timeLagMilliseconds >= 0 ? own.timeLagMilliseconds : nil)
     }
 }
 
