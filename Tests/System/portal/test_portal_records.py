@@ -160,10 +160,21 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     assert cut["isCut"] and len(cut["value"]) == 4_000
     assert team.account.get(f"topics/{team.topic}/records/0/2").json()["value"] == huge
     download = team.account.get(f"topics/{team.topic}/records/download")
-    assert f'filename="{team.topic}.jsonl"' in download.headers["content-disposition"]
+    assert f'filename="{team.topic}-incomplete.jsonl"' in download.headers["content-disposition"]
     assert [json.loads(line).get("value") for line in download.content.splitlines()] == ["committed", huge, None, binary["value"]]
     assert "There is no record at offset 3" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records/0/3")
+
+    team.produce("behind")
+    records, pages = f"topics/{team.topic}/records", Pages(portal.address, team.account)
+    hidden = "An open transaction hides the records from offset 7 on in partition 0"
+    assert hidden in team.account.get(f"{records}?contains=behind").json()["warnings"][0]
+    assert hidden in problem(team.account.get(f"{records}/0/8"), 409)["detail"]
+    assert hidden in (page := pages.text(f"/{records}")) and "no more" not in page
+    assert "warnings" not in team.account.get(f"{records}?offset=2&order=newest").json()
     producer.abort_transaction(PATIENCE)
+    until(lambda: found(team, contains="behind"))
+    assert "There are no more" in pages.text(f"/{records}")
+    assert f'filename="{team.topic}.jsonl"' in team.account.get(f"{records}/download").headers["content-disposition"]
 
 
 def test_a_table_drops_the_padding_of_decimals_and_shows_markup_as_text(portal: Portal) -> None:

@@ -72,9 +72,10 @@ struct RecordFind: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var (records, cursor) = ([Verbatim<RecordView>](), String?.none)
+        var warnings: Set<String> = []
         repeat {
             let part = try await portal.call(call(for: min(500, max - records.count), at: cursor), as: Part.self)
-            for warning in part.warnings ?? [] { context.console.tell(warning) }
+            for warning in part.warnings ?? [] where warnings.insert(warning).inserted { context.console.tell(warning) }
             records += part.items
             cursor = part.next
         } while cursor != nil && records.count < max
@@ -84,7 +85,8 @@ struct RecordFind: ParsableCommand, PortalCommand {
         if let note = note ?? FoundRecord.note(onEncrypted: encrypted) { context.console.tell(note) }
         if cursor != nil { context.console.tell("stopped after \(max) records", advice: ["For more: --max COUNT"]) }
         guard common.output == .json else {
-            let listing = Listing(name: "records", rows: records, whenEmpty: "no records")
+            let nothing = warnings.isEmpty ? "no records" : "nothing found among the records that could be read"
+            let listing = Listing(name: "records", rows: records, whenEmpty: nothing)
             return try context.show(listing, as: common.output)
         }
         for record in records {

@@ -86,6 +86,10 @@ package struct FoundRecords: Sendable {
     package var blindSpots: String?
     /// The warnings that explain why a record was left out, by its offset.
     package var omissions: [Int64: String] = [:]
+    /// Names an open transaction behind which the scan could not look. It is among the `warnings`.
+    package var openTransaction: String?
+    /// Whether the query covers records that no scan gets now. The `warnings` say which.
+    package var hasLeftOut = false
     /// What the records of this scan have shown to be wrong with a condition.
     package var flaw: ConditionFlaw?
 

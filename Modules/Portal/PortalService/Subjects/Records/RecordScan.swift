@@ -67,9 +67,10 @@ struct RecordScan {
     private mutating func find() async throws -> FoundRecords {
         let (environment, topic) = (registry.environment, topic)
         async let keyFormat = environment.keyFormat(of: topic)
-        let bounds = try await registry.environment.within(.question) {
+        let (highWatermarks, bounds) = try await registry.environment.within(.question) {
             [topic, query, registry] in
-            try await ScanBounds(of: topic.name, query, in: registry.environment)
+            let highWatermarks = try await ScanBounds.highWatermarks(of: topic.name, query, in: registry.environment)
+            return (highWatermarks, try await ScanBounds(of: topic.name, query, in: registry.environment))
         }
         warnings = bounds.warnings
         sieve.schemas.keyFormat = await keyFormat
@@ -100,6 +101,9 @@ struct RecordScan {
         found.end = "\(bounds.end)"
         found.warnings = warnings
         found.omissions = omissions
+        found.openTransaction = bounds.openTransaction(below: highWatermarks)
+        found.warnings += [found.openTransaction].compactMap(\.self)
+        found.hasLeftOut = !omissions.isEmpty || !bounds.warnings.isEmpty || found.openTransaction != nil
         // The few records that have arrived since an earlier scan prove nothing.
         if query.after == nil {
             found.flaw = blindSpots.flaw(after: findings) ?? filter.flaw(after: findings, hasHits: !records.isEmpty)

@@ -131,7 +131,8 @@ package struct RecordService: SubjectService {
         query.isTabular = isTabular
         let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
         guard let record = found.records.first, record.offset == offset else {
-            if let warning = found.omissions[offset] {
+            let isHidden = found.records.isEmpty && found.next == nil
+            if let warning = found.omissions[offset] ?? (isHidden ? found.openTransaction : nil) {
                 throw TenancyRefusal.conflict(.wrongState, warning)
             }
             throw TenancyRefusal.notFound("record", name: "\(name)/\(partition)/\(offset)")

@@ -18,6 +18,8 @@ package struct ScanBounds: Sendable {
     /// Of the whole topic.
     let partitionCount: Int
     private(set) var warnings: [String] = []
+    /// The last stable offsets of those partitions in which the query would cover later offsets too.
+    private(set) var openEnds: [(partition: TopicPartition, offset: Offset)] = []
 
     package init(of topic: String, _ query: RecordQuery, in environment: ClusterEnvironment) async throws {
         let (client, patience) = (environment.client, environment.clock.milliseconds(of: .question))
@@ -42,6 +44,8 @@ package struct ScanBounds: Sendable {
             var (lower, upper) = (starts[partition] ?? .zero, end.offsets[index])
             if query.from != nil { lower = max(lower, firsts[partition] ?? upper) }
             if let later = laters[partition] { upper = min(upper, later + Self.disorderOffsetCount) }
+            let isStopped = query.isNewestFirst && query.offset.map { $0 < upper.rawValue } == true
+            if upper == end.offsets[index], !isStopped { openEnds.append((partition, upper)) }
             // A position lacks the partitions that were added since. They began at offset 0.
             func offset(of position: ScanPosition) -> Offset { position.offsets.dropFirst(index).first ?? .zero }
             lower = max(lower, after.map(offset) ?? lower)
@@ -54,6 +58,26 @@ package struct ScanBounds: Sendable {
             }
             ranges.append((partition, lower..<upper))
         }
+    }
+
+    /// Says which of the offsets that the query covers lie behind an open transaction; nil if none do.
+    ///
+    /// - Parameter highWatermarks: From before these bounds, so that a record which has arrived since does not count.
+    func openTransaction(below highWatermarks: [TopicPartition: Offset]) -> String? {
+        let held = openEnds.filter { highWatermarks[$0.partition] ?? .zero > $0.offset }
+        guard let first = held.first else { return nil }
+        let others = held.count > 1 ? ", and in \(held.count - 1) more" : ""
+        return "An open transaction hides the records from offset \(first.offset) on in partition "
+            + "\(first.partition.partition)\(others). They appear when it ends, and 'myelin txn list' names it."
+    }
+
+    static func highWatermarks(of topic: String, _ query: RecordQuery, in environment: ClusterEnvironment) async throws
+        -> [TopicPartition: Offset]
+    {
+        let (client, patience) = (environment.client, environment.clock.milliseconds(of: .question))
+        let all = try await client.partitions(of: topic, withinMilliseconds: patience)
+        return try await client.offsets(
+            of: partitions(of: query, among: all), at: .latest, withinMilliseconds: patience)
     }
 
     private static func partitions(of query: RecordQuery, among all: [TopicPartition]) throws -> [TopicPartition] {

@@ -85,6 +85,11 @@ struct RecordSearchPage: Sendable {
             isSample
             ? "Live. Records arrive faster than they are shown, so some are left out."
             : "Live. New records appear at the top."
+        // In a topic with short transactions, a warning would come and go with each refresh.
+        if let transaction = found.openTransaction, !isSample {
+            results.warnings.removeAll { $0 == transaction }
+            results.status = "Live. \(transaction)"
+        }
         results.newerHref = address.live(true).path.with("after", found.end)
         if found.records.isEmpty { results.emptyState = EmptyState(.live, "Waiting for records", text: "").html }
     }
@@ -101,11 +106,11 @@ struct RecordSearchPage: Sendable {
         let (scanned, all) = (progress.scannedCount, progress.scannedCount + found.remainingCount)
         let isLooking = isSearch && found.records.count < query.count
         if isLooking {
-            let part = found.next == nil ? "all" : "\(Words.grouped(scanned)) of"
+            let part = found.next != nil ? "\(Words.grouped(scanned)) of " : found.hasLeftOut ? "" : "all "
             let records = count == 0 ? "no record" : Words.count(count, "record")
-            results.status = "Found \(records). Searched \(part) \(Words.count(all, "offset"))."
+            results.status = "Found \(records). Searched \(part)\(Words.count(all, "offset"))."
         } else if count > 0 {
-            let end = found.next == nil ? " There are no more." : ""
+            let end = found.next == nil && !found.hasLeftOut ? " There are no more." : ""
             results.status = "\(Words.count(count, "record")), \(order) first.\(end)"
         }
         // Hits of an earlier scan show that the condition is sound.
@@ -127,6 +132,9 @@ struct RecordSearchPage: Sendable {
     private var order: String { query.isNewestFirst ? "newest" : "oldest" }
 
     private func emptyState(after found: FoundRecords) -> EmptyState {
+        guard !found.hasLeftOut else {
+            return EmptyState(.search, "Nothing found so far", text: "Some records could not be read.")
+        }
         guard address.terms.removing(.order) != SearchTerms() else {
             return EmptyState(
                 .topic, "The topic has no records yet", text: "Records appear here once a producer sends them.",
@@ -179,7 +187,7 @@ struct RecordSearchPage: Sendable {
     }
 
     private func records(around found: FoundRecords) async -> RecordSummary {
-        guard !found.records.isEmpty else { return RecordSummary(heading: "No records") }
+        guard !found.records.isEmpty else { return RecordSummary(heading: found.hasLeftOut ? "Records" : "No records") }
         let shown = SearchProgress().adding(found).histogram
         guard found.next != nil || total("scanned") > 0 else {
             let period = RecordSummary.period(of: query, around: shown, hasMore: false)
