@@ -126,13 +126,14 @@ extension BrokerSetting {
         meaning: "Memory that one SQL query may use.")
     public static let sqlRowCountMax = BrokerKey<Int>(
         "myelin.sql.max.rows", .int, default: "10000", .between(1, 1_000_000),
-        meaning: "Rows of an SQL result. A longer result is cut off, and says so.")
+        meaning: "Rows of an SQL result. A longer result is cut off, and says so. An export as CSV has all rows.")
     public static let sqlConcurrency = BrokerKey<Int>(
         "myelin.sql.concurrency", .int, default: "2", .between(0, 256),
         meaning: "SQL queries that a portal runs at the same time. 0: it answers none.")
     public static let sqlCacheBytes = BrokerKey<Int>(
         "myelin.sql.cache.bytes", .long, default: "4294967296", .atLeast(1_048_576), .bytes,
-        meaning: "Disk on which a portal keeps tables' files from a bucket. A query that needs more is refused.")
+        meaning: "Disk on which a portal keeps tables' files from a bucket, and as much again for exports that are "
+            + "being sent. A query that needs more is refused.")
 }
 
 extension BrokerSettings {

@@ -50,6 +50,8 @@ public enum DuckDBFault: Error, Equatable, CustomStringConvertible {
     case cancelled
     /// The query needs a file that its plan did not, because `now()` has moved on. It has not run.
     case planOutdated
+    /// The spools of other queries have left no room for the result.
+    case crowded
     /// The query is wrong or not allowed. The text is for its author.
     case refused(String)
     /// The text has no value of a row.
@@ -66,6 +68,7 @@ public enum DuckDBFault: Error, Equatable, CustomStringConvertible {
         case .outOfMemory: "DuckDB needed more memory than it may use"
         case .cancelled: "DuckDB was stopped"
         case .planOutdated: "the query needs other files than it did a moment ago"
+        case .crowded: "other exports fill the room for results (myelin.sql.cache.bytes)"
         case .refused(let cause): cause
         case .failed(let cause): "DuckDB failed: \(cause)"
         }

@@ -139,10 +139,13 @@ public final class Query: Sendable {
 
     /// Runs the query in a process that is told only of `tables`, and can write no file.
     ///
-    /// - Parameter toleratesText: Whether `->>` gives null for text that is not JSON. The caller warns of such rows.
-    public func run(on tables: [TableName: LocalTable], toleratesText: Bool = false, limits: QueryLimits)
-        async throws(DuckDBFault) -> QueryResult
-    {
+    /// - Parameters:
+    ///   - toleratesText: Whether `->>` gives null for text that is not JSON. The caller warns of such rows.
+    ///   - spool: Gets the rows in place of the result. The limit of rows then acts as a `LIMIT`, and cuts nothing off.
+    public func run(
+        on tables: [TableName: LocalTable], toleratesText: Bool = false, into spool: ResultSpool? = nil,
+        limits: QueryLimits
+    ) async throws(DuckDBFault) -> QueryResult {
         // The path of an unnamed file must not pass to another file before the child has it.
         defer { withExtendedLifetime(tables) {} }
         let schemas = tables.mapValues { aliases.hidingColumns(of: $0.schema) }
@@ -155,21 +158,28 @@ public final class Query: Sendable {
         let planning = skipsFiles ? ["BEGIN"] + QueryPlan.statements(for: text, on: schemas) : []
         let awaitsPlan = Atomic(skipsFiles)
         let query = "query(\(SQL.encoded(text)))"
+        let limit = limits.rowCountMax == .max ? "" : " LIMIT \(limits.rowCountMax + (spool == nil ? 1 : 0))"
         let script = Script(
             statements: planning + views + [
                 "SELECT json_array(list(column_name),list(column_type)) FROM (DESCRIBE FROM \(query))",
-                "SELECT json_array(*COLUMNS(*)) FROM (FROM \(query) LIMIT \(limits.rowCountMax + 1))",
+                "SELECT json_array(*COLUMNS(*)) FROM (FROM \(query)\(limit))",
             ], readable: tables.values.flatMap(\.files), memoryBytes: limits.memoryBytes,
             threadCount: limits.threadCount,
             timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax,
-            printsPlan: skipsFiles)
+            printsPlan: skipsFiles, lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax)
         var runner = runner.withLock { $0.take() }
         if !script.readable.allSatisfy({ folders.contains(where: $0.hasPrefix) }) { runner = nil }
         let result = Mutex(QueryResult())
         do {
             let isWhole = try await script.run(by: duckDB, in: runner) { line in
                 guard awaitsPlan.exchange(false, ordering: .relaxed) else {
-                    return try result.withLock { try $0.add(line, rowCountMax: limits.rowCountMax) }
+                    return try result.withLock { result in
+                        guard let spool, !result.columns.isEmpty else {
+                            return try result.add(line, rowCountMax: limits.rowCountMax)
+                        }
+                        try spool.add(line, under: result)
+                        return true
+                    }
                 }
                 let plan = QueryPlan(line, of: Array(tables.keys))
                 for (name, table) in tables
@@ -179,6 +189,7 @@ public final class Query: Sendable {
                 return true
             }
             if awaitsPlan.load(ordering: .relaxed) { throw DuckDBFault.planOutdated }
+            try spool?.flush()
             result.withLock { $0.isCutOff = !isWhole }
         } catch is ParseError {
             throw .refused("a JSON value of the result is nested too deeply or repeats a name; cast it to VARCHAR")
@@ -201,7 +212,7 @@ public final class Query: Sendable {
 
 extension QueryResult {
     /// The first line has the names and the types. Returns false if there is no room for the row.
-    fileprivate mutating func add(_ line: [UInt8], rowCountMax: Int) throws -> Bool {
+    mutating func add(_ line: [UInt8], rowCountMax: Int) throws -> Bool {
         guard rows.count < rowCountMax else { return false }
         var cells = try JSONFields.elements(
             of: (try? JSONValue(parsing: line)) ?? JSONValue(parsing: Self.mended(line)))

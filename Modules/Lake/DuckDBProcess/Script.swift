@@ -26,6 +26,8 @@ struct Script: Sendable {
     var outputBytesMax = Int.max
     /// Whether it begins with the statements of a `QueryPlan`, whose line has a limit of its own.
     var printsPlan = false
+    /// Ends the run like `outputBytesMax`, and bounds its reader's memory where that one does not.
+    var lineBytesMax = Int.max
 
     /// Runs the statements, and passes each line that they print to `read` until that returns false.
     ///
@@ -110,7 +112,7 @@ struct Script: Sendable {
                     (line, rest) = ([], rest[(end + 1)...])
                 }
                 line += rest
-                guard line.count <= room else { return false }
+                guard line.count <= min(room, lineBytesMax) else { return false }
             }
         }
         process.end()
@@ -142,7 +144,7 @@ struct Script: Sendable {
 
 extension ArraySlice<UInt8> {
     /// By the C library, because this module is not optimized.
-    fileprivate var indexOfNewline: Int? {
+    var indexOfNewline: Int? {
         unsafe withUnsafeBytes { bytes in
             guard let first = bytes.baseAddress, let found = unsafe memchr(first, 10, bytes.count) else { return nil }
             return unsafe startIndex + first.distance(to: UnsafeRawPointer(found))

@@ -47,20 +47,35 @@ public final class UnnamedFile: Sendable {
         let count = lseek(descriptor, 0, SEEK_END)
         guard count >= 0 else { throw fault }
         var isWhole = false
-        let bytes = unsafe SharedBytes(count: count) { buffer in
-            isWhole = Self.transfer(count) {
-                unsafe pread(descriptor, buffer.baseAddress?.advanced(by: $0), count - $0, $0)
-            }
-        }
+        let bytes = unsafe SharedBytes(count: count) { isWhole = unsafe fill($0, from: 0) }
         guard isWhole else { throw fault }
+        return bytes
+    }
+
+    func write(_ bytes: [UInt8], at offset: Int) throws(DuckDBFault) {
+        guard unsafe bytes.withUnsafeBytes({ unsafe write($0, at: offset) }) else { throw fault }
+    }
+
+    func read(at offset: Int, count: Int) throws(DuckDBFault) -> [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: count)
+        guard unsafe bytes.withUnsafeMutableBytes({ unsafe fill($0, from: offset) }) else { throw fault }
         return bytes
     }
 
     private var fault: DuckDBFault { .couldNotStart("a temporary file in the data folder: \(errorText(errno))") }
 
-    private func write(_ buffer: UnsafeRawBufferPointer) -> Bool {
+    private func write(_ buffer: UnsafeRawBufferPointer, at offset: Int = 0) -> Bool {
         let count = buffer.count
-        return Self.transfer(count) { unsafe pwrite(descriptor, buffer.baseAddress?.advanced(by: $0), count - $0, $0) }
+        return Self.transfer(count) {
+            unsafe pwrite(descriptor, buffer.baseAddress?.advanced(by: $0), count - $0, offset + $0)
+        }
+    }
+
+    private func fill(_ buffer: UnsafeMutableRawBufferPointer, from offset: Int) -> Bool {
+        let count = buffer.count
+        return Self.transfer(count) {
+            unsafe pread(descriptor, buffer.baseAddress?.advanced(by: $0), count - $0, offset + $0)
+        }
     }
 
     /// Repeats a system call, which gets the number of bytes that are done, until all are.

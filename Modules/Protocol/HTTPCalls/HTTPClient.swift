@@ -23,6 +23,9 @@ public struct HTTPClient: Sendable {
     public var allows: (@Sendable (_ address: String) -> Bool)?
     /// False for a caller that schedules its own repeats: a call then makes one attempt at each address.
     public var retries = true
+    /// Gets the body of a response with the status 200 in parts, which `bodyByteCountMax` then does not limit. Such a
+    /// call is not repeated, and throws what this throws. While this runs, no transfer of the process proceeds.
+    public var sink: (@Sendable ([UInt8]) throws -> Void)?
     /// Remembers the pauses that servers have asked for. Copies of a client share it.
     private let retrier: Retrier
 
@@ -92,10 +95,12 @@ public struct HTTPClient: Sendable {
         _ method: String, _ locations: [HTTPLocation], _ headers: [String: String], isIdempotent: Bool,
         prepare: (Transfer) -> Void
     ) async throws -> Transfer.Answer {
-        let terms = CallTerms(milliseconds: milliseconds, isIdempotent: isIdempotent, retries: retries)
-        return try await retrier.call(locations.map(\.server.description), terms) { host, milliseconds in
+        let terms = CallTerms(milliseconds: milliseconds, isIdempotent: isIdempotent, retries: retries && sink == nil)
+        return try await retrier.call(locations.prefix(sink == nil ? .max : 1).map(\.server.description), terms) {
+            host, milliseconds in
             let transfer = try transfer(method, locations[host], headers, withinMilliseconds: milliseconds)
             transfer.mayResend = isIdempotent
+            transfer.sink = sink
             prepare(transfer)
             return try await TransferLoop.shared.run(transfer)
         } judge: { outcome in

@@ -34,6 +34,8 @@ internal import Transport
     var mayResend = true
     /// The longest waits for the server's next line, before and after the end of the upload.
     var replyMilliseconds: (beforeUpload: Int64, afterUpload: Int64)?
+    /// Gets the body in place of the answer, if the status is 200.
+    var sink: (@Sendable ([UInt8]) throws -> Void)?
     /// What the handle's TLS options point at.
     var tlsFiles: TLSFiles?
     private let milliseconds: Int64
@@ -56,6 +58,7 @@ internal import Transport
     private var isConnected = false
     /// Why a callback has stopped the transfer.
     private var fault: HTTPClientFault?
+    private var sinkError: (any Error)?
 
     init(
         to server: NetworkAddress, milliseconds: Int64, bodyByteCountMax: Int,
@@ -199,6 +202,10 @@ internal import Transport
     }
 
     private func take(body part: UnsafeRawBufferPointer) -> Bool {
+        if let sink, unsafe myelin_curl_get_number(handle, CURLINFO_RESPONSE_CODE) == 200 {
+            do { try sink(unsafe Array(part)) } catch { sinkError = error }
+            return sinkError == nil
+        }
         guard download.count + part.count <= bodyByteCountMax else {
             fault = .tooLarge(byteCountMax: bodyByteCountMax)
             return false
@@ -215,6 +222,7 @@ internal import Transport
         answer.body = download.finish()
         if !needsBody, answer.status >= 200 { return answer }
         if let fault { throw fault }
+        if let sinkError { throw sinkError }
         let text = unsafe String(cString: errorText.pointee == 0 ? curl_easy_strerror(code) : UnsafePointer(errorText))
         if let fault = tlsFault(code, text) { throw fault }
         switch code {

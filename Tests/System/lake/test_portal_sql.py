@@ -8,6 +8,7 @@ from contextlib import closing, suppress
 from pathlib import Path
 
 import pytest
+import requests
 
 from harness.clocks import clock_of_run
 from harness.lake.workers import sql
@@ -16,7 +17,8 @@ from harness.portal.command_line import tool
 from harness.portal.tenant_clients import Team, answered
 from harness.waiting import until
 
-PORTAL_SETTINGS = {"myelin.audit.enable": "true", "myelin.sql.max.rows": 50, "myelin.sql.timeout.ms": 120_000}
+PORTAL_SETTINGS = {
+    "myelin.audit.enable": "true", "myelin.sql.max.rows": 50, "myelin.sql.timeout.ms": 120_000, "myelin.sql.cache.bytes": 32 << 20}
 SECRET = "ann.lee@example.org"
 ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000000)"
 
@@ -111,7 +113,7 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     assert shown.stdout.splitlines() == ["\ufeffstore,cents", f'"\'=1+1","\'{2**63 - 1}"', "Rome,12"]
     long = tool(portal, shop.team.account, "sql", "SELECT 1::HUGEINT << 100 FROM range(51)", "--output", "json")
     assert json.loads(long.stdout)["rows"] == 50 * [[2**100]] and "cut off" in long.stderr and long.returncode == 1
-    for options, expected in (([], (1, 0)), (["--max", "5"], (0, 6))):
+    for options, expected in (([], (0, 52)), (["--max", "5"], (0, 6))):
         export = tool(portal, shop.team.account, "sql", "FROM range(51)", "--format", "csv", *options)
         assert (export.returncode, len(export.stdout.splitlines())) == expected
     call = {"name": "query_sql", "arguments": {"query": "SELECT repeat('x', 10000) FROM range(9)"}}
@@ -119,6 +121,30 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     reply = agent.session.post(agent.mcp_url, json={"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": call})
     answer = reply.json()["result"]["structuredContent"]
     assert len(answer["rows"]) == 3 and answer["isCut"]
+
+
+def test_an_export_has_all_rows_or_is_refused_before_its_first_byte(portal, shop):
+    account, query = shop.team.account, "SELECT range AS id, repeat('x', 100) AS note FROM range({})"
+    expected = ["\ufeffid,note", *(f"{number},{100 * 'x'}" for number in range(6_000))]
+    assert tool(portal, account, "sql", query.format(6_000), "--format", "csv").stdout.splitlines() == expected
+    assert Pages(portal.address, account).submit("/sql", "/sql", query=query.format(6_000), format="csv").splitlines() == expected
+    assert "myelin.sql.cache.bytes" in sql(account, query.format(400_000), 422, format="csv")["detail"]
+    late = tool(portal, account, "sql", "SELECT if(range < 9000, 'a', error('late')) FROM range(9001)", "--format", "csv")
+    assert (late.returncode, late.stdout) == (1, "") and "late" in late.stderr
+
+
+def test_a_revocation_breaks_an_export_off(portal, shop):
+    analyst = Team(portal, "analysts").account
+    request = answered(analyst.post(f"topics/{shop.stores}/access", {"purpose": "SQL"}), 202)["request"]
+    answered(shop.places.account.post(f"requests/{request}/approve"))
+    query = f"SELECT repeat(store, 25000) FROM {shop.stores}, range(300)"
+    until(lambda: analyst.post("sql", {"query": f"FROM {shop.stores}"}).ok)
+    # The sockets hold only a part of the 30 MB, so the portal waits for this reader.
+    with analyst.session.post(f"{analyst.address}/api/v1/sql?format=csv", json={"query": query}, stream=True) as export:
+        assert export.status_code == 200
+        answered(shop.places.account.post(f"requests/{request}/revoke"))
+        with pytest.raises(requests.exceptions.ChunkedEncodingError):
+            list(export.iter_content(1 << 20))
 
 
 def test_an_export_loads_back_with_its_values(portal, shop, tmp_path):

@@ -4,6 +4,7 @@ import Foundation
 package import HTTPCalls
 package import PortalAPI
 import Tenancy
+import ToolRecords
 package import Transport
 
 /// Requests to a portal in the name of one account.
@@ -214,6 +215,9 @@ package struct PortalSession: Sendable {
                 body: Array((call.body?.jsonLine ?? "").utf8), isIdempotent: mayRepeat)
         } catch is CancellationError {
             throw CancellationError()
+        } catch let error where error is OutputClosed || error is Failure {
+            // The client's sink has thrown it.
+            throw error
         } catch let fault as HTTPClientFault {
             throw Failure(
                 "the portal at \(url) cannot be asked: \(fault)",

@@ -4,7 +4,9 @@ import ArgumentParser
 import Foundation
 import HTTPCalls
 import PortalAPI
+import Synchronization
 import Text
+import ToolRecords
 import Transport
 
 struct SQLCommand: ParsableCommand, PortalCommand {
@@ -23,12 +25,14 @@ struct SQLCommand: ParsableCommand, PortalCommand {
               myelin sql --file sales.sql --format csv > sales.csv
             """)
 
+    private static let cutOff = "the result is cut off: the query has more rows"
+
     @OptionGroup var source: QueryArgument
 
-    @Option(help: ArgumentHelp("The most rows. Default: the portal's limit.", valueName: "count"))
+    @Option(help: ArgumentHelp("The most rows. Default: the portal's limit, and all rows for CSV.", valueName: "count"))
     var max: Int?
 
-    @Option(help: "Prints the result as CSV for a spreadsheet.")
+    @Option(help: "Prints all rows as CSV for a spreadsheet.")
     var format: Format?
 
     @OptionGroup var preparation: TablePreparation
@@ -43,36 +47,50 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let response = try await answer(at: portal, in: context)
-        let isCut: Bool
-        let warnings: [String]
-        if format == .csv {
-            isCut = response.headers["content-disposition"]?.contains("incomplete") == true
-            // A file with some of the rows would pass for the whole result.
-            if !isCut || max != nil { try context.console.write(Array(response.body)) }
-            warnings = response.headers[QueryAnswer.warningHeader].map { [$0] } ?? []
-        } else {
-            let report = try QueryReport(response.body)
-            try context.show(report, as: common.output)
-            isCut = report.answer.isCut
-            warnings = report.answer.warnings ?? []
-        }
-        for line in warnings.asWarnings { context.console.tell(line) }
-        guard isCut else { return }
-        let problem = "the result is cut off: the query has more rows"
+        guard format != .csv else { return try await export(from: portal, in: context) }
+        let report = try QueryReport(try await answer(at: portal, in: context).body)
+        try context.show(report, as: common.output)
+        for line in (report.answer.warnings ?? []).asWarnings { context.console.tell(line) }
+        guard report.answer.isCut else { return }
         guard max != nil else {
-            throw Failure(problem, advice: ["Narrow the query, or accept its first rows with LIMIT or --max."])
+            throw Failure(
+                Self.cutOff,
+                advice: ["Export all rows with --format csv, or accept the first ones with LIMIT or --max."])
         }
-        context.console.tell(problem)
+        context.console.tell(Self.cutOff)
     }
 
-    private func answer(at portal: PortalSession, in context: CommandEnvironment) async throws -> HTTPResponse {
+    private func export(from portal: PortalSession, in context: CommandEnvironment) async throws {
+        let hasBegun = Atomic(false)
+        let response: HTTPResponse
+        do {
+            response = try await answer(at: portal, in: context) { [console = context.console] bytes in
+                hasBegun.store(true, ordering: .relaxed)
+                try console.write(bytes)
+            }
+        } catch let failure as Failure where hasBegun.load(ordering: .relaxed) {
+            context.console.tell("the export has broken off, so the output lacks rows")
+            throw failure
+        }
+        let warnings = response.headers[QueryAnswer.warningHeader].map { [$0] } ?? []
+        for line in warnings.asWarnings { context.console.tell(line) }
+        // A portal of the previous release cuts an export off, and says so only in the file's name.
+        if max == nil, response.headers["content-disposition"]?.contains("incomplete") == true {
+            throw Failure(Self.cutOff, advice: ["Ask the platform's operator to upgrade the portal."])
+        }
+    }
+
+    /// - Parameter sink: Gets the body of a successful answer.
+    private func answer(
+        at portal: PortalSession, in context: CommandEnvironment, sink: (@Sendable ([UInt8]) throws -> Void)? = nil
+    ) async throws -> HTTPResponse {
         let call = PortalCall(
             SQLEndpoints.run, query: ["environment": environment.environment, "format": format?.rawValue],
             body: NewQuery(query: try source.text(in: context), limit: max))
         var patient = portal
-        // The portal ends the query itself, after an hour at the latest.
-        patient.client.milliseconds = 3_660_000
+        // The portal ends the query itself, after an hour at the latest, and likewise the transfer of an export.
+        patient.client.milliseconds = 2 * 3_660_000
+        patient.client.sink = sink
         patient.client.retries = false
         var prepared: Set<String> = []
         while true {

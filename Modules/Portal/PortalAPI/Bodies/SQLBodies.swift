@@ -6,7 +6,7 @@ package import Text
 package struct NewQuery: APIBody {
     /// One SELECT in DuckDB's SQL.
     package var query: String
-    /// The most rows of the answer, if that is less than the portal's own limit.
+    /// The most rows of the answer, if that is less than the portal's own limit. CSV has no such limit.
     package var limit: Int?
 
     package init(query: String, limit: Int? = nil) { (self.query, self.limit) = (query, limit) }
@@ -45,7 +45,7 @@ package struct QueryAnswer: APIBody {
     package var isCut: Bool
     package var tables: [Source]
     package var milliseconds: Int64
-    /// Why sums over its tables may be partial; absent if there is no such reason.
+    /// What to know about its tables, such as their rows with `_error`; absent if there is nothing.
     package var warnings: [String]?
 
     /// Has the warnings of an answer in CSV.
@@ -79,5 +79,5 @@ package struct QueryAnswer: APIBody {
                 name: "shop.orders", topic: "shop.orders", completeUntil: .example, records: 4_711, sizeBytes: 81_920,
                 scannedBytes: 4_096)
         ], milliseconds: 140,
-        warnings: ["shop.orders: It lacks 10 offsets, which left the topic before they were read."])
+        warnings: ["shop.orders: 1 record was not read in full."])
 }

@@ -9,5 +9,6 @@ package enum SQLEndpoints {
 package enum AnswerFormat: String, Choice { case json, csv }
 
 extension Parameter {
-    package static let answerFormat = Parameter("format", AnswerFormat.self, meaning: "Absent: json")
+    package static let answerFormat = Parameter(
+        "format", AnswerFormat.self, meaning: "Absent: json. A CSV file has all rows")
 }

@@ -49,6 +49,9 @@ package struct Deadline: Sendable {
     static let nextRecord = Deadline(seconds: 30)
     /// A whole request with an `Idempotency-Key`, which continues after the listener has answered 503 at 30 s.
     package static let keyedRequest = Deadline(seconds: 60)
+    /// The wait for a client to take the next part of an SQL export, and the whole transfer.
+    static let exportPart = Deadline(seconds: 120)
+    static let export = Deadline(seconds: 3_600)
 
     // MARK: Searches, which answer with what they have found
 

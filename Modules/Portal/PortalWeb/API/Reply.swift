@@ -99,19 +99,24 @@ package struct Done: Reply {
 package struct CSVFile: Reply {
     /// Has no characters that need quoting in a header.
     let name: String
-    let text: String
+    private let body: ResponseBody
     var headers: [String: String] = [:]
 
     package init(name: String, text: String, headers: [String: String] = [:]) {
-        self.name = name
-        self.text = text
+        self.init(name: name, body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
         self.headers = headers
+    }
+
+    init(name: String, body: ResponseBody) {
+        self.name = name
+        self.body = body
     }
 
     package static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "text/csv")]
 
     package func response() -> Response {
-        var response = Response(text, as: "text/csv; charset=utf-8")
+        var response = Response(
+            status: .ok, headers: [.contentType: "text/csv; charset=utf-8", .cacheControl: "no-store"], body: body)
         response.add(headers)
         response.headers[.contentDisposition] = "attachment; filename=\"\(name)\""
         return response

@@ -38,25 +38,28 @@ package struct RecordCSV {
                 + [Self.cell(json: isComplete ? nil : value), Self.cell(json: headers)])
     }
 
-    /// Any table, such as the result of a query, by the same rules.
-    package static func text(columns: [String], rows: [[JSONValue]]) -> String {
-        let lines = rows.map { row in
-            row.map { value in
-                switch value {
-                case .null: ""
-                case .boolean: value.text
-                case .number(let text): figure(text)
-                case .string(let text): cell(text)
-                case .array, .object: cell(json: value.text)
-                }
-            }
-        }
-        return ([columns.map { cell($0) }] + lines).reduce(into: "\u{feff}") {
-            $0 += $1.joined(separator: ",") + "\r\n"
+    /// Begins any table, such as the result of a query, by the same rules.
+    package static func header(_ columns: [String]) -> String { "\u{feff}" + line(columns.map { cell($0) }) }
+
+    /// The rows after a `header`.
+    package static func lines(_ rows: [[JSONValue]]) -> String {
+        rows.reduce(into: "") { text, row in
+            text += line(
+                row.map { value in
+                    switch value {
+                    case .null: ""
+                    case .boolean: value.text
+                    case .number(let text): figure(text)
+                    case .string(let text): cell(text)
+                    case .array, .object: cell(json: value.text)
+                    }
+                })
         }
     }
 
-    private mutating func add(_ cells: [String]) { text += cells.joined(separator: ",") + "\r\n" }
+    private static func line(_ cells: [String]) -> String { cells.joined(separator: ",") + "\r\n" }
+
+    private mutating func add(_ cells: [String]) { text += Self.line(cells) }
 
     private static func cell(of field: RecordFields.Field?) -> String {
         guard let field, field.kind != .null else { return "" }

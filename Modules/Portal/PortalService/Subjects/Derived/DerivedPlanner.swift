@@ -83,7 +83,7 @@ struct DerivedPlanner: SubjectService {
 
     private func bind(_ request: Request, during slot: QuerySlot) async throws -> BoundQuery {
         let text = String(request.query.trimmingPrefix("\u{feff}"))
-        let limits = slot.limits(rowCountMax: sqlService.rowCountMax, byteCountMax: SQLService.answerByteCountMax)
+        let limits = slot.limits(rowCountMax: 1, byteCountMax: SQLService.answerByteCountMax)
         let query = try await DerivedQuery(parsing: text, by: slot.duckDB, limits: limits)
         guard query.tables.count <= Self.lookupCountMax + 1 else {
             throw DerivedRefusal.invalid("a derived topic reads one topic and at most \(Self.lookupCountMax) tables")

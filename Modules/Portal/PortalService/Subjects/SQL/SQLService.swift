@@ -26,10 +26,12 @@ package struct SQLService: SubjectService {
     struct State {
         let turns = QueryTurns()
         let cache: TableCache
+        let exports: ResultSpool.Room
         let processorCount = ProcessLimits.current().processorCount
 
         init(_ access: LakeAccess, logger: Logger) {
             cache = TableCache(access)
+            exports = ResultSpool.Room(byteCountMax: access.settings[.sqlCacheBytes])
             guard let gap = SQLSandbox.gap else { return }
             if access.settings.requiresSQLSandbox {
                 logger.error("the portal refuses SQL queries, because its sandbox lacks \(gap)")
@@ -37,6 +39,18 @@ package struct SQLService: SubjectService {
                 logger.warning("DuckDB runs in a sandbox that lacks \(gap)")
             }
         }
+    }
+
+    private enum Form {
+        case answer(byteCountMax: Int)
+        case export
+    }
+
+    private struct Outcome {
+        let answer: QueryAnswer
+        var entries: [LakeEntry] = []
+        /// Has the rows of an export.
+        var spool: ResultSpool?
     }
 
     package static let answerByteCountMax = 16 << 20
@@ -51,7 +65,7 @@ package struct SQLService: SubjectService {
 
     /// How long a query may take with all that it waits for; 0 without a lake.
     package var timeoutMilliseconds: Int { lakeService.access?.settings[.sqlTimeoutMilliseconds] ?? 0 }
-    package var rowCountMax: Int { lakeService.access?.settings[.sqlRowCountMax] ?? 0 }
+    var rowCountMax: Int { lakeService.access?.settings[.sqlRowCountMax] ?? 0 }
 
     package func columns(of table: String, in environment: String?, for account: Account) async throws
         -> [TableColumn]
@@ -60,25 +74,43 @@ package struct SQLService: SubjectService {
         return TableColumn.all(in: try await lakeService.metadata(of: entry).schema, masks: entry.topic.maskedFields)
     }
 
-    /// Runs a query, and writes it to the audit log however it ends.
+    /// The first rows of a query, as many as `myelin.sql.max.rows` allows.
     ///
     /// - Parameter host: The address of the client, for the audit log.
     package func answer(
         _ query: NewQuery, in environment: String?, byteCountMax: Int = answerByteCountMax, for account: Account,
         from host: String
     ) async throws -> QueryAnswer {
+        try await runAudited(query, in: environment, as: .answer(byteCountMax: byteCountMax), for: account, from: host)
+            .answer
+    }
+
+    /// All rows of a query, or a refusal if they exceed a limit.
+    package func export(_ query: NewQuery, in environment: String?, for account: Account, from host: String)
+        async throws -> QueryExport
+    {
+        let outcome = try await runAudited(query, in: environment, as: .export, for: account, from: host)
+        return QueryExport(answer: outcome.answer, spool: outcome.spool, clock: clock) {
+            try await requireUnchanged(outcome.entries, for: account)
+        }
+    }
+
+    /// Writes the query to the audit log however it ends.
+    private func runAudited(
+        _ query: NewQuery, in environment: String?, as form: Form, for account: Account, from host: String
+    ) async throws -> Outcome {
         let cluster = try self.environment(environment)
         var action = PortalAction(host: host, action: "Query", outcome: .failed)
         (action.person, action.personID) = (account.email, "\(account.email)/\(account.createdAt.rawValue)")
-        let result: Result<QueryAnswer, any Error>
+        let result: Result<Outcome, any Error>
         do {
-            result = .success(try await run(query, in: cluster, byteCountMax, for: account, noting: &action.resources))
+            result = .success(try await run(query, in: cluster, as: form, for: account, noting: &action.resources))
             action.outcome = .done
         } catch {
             result = .failure((error as? DuckDBFault).map { refusal(for: $0, in: cluster) } ?? error)
             if error is TableDenied { action.outcome = .denied }
         }
-        let rowCount = (try? result.get().rows.count) ?? 0
+        let rowCount = (try? result.get()).map { $0.spool?.rowCount ?? $0.answer.rows.count } ?? 0
         action.detail = "environment=\(cluster.name), rows=\(rowCount), query=\(Self.withoutValues(query.query))"
         await context.auditLog.write(action)
         // This entry takes the place of the one that the portal's frame writes for a request.
@@ -87,15 +119,20 @@ package struct SQLService: SubjectService {
     }
 
     private func run(
-        _ new: NewQuery, in cluster: ClusterEnvironment, _ byteCountMax: Int, for account: Account,
+        _ new: NewQuery, in cluster: ClusterEnvironment, as form: Form, for account: Account,
         noting resources: inout [String]
-    ) async throws -> QueryAnswer {
+    ) async throws -> Outcome {
         let state = try requireState()
         let start = clock.uptime
         guard new.limit ?? 1 > 0 else {
             throw TenancyRefusal.invalid(field: "limit", "has to be at least 1", validValue: "100")
         }
-        let (text, rowCountMax) = (String(new.query.trimmingPrefix("\u{feff}")), min(new.limit ?? .max, rowCountMax))
+        let (text, access) = (String(new.query.trimmingPrefix("\u{feff}")), try lakeService.requireAccess())
+        let (rowCountMax, byteCountMax): (Int, Int) =
+            switch form {
+            case .answer(let byteCountMax): (min(new.limit ?? .max, self.rowCountMax), byteCountMax)
+            case .export: (new.limit ?? .max, state.exports.byteCountMax)
+            }
         // DuckDB is told of no table that a query does not name.
         if text.utf8.count < 100,
             text.lowercased().split(whereSeparator: { $0.isWhitespace || $0 == ";" }) == ["show", "tables"]
@@ -106,10 +143,11 @@ package struct SQLService: SubjectService {
                 byteCount += $0.utf8.count + 5
                 return byteCount <= byteCountMax
             }
-            return QueryAnswer(
+            let answer = QueryAnswer(
                 columns: ["name"], types: ["VARCHAR"], rows: shown.map { [.string($0)] },
                 isCut: shown.count < names.count,
                 tables: [], milliseconds: 0)
+            return Outcome(answer: answer)
         }
         let slot = try await slot(in: cluster, for: account)
         defer { slot.release() }
@@ -133,8 +171,10 @@ package struct SQLService: SubjectService {
         }
         // The check after the query sees what this finds.
         if !entries.isEmpty { try await recordService.confirm(entries.map(\.topic.name), in: cluster) }
+        var spool: ResultSpool?
+        if case .export = form { spool = try ResultSpool(in: access.cacheFolder, sharing: state.exports) }
         let (selections, outcome) = try await execute(
-            query, on: entries, from: state.cache, until: slot.end, in: cluster, limits)
+            query, on: entries, from: state.cache, into: spool, until: slot.end, in: cluster, limits)
         await meter(selections, for: outcome, by: account)
         // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
         try await requireUnchanged(entries, for: account)
@@ -151,7 +191,13 @@ package struct SQLService: SubjectService {
             throw DuckDBFault.refused(([cause] + advice.prefix(1)).joined(separator: "\n"))
         }
         let result = try outcome.get()
-        return QueryAnswer(
+        if spool != nil, result.isCutOff {
+            let rule =
+                "has more than \(byteCountMax >> 20) MiB of rows (myelin.sql.cache.bytes), or a row of more than "
+                + "\(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or Spark"
+            throw TenancyRefusal.invalid(field: "query", rule, validValue: "")
+        }
+        let answer = QueryAnswer(
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,
             tables: zip(entries, selections).map {
                 .init(
@@ -160,6 +206,7 @@ package struct SQLService: SubjectService {
             }, milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
             warnings: entries.flatMap { entry in entry.queryWarnings.map { "\(entry.table.fullName): \($0)" } }
                 + selections.compactMap { Self.encryptionWarning(about: $0, in: text) })
+        return Outcome(answer: answer, entries: entries, spool: spool)
     }
 
     /// A condition on ciphertext finds nothing, which must not pass for an answer.
@@ -238,7 +285,7 @@ package struct SQLService: SubjectService {
 
     /// Runs a query on the files that it needs.
     private func execute(
-        _ query: Query, on entries: [LakeEntry], from cache: TableCache, until end: Duration,
+        _ query: Query, on entries: [LakeEntry], from cache: TableCache, into spool: ResultSpool?, until end: Duration,
         in cluster: ClusterEnvironment, _ limits: () -> QueryLimits
     ) async throws -> ([TableCache.Selection], Result<QueryResult, DuckDBFault>) {
         func named<Value>(_ values: [Value]) -> [TableName: Value] {
@@ -264,7 +311,8 @@ package struct SQLService: SubjectService {
                 try await cache.lend(selections, for: loan, at: clock.uptime)
             }
             do throws(DuckDBFault) {
-                let result = try await query.run(on: named(local), toleratesText: hasText, limits: limits())
+                let result = try await query.run(
+                    on: named(local), toleratesText: hasText, into: spool, limits: limits())
                 return (selections, .success(result))
             } catch {
                 if error != .planOutdated { return (selections, .failure(error)) }
@@ -332,7 +380,7 @@ package struct SQLService: SubjectService {
         case .timedOut: return invalid("was ended at its time limit of \(timeoutMilliseconds) ms. \(advice)")
         case .outOfMemory: return invalid("was ended at its memory limit (myelin.sql.memory.bytes). \(advice)")
         case .notInstalled: return TenancyRefusal.conflict(.wrongState, "\(fault)")
-        case .cancelled, .couldNotStart, .failed, .planOutdated:
+        case .cancelled, .couldNotStart, .failed, .planOutdated, .crowded:
             return ClusterTrouble.unable(environment: cluster.name, because: "\(fault)")
         }
     }

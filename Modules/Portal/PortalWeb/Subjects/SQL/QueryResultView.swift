@@ -39,11 +39,8 @@ struct QueryResultView: PageContent {
     let showsChart: Bool
     let deriveHref: PagePath
 
-    /// - Parameters:
-    ///   - values: Of the form, which says how to draw the chart.
-    ///   - fileRowCountMax: The most rows of a download.
-    init(_ answer: QueryAnswer, _ values: FormValues, fileRowCountMax: Int, in environment: String?, at now: Timestamp)
-    {
+    /// - Parameter values: Of the form, which says how to draw the chart.
+    init(_ answer: QueryAnswer, _ values: FormValues, in environment: String?, at now: Timestamp) {
         let looks = answer.columns.indices.map { answer.isFigure($0) ? "n" : "" }
         heads = zip(answer.columns, looks).map { Cell(text: $0, look: $1) }
         let shown = answer.rows.prefix(max(1, SQLPages.cellCountMax / max(1, answer.columns.count)))
@@ -62,7 +59,7 @@ struct QueryResultView: PageContent {
         let isCut = answer.isCut || shown.count < answer.rows.count
         status =
             "\(isCut ? "First " : "")\(Words.count(Int64(shown.count), "row")) · \(Words.grouped(answer.milliseconds)) ms"
-        rest = isCut ? "The query has more rows. A download has up to \(Words.grouped(Int64(fileRowCountMax)))." : nil
+        rest = isCut ? "The query has more rows. A download has them all." : nil
 
         let lags = answer.tables.map { table in
             table.completeUntil.map { max(1_000, (now.rawValue - $0.timestamp.rawValue) / 1_000 * 1_000) }
@@ -109,7 +106,7 @@ struct QueryResultView: PageContent {
         answer.rows += [["<Oslo>", -20_000], [.null, .null]]
         answer.isCut = true
         let now = Moment.example.timestamp.advanced(byMilliseconds: 8_000)
-        return [QueryResultView(answer, FormValues("view=chart"), fileRowCountMax: 10_000, in: "test", at: now)]
+        return [QueryResultView(answer, FormValues("view=chart"), in: "test", at: now)]
     }
 }
 

@@ -25,16 +25,17 @@ struct SQLPages: SubjectPages {
     }
 
     private func run(_ visit: Visit) async throws -> PageAnswer {
-        let isFile = visit.values["format"] == "csv"
+        let query = visit.values["query"]
         do {
+            guard visit.values["format"] != "csv" else {
+                let export = try await service.sql.export(
+                    NewQuery(query: query), in: visit.environment, for: visit.account, from: visit.host)
+                return .file(CSVFile(export))
+            }
             let answer = try await service.sql.answer(
-                NewQuery(query: visit.values["query"], limit: isFile ? nil : QueryResultView.rowCountMax),
-                in: visit.environment, byteCountMax: isFile ? SQLService.answerByteCountMax : 1 << 20,
-                for: visit.account, from: visit.host)
-            guard !isFile else { return .file(CSVFile(answer)) }
-            let result = QueryResultView(
-                answer, visit.values, fileRowCountMax: service.sql.rowCountMax, in: visit.environment,
-                at: service.clock.now)
+                NewQuery(query: query, limit: QueryResultView.rowCountMax), in: visit.environment,
+                byteCountMax: 1 << 20, for: visit.account, from: visit.host)
+            let result = QueryResultView(answer, visit.values, in: visit.environment, at: service.clock.now)
             return try await page(visit, (answer.warnings ?? []).map { Callout($0, .warning) }, result: result)
         } catch let denial as TableDenied {
             let link = PageLink(
