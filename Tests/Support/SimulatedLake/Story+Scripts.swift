@@ -107,7 +107,7 @@ extension Story {
         try await catchUp()
         try await erase {
             await stage.tasks.sleep(.seconds(75))
-            let reason = try site.rows.entry.flatMap { try site.rows.lake.reasonToWithhold($0, inRegion: nil) }
+            let reason = try site.rows.entry.flatMap { try site.rows.lake.missingProtection(of: $0, inRegion: nil) }
             world.check(reason != nil, "a table is withheld while the brokers erase", "it is served")
         }
     }
@@ -188,7 +188,7 @@ extension Story {
         let start = stage.now
         for _ in 0..<10 {
             await stage.tasks.sleep(.seconds(1))
-            let isRefilling = site.rows.entry?.head.refillWarning != nil
+            let isRefilling = site.rows.entry?.head.custody.masking.refillFrom != nil
             if !isRefilling, try oracle.backlog(in: site, since: start) == nil { return }
         }
     }

@@ -121,6 +121,7 @@ def test_everybody_is_told_of_a_split_column_until_a_rebuild_joins_it(portal: Po
     produce(node.bootstrap, topic, ["no payment"])
     table.until(records=3, errorRecords=1)
     query, told = f"SELECT sum(amount) FROM {table.name}", "amount and amount__2"
+    assert "several types" in sql(team.account, query, 409)["detail"] and table.accept_flaws() == ["split"]
     split, unread = sql(team.account, query)["warnings"]
     assert told in split and "1 record was not read" in unread
     for options in ([], ["--format", "csv"]):

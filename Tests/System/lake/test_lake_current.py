@@ -4,14 +4,16 @@
 import json
 import time
 from contextlib import closing
+from typing import Any
 
 import pyarrow.parquet
 import pytest
+from pyiceberg.exceptions import ForbiddenError
 
 from harness import compaction
 from harness.erasure import erase_and_wait
 from harness.lake.workers import PROMPT, Table, sql
-from harness.portal.api import Portal
+from harness.portal.api import Pages, Portal
 from harness.portal.command_line import tool
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
@@ -53,28 +55,45 @@ def test_the_state_has_the_last_value_of_each_key_for_the_topics_readers(portal:
     until(lambda: not list(table.folder().glob("*/*/*.*")), "the state's files are deleted")
 
 
-def test_a_renamed_key_is_a_warning_until_a_new_snapshot(portal: Portal) -> None:
+def test_a_renamed_key_withholds_the_state_until_a_new_snapshot(portal: Portal) -> None:
     def send(op: str, name: str, number: int, snapshot: str = "false") -> None:
         source = {"connector": "postgresql", "name": "shop", "table": "items", "snapshot": snapshot}
         event = {"before": None, "after": {name: number}, "source": source, "op": op, "ts_ms": int(time.time() * 1000)}
         write(portal, topic, {json.dumps({name: number}): json.dumps(event)})
 
-    def answer() -> tuple[int, list[str]]:
+    def answer(status: int = 200) -> dict[str, Any]:
         table.until_current()
-        found = sql(shop.account, f"SELECT count(*) FROM {table.name}_current")
-        assert len(found.get("warnings", [])) == len(table.describe()["warnings"])
-        return found["rows"][0][0], found.get("warnings", [])
+        return sql(shop.account, f"SELECT count(*) FROM {table.name}_current", status)
 
     shop = Team(portal, "shop")
     topic = shop.topic("items")
     send("c", "id", 1)
     table = Table(shop.account, topic, current=True)
-    assert answer() == (1, [])
+    assert answer()["rows"] == [[1]]
     send("u", "item_id", 1)
-    count, (keys, columns) = answer()
-    assert count == 2 and "fields of the key" in keys and "columns have changed" in columns
+    assert "fields of the key" in answer(409)["detail"]
+    assert [flaw["name"] for flaw in table.describe()["flaws"]] == ["former-keys", "former-columns"]
     send("r", "item_id", 1, "last")
-    assert answer() == (1, [])
+    assert answer()["rows"] == [[1]] and table.describe()["flaws"] == []
+
+
+def test_a_state_that_lacks_its_beginning_is_withheld_until_that_is_accepted(portal: Portal) -> None:
+    shop = Team(portal, "shop")
+    topic = shop.topic("prices", partitions=1)
+    write(portal, topic, {"a": "1", "b": "1"})
+    portal.node.myelin("topic", "trim", topic, "--before", "1", "--yes")
+    table = Table(shop.account, topic, current=True)
+    table.until_current()
+    shown = table.describe()
+    (flaw,) = shown["flaws"]
+    assert (shown["state"], shown["health"]["state"]) == ("current", "failing") and table.values() == ["1"]
+    assert f"accept-loss {topic} {flaw['name']}" in sql(shop.account, f"FROM {table.name}_current", 409)["detail"]
+    with pytest.raises(ForbiddenError, match="lacks the keys"):
+        table.load("_current")
+    assert flaw["name"] in tool(portal, shop.account, "table", "describe", topic).stdout
+    page = f"/topics/{topic}/table"
+    Pages(portal.address, shop.account).submit(page, f"{page}/accept-loss", loss=flaw["name"])
+    assert state(table) == [("b", "1")]
 
 
 @pytest.mark.long
@@ -103,7 +122,7 @@ def test_a_table_notes_the_deletions_that_compaction_took_before_it_had_them() -
         gap = until(lambda: table.describe()["gaps"])[0]
         assert (gap["cause"], gap["from"]) == ("compacted", 2)
         table.until_current()
-        assert "delete.retention.ms" in sql(shop.account, f"SELECT * FROM {table.name}_current")["warnings"][0]
+        assert "delete.retention.ms" in sql(shop.account, f"SELECT * FROM {table.name}_current", 409)["detail"]
 
 
 @pytest.mark.long

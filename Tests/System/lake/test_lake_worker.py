@@ -220,7 +220,8 @@ def test_a_table_says_what_stops_it_and_what_it_has_missed(bucket, monkeypatch, 
             node.myelin("topic", "trim", topic, "--before", "14", "--yes")
             failures = samples(node)["myelin_lake_failed_rounds_total"]
             until(lambda: samples(node)["myelin_lake_failed_rounds_total"] > failures + 1)
-        (gap,) = table.until(state="current", records=16)["gaps"]
+        (gap,) = table.until(state="withheld", records=16)["gaps"]
+        assert table.accept_flaws() == ["gap"]
         assert (gap["partition"], gap["from"], gap["to"]) == (0, 10, 14)
         assert table.values() == texts([*range(10), *range(14, 20)])
         until(lambda: samples(node)[f"myelin_lake_table_missing_records{{{labels}}}"] == 4)

@@ -6,11 +6,14 @@ import Text
 
 struct TableAcceptLoss: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "accept-loss", abstract: "Lets a mask delete the values that only a table has.",
+        commandName: "accept-loss",
+        abstract: "Accepts a table's flaw, or lets a mask delete values that only the table has.",
         discussion: """
-            'myelin table describe' shows the loss and its name. Nothing brings the values back.
+            'myelin table describe' shows the loss and its name. A table with an accepted flaw is served as it is. \
+            Nothing brings back the values that a mask deletes.
 
             EXAMPLES:
+              myelin table accept-loss shop.orders gap:3f9c2a7b
               myelin table accept-loss shop.orders values:50:3f9c2a7be0d14c55
             """)
 
@@ -51,6 +54,11 @@ struct TableWithdrawMasks: ParsableCommand, PortalCommand {
 }
 
 extension LakeTableView {
+    func flawLines(on terminal: Terminal) -> [String] {
+        let rows = (flaws ?? []).map { [Cell($0.name), Cell($0.isAccepted ? "accepted" : "open"), Cell($0.problem)] }
+        return Table([.text("FLAW"), .text("STATE"), .text("PROBLEM")], rows).section(on: terminal)
+    }
+
     func lossLines(on terminal: Terminal) -> [String] {
         guard let loss else { return [] }
         let columns = Table(

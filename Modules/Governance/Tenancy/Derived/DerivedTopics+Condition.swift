@@ -22,8 +22,7 @@ extension DerivedTopics {
         var warnings: [String] = []
         for lookup in derived.definition.lookups {
             guard let head = try rows.lake.entry(named: lookup.table, in: derived.environment)?.head else { continue }
-            var sentences = head.current?.warnings ?? []
-            if let gap = head.gapWarning { sentences.append(gap) }
+            let sentences = head.current?.warnings ?? []
             warnings += sentences.map { "The lookup \(lookup.table) has a warning. \($0)" }
         }
         return warnings

@@ -46,8 +46,10 @@ extension Lake {
         }
         add(
             entry.openLoss != nil ? .undecided : head.awaitsClaim == true ? .unclaimed : .withheld,
-            try reasonToWithhold(entry, inRegion: region).map { "it is withheld: \($0)" })
-        add(.gap, head.gaps.last.map { "it \($0.problem)" })
+            try missingProtection(of: entry, inRegion: region).map { "it is withheld: \($0)" })
+        for flaw in entry.flaws.open {
+            add(.gap, "\(flaw.concernsHistory ? "it" : "its current state") is withheld: \(flaw.problem)")
+        }
         add(.troubled, head.outsideTrouble)
         add(head.awaitsClaim == true ? .unclaimed : .troubled, head.upkeepTrouble)
         add(.troubled, head.hasUnmappedSchema == true ? "a schema has no columns, so its records are errors" : nil)

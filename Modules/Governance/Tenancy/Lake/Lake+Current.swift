@@ -23,6 +23,8 @@ public struct LakeCurrent: Codable, Hashable, Sendable {
     public var doubts: StateDoubts?
     /// By source table, the times of its truncates and snapshots. They outlast an erasure of the rows that told them.
     public var marks: [String: String] = [:]
+    /// When the latest truncate or full snapshot began. The state rests on no earlier record.
+    public var wholeSince: Timestamp?
     /// Why it is not brought up to date, as sentences that every account may read.
     public var trouble: String?
 
@@ -39,16 +41,9 @@ public struct LakeCurrent: Codable, Hashable, Sendable {
 
     public var warnings: [String] {
         let skipped = "The current state leaves out records that have no key or cannot be read: \(skippedCount)."
-        let incomplete =
-            "The current state has rows with Debezium's placeholder for a value that was never sent: "
-            + "\(incompleteCount). Set REPLICA IDENTITY FULL, and take a new snapshot."
         let mixed =
             "The topic has changes of several tables. A truncate or snapshot removes only rows of its own table."
-        return [
-            trouble, skippedCount > 0 ? skipped : nil, incompleteCount > 0 ? incomplete : nil,
-            marks.count > 1 ? mixed : nil,
-        ]
-        .compactMap(\.self) + (doubts?.warnings ?? [])
+        return [trouble, skippedCount > 0 ? skipped : nil, marks.count > 1 ? mixed : nil].compactMap(\.self)
     }
 }
 
@@ -85,7 +80,7 @@ extension LakeEntry {
         return entry
     }
 
-    /// All reasons why an answer from it may be partial.
+    /// What the readers of an answer from it should know.
     public var queryWarnings: [String] { head.queryWarnings + (isCurrentState ? head.current?.warnings ?? [] : []) }
 }
 

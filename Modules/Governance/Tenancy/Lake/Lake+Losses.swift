@@ -12,18 +12,31 @@ extension LakeEntry {
     public var openLoss: MaskLoss? { head.maskLoss?.name == table.acceptedLoss ? nil : head.maskLoss }
 }
 
-// The decisions about a mask that would delete values which only the table has.
+// The decisions about a table's flaws, and about a mask that would delete values which only the table has.
 extension Lake<Draft> {
     private static var withdrawnCountMax: Int { 1_000 }
 
-    /// Lets the worker delete the values. It counts them once more, and asks again if they have become more.
+    /// Serves a table in spite of a flaw, or lets the worker delete the values of a `MaskLoss`. The worker counts those
+    /// once more, and asks again if they have become more.
+    ///
+    /// - Returns: Nil for a flaw.
     @discardableResult
     public mutating func acceptLoss(_ name: String, of topicName: String, in environment: String, by account: Account)
-        throws -> MaskLoss
+        throws -> MaskLoss?
     {
         var (topic, table) = try ownedTable(of: topicName, in: environment, for: account)
-        guard let loss = try entry(topic.id)?.head.maskLoss else {
-            throw TenancyRefusal.conflict(.wrongState, "the table of '\(topicName)' waits for no decision")
+        let entry = try entry(topic.id)
+        let (open, accepted) = (entry?.flaws.open.map(\.name) ?? [], entry?.flaws.accepted.map(\.name) ?? [])
+        if accepted.contains(name) { return nil }
+        if let head = entry?.head, open.contains(name) {
+            table.acceptedFlaws = (table.acceptedFlaws ?? []) + [name]
+            put(table)
+            try reviewFlaws(of: head)
+            return nil
+        }
+        guard let loss = entry?.head.maskLoss else {
+            let state = open.isEmpty ? "no decision" : "a decision about \(open.joined(separator: " and "))"
+            throw TenancyRefusal.conflict(.wrongState, "the table of '\(topicName)' waits for \(state)")
         }
         guard loss.name == name else {
             throw TenancyRefusal.conflict(

@@ -81,13 +81,6 @@ extension Lake<Draft> {
             + "ask an operator to keep \(bypassed), which has the original rows."
         try draft.notices.announce(topic.tableNotice(.tableFollowsFork, key: "table-follows-fork/\(topic.id)", text))
     }
-
-    mutating func tellOwner(of gap: LakeHead.Gap, in head: LakeHead) throws {
-        guard let topic = try find(OwnedTopic.self, OwnedTopic.id(head.environment, head.topic)) else { return }
-        let text =
-            "The table of \(topic.name) \(gap.problem), which left the topic before they were read. Its page lists all gaps."
-        try draft.notices.announce(topic.tableNotice(.tableGap, key: "table-gap/\(topic.id)", text))
-    }
 }
 
 extension OwnedTopic {

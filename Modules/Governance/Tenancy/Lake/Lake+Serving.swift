@@ -11,6 +11,14 @@ extension Lake {
     public func reasonToWithhold(_ entry: LakeEntry, inRegion region: String?, isForReader: Bool = false) throws
         -> String?
     {
+        try missingProtection(of: entry, inRegion: region, isForReader: isForReader)
+            ?? entry.openFlaws.first?.text(forTableOf: entry.topic.name)
+    }
+
+    /// Like `reasonToWithhold`, without the table's flaws.
+    public func missingProtection(of entry: LakeEntry, inRegion region: String?, isForReader: Bool = false) throws
+        -> String?
+    {
         let (head, topic) = (entry.head, entry.topic)
         guard topic.topicID == entry.table.topicID, topic.state != .removing else { return "its topic was deleted" }
         if topic.isLeftBehind == true { return "its topic is only in the cluster from which this one has taken over" }

@@ -77,7 +77,8 @@ extension Lake<Draft> {
     public mutating func rebuild(_ topicName: String, in environment: String, isTopicWhole: Bool, by account: Account)
         throws -> LakeTable
     {
-        let (topic, table) = try ownedTable(of: topicName, in: environment, for: account)
+        var (topic, table) = try ownedTable(of: topicName, in: environment, for: account)
+        table.acceptedFlaws = nil
         if !isTopicWhole, !account.isPlatformAdmin, try entry(topic.id)?.head.recordCount != 0 {
             let loss = TermDifference(from: "\(table.lagSeconds)", to: Promise(.table, of: topicName, ""))
             let action = TermsAction.setTable(topic: topicName, lagSeconds: nil)

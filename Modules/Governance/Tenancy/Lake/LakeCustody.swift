@@ -121,6 +121,7 @@ extension Lake<Draft> {
         (next.maskedFields, next.gaps) = (old.custody[owes: .masks] ? [] : old.maskedFields, old.gaps)
         next.custody.origins = old.custody.origins
         next.lostRows = old.lostRows
+        next.lacksRecordsBefore = old.lacksRecordsBefore
         next.custody.masking = old.custody.masking.forked
         next.custody[owes: .masks] = old.custody[owes: .masks]
         next.current = old.current

@@ -44,21 +44,8 @@ extension LakeHead {
         return (splitColumns ?? []).map(Self.warning(aboutSplit:)) + collisions + (hasRawValues == true ? [raw] : [])
     }
 
-    public var gapWarning: String? {
-        let missing = missingCount.flatMap {
-            $0 > 0 ? "It lacks \($0) offsets, which left the topic before they were read." : nil
-        }
-        let compacted =
-            "It was behind for longer than delete.retention.ms, so compaction may have taken deletions before they were "
-            + "read, and deleted keys may look present. Raise that setting, and rebuild the table."
-        let sentences = [missing, gaps.contains(where: \.isCompacted) ? compacted : nil].compactMap(\.self)
-        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
-    }
-
-    /// All reasons why a sum over the table may be partial.
-    public var queryWarnings: [String] {
-        columnWarnings + [errorWarning, gapWarning, lostRowsWarning, refillWarning].compactMap(\.self)
-    }
+    /// What the readers of an answer should know. Whatever makes it wrong is a `TableFlaw` instead.
+    public var queryWarnings: [String] { columnWarnings + [errorWarning, lostRowsWarning].compactMap(\.self) }
 
     static func warning(aboutSplit paths: [String]) -> String {
         "A field has several types, so its values are split between the columns \(paths.joined(separator: " and ")). "

@@ -75,6 +75,9 @@ public struct LakeHead: Row, Hashable {
     public var gaps: [Gap] = []
     /// The offsets of all gaps so far, except compacted ones. `gaps` has only the latest.
     public var missingCount: Int64?
+    /// Set if it began after its topic had deleted records, or has dropped rows while it had no current state. It
+    /// has all records after this time, apart from its `gaps`.
+    public var lacksRecordsBefore: Timestamp?
     /// An abridged copy of what its snapshot says; nil if its topic has lost none of its rows.
     public var lostRows: LostRows?
     /// Set while the latest records have a schema that cannot be mapped, and so are rows with `_error`.

@@ -97,8 +97,4 @@ extension LakeHead {
     public var maskLoss: MaskLoss? {
         state != .dropped && custody.masking.change?.isAccepted == false ? custody.masking.change?.loss : nil
     }
-
-    public var refillWarning: String? {
-        custody.masking.refillFrom.map { _ in "A mask has ended, and rows are still getting their values back." }
-    }
 }

@@ -28,6 +28,8 @@ public struct LakeTable: Row, Hashable {
     public var createdAt: Timestamp
     /// The name of the `MaskLoss` that an administrator has last accepted.
     public var acceptedLoss: String?
+    /// The names of the present flaws (`TableFlaw`) that an administrator has accepted; nil if there are none.
+    public var acceptedFlaws: [String]?
     /// The tags and suspected renamings of its schemas that it does not follow, sorted.
     public var withdrawnMasks: [String]?
     /// True if it has a second table with one row for each key, and else nil.

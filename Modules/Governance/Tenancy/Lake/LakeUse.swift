@@ -45,7 +45,7 @@ public struct LakeUse: Row, Hashable {
 }
 
 extension Lake<Draft> {
-    /// Stores a head as its next version. It meters the table, and tells the topic's owner of new gaps.
+    /// Stores a head as its next version. It meters the table, and tells the topic's owner of its flaws.
     ///
     /// - Parameter readByteCount: What the worker has fetched for this commit.
     /// - Returns: The head as it is stored.
@@ -59,7 +59,7 @@ extension Lake<Draft> {
         guard before?.state != .dropped else { return head }
         if head.maskLoss != before?.maskLoss { try tell(ofLossIn: head) }
         try tellOwner(ofLearnedMasksIn: head, after: before)
-        if let gap = head.gaps.last, gap != before?.gaps.last { try tellOwner(of: gap, in: head) }
+        if head.state == .dropped || head.flaws != before?.flaws ?? [] { try reviewFlaws(of: head) }
         if head.lostRows?.count ?? 0 > before?.lostRows?.count ?? 0 { try tellOwner(ofLostRowsIn: head) }
         try tellOwner(ofFollowedForkIn: head, after: before)
         let splits = head.splitColumns?.filter { before?.splitColumns?.contains($0) != true }

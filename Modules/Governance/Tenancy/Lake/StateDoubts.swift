@@ -13,20 +13,24 @@ public struct StateDoubts: Codable, Hashable, Sendable {
 
     public init() {}
 
-    var warnings: [String] {
-        let keys =
-            "The fields of the key have changed, so the current state can have outdated and deleted rows under their "
-            + "former keys. Take a new snapshot that is not incremental, and into a new topic if events are flattened."
-        let columns =
-            "The source's columns have changed, and the current state has older rows. They lack the values of added "
-            + "columns, and keep those of dropped ones. Take a new snapshot."
-        let displaced =
-            "Rows were inserted under keys that had not been deleted: \(displacedCount). Either the topic lacks deletes, "
-            + "as after a skipped truncate or a cascade in MySQL, or its key is not unique. The current state can have "
-            + "deleted rows or lack rows. Take a new snapshot that is not incremental."
-        let nulled =
-            "The current state has null where an update may only have left out a large array or struct: \(nulledCount). "
-            + "Set REPLICA IDENTITY FULL, and take a new snapshot."
+    var flaws: [TableFlaw] {
+        let keys = TableFlaw(
+            "former-keys",
+            "the fields of the key have changed, so it can have outdated and deleted rows under their former keys",
+            remedy: "Take a new snapshot that is not incremental, and into a new topic if events are flattened.")
+        let columns = TableFlaw(
+            "former-columns",
+            "the source's columns have changed, so older rows lack the values of added columns, and keep those of "
+                + "dropped ones", remedy: "Take a new snapshot.")
+        let displaced = TableFlaw(
+            "replaced-rows",
+            "rows were inserted under keys that had not been deleted (\(displacedCount)). Either the topic lacks deletes, "
+                + "as after a skipped truncate or a cascade in MySQL, or its key is not unique",
+            remedy: "Take a new snapshot that is not incremental.")
+        let nulled = TableFlaw(
+            "nulled-values",
+            "rows have null where an update may only have left out a large array or struct (\(nulledCount))",
+            remedy: "Set REPLICA IDENTITY FULL, and take a new snapshot.")
         return [
             hasFormerKeys ? keys : nil, hasFormerColumns ? columns : nil, displacedCount > 0 ? displaced : nil,
             nulledCount > 0 ? nulled : nil,

@@ -34,13 +34,22 @@ public struct SourceMarks: Equatable, Sendable {
 
     /// Only a snapshot that has ended removes rows.
     public var floors: Floors {
-        let truncate = stamps[.truncate]?.last ?? 0
-        guard let ends = stamps[.last], let end = ends.last else {
-            return Floors(ofChanges: truncate, ofSnapshots: truncate)
-        }
+        guard let (earliest, start, end) = snapshot else { return Floors(ofChanges: truncate, ofSnapshots: truncate) }
+        return Floors(ofChanges: max(truncate, start ?? end), ofSnapshots: max(truncate, start ?? earliest))
+    }
+
+    /// The time of the latest truncate, or of the first row of the latest snapshot that has ended; 0 without either.
+    public var wholeSinceMilliseconds: Int64 {
+        Int64(clamping: max(truncate, snapshot?.start ?? 0) / StateLayout.stampFactor / 1_000)
+    }
+
+    private var truncate: Int128 { stamps[.truncate]?.last ?? 0 }
+
+    /// The latest one that has ended.
+    private var snapshot: (earliest: Int128, start: Int128?, end: Int128)? {
+        guard let ends = stamps[.last], let end = ends.last else { return nil }
         let earliest = ends.dropLast().last.map { $0 + 1 } ?? 0
         // A snapshot of one row has no first one, and another partition may not have supplied it yet.
-        let start = stamps[.first]?.last { $0 >= earliest && $0 <= end }
-        return Floors(ofChanges: max(truncate, start ?? end), ofSnapshots: max(truncate, start ?? earliest))
+        return (earliest, stamps[.first]?.last { $0 >= earliest && $0 <= end }, end)
     }
 }

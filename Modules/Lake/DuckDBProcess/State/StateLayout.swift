@@ -34,7 +34,7 @@ public struct StateLayout: Sendable {
     }()
 
     /// A stamp is a time in microseconds times this, plus the position in the database's log.
-    static let stampFactor = "10000000000000000000"
+    static let stampFactor: Int128 = 10_000_000_000_000_000_000
     /// The field by which Debezium's `ExtractNewRecordState` marks a delete in a flattened event.
     private static let deletedName = "__deleted"
     private static let absent = "NULL::VARCHAR"

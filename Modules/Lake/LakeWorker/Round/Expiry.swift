@@ -92,6 +92,7 @@ struct Expiry {
         var change = change
         change.summary[Self.keptDayKey] = "\(max(days.upperBound, Self.expiredDays(of: table).upperBound))"
         try await round.commit(change, warrant: .retention) { head in
+            if round.entry.table.current != true { head.lacksRecordsBefore = round.wallClock }
             head.errorCount = max(0, head.errorCount - lostErrorCount)
             if !ColumnCoverage.hasRawValues(staying, schema) { head.hasRawValues = nil }
         }

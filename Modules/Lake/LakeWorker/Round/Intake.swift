@@ -39,6 +39,7 @@ struct Intake {
         if let obstacle, committed.count == 0 { throw obstacle }
         var positions = committed
         var gaps = positions.align(with: partitions, at: round.wallClock)
+        let startsLate = committed.count == 0 && positions.offsets.contains { $0 > .zero }
         if memory.reading.goal == nil, obstacle == nil {
             memory.reading.goal = .init(time: round.began, setAt: round.now, ends: partitions.map(\.highWatermark))
         }
@@ -61,6 +62,7 @@ struct Intake {
         try await conclude(at: slice.positions, isCut: slice.isCut, obstacle) { [slice, gaps] progress in
             try await round.commit(change, positions: slice.positions, readByteCount: slice.readByteCount) { head in
                 if !gaps.isEmpty { head.note(gaps) }
+                if startsLate { head.lacksRecordsBefore = round.wallClock }
                 head.errorCount += Int64(slice.errorCount)
                 head.outcomes = RecentOutcomes.adding(
                     Int64(slice.recordCount), failed: Int64(slice.errorCount - slice.misfitCount), to: head.outcomes)

@@ -163,6 +163,7 @@ final class StatePass {
         try await round.commitState(served: served, basis: basis, on: base) { state in
             state.skippedCount += Int64(survey.skippedCount)
             state.marks = survey.marks.mapValues(\.text)
+            state.wholeSince = survey.marks.values.map { Timestamp($0.wholeSinceMilliseconds) }.min()
             guard let goal else { return }
             state.historyFile = goal.file
             state.completeUntil = goal.completeUntil

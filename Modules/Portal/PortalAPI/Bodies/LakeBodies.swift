@@ -131,6 +131,7 @@ package struct LakeTableView: APIBody {
     package var columns: [Field]?
     /// Present for its readers while it waits for an administrator's decision.
     package var loss: TableLossView?
+    package var flaws: [TableFlawView]?
 
     package init(environment: String, topic: String, namespace: String, name: String, lagSeconds: Int) {
         (self.environment, self.topic, self.namespace, self.name) = (environment, topic, namespace, name)
@@ -164,6 +165,7 @@ package struct LakeTableView: APIBody {
         view.retentionDays = 365
         view.inheritsRetention = true
         view.loss = .example
+        view.flaws = [.example]
         return view
     }()
     package static let schemaName = "Table"

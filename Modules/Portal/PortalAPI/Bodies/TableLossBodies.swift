@@ -33,6 +33,29 @@ package struct TableLossView: Codable, Sendable {
         learnedMasks: ["discount"])
 }
 
+/// Why the answers from a table are known to be wrong.
+package struct TableFlawView: Codable, Sendable {
+    /// An administrator accepts the flaw by this name. Until then, the table is withheld.
+    package var name: String
+    package var problem, remedy: String
+    /// False if only the current state has the flaw.
+    package var concernsHistory: Bool
+    package var isAccepted: Bool
+
+    package init(name: String, problem: String, remedy: String, concernsHistory: Bool, isAccepted: Bool) {
+        self.name = name
+        self.problem = problem
+        self.remedy = remedy
+        self.concernsHistory = concernsHistory
+        self.isAccepted = isAccepted
+    }
+
+    static let example = TableFlawView(
+        name: "gap:3f9c2a7b", problem: "It lacks 10 offsets that left the topic before they were read.",
+        remedy: "Raise the topic's retention, so that this does not happen again.", concernsHistory: true,
+        isAccepted: true)
+}
+
 package struct LossAcceptance: APIBody {
     package var loss: String
 

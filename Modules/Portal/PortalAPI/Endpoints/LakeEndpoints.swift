@@ -15,7 +15,7 @@ package enum LakeEndpoints {
         "Replace a table by one of the records that its topic has now", .admin, query: [.environment, .confirmsLoss])
     package static let acceptLoss = Endpoint<LossAcceptance, LakeTableView>(
         .post(retry: .resumed), "topics/{topic}/table/accept-loss",
-        "Let a mask delete the values that only the table has", .admin, query: [.environment])
+        "Accept a table's flaw, or let a mask delete the values that only the table has", .admin, query: [.environment])
     package static let withdrawMasks = Endpoint<MaskWithdrawal, LakeTableView>(
         .post(retry: .resumed), "topics/{topic}/table/withdraw-masks",
         "Free a table from masks that it has learned from schemas", .platformAdmin, query: [.environment])

@@ -9,7 +9,7 @@ extension Oracle {
     func backlog(in site: Installation, since time: Timestamp) throws -> String? {
         guard let entry = site.rows.entry, movingSince == nil else { return "it has not moved to its new folder" }
         let head = entry.head
-        if let reason = try site.rows.lake.reasonToWithhold(entry, inRegion: nil) { return reason }
+        if let reason = try site.rows.lake.missingProtection(of: entry, inRegion: nil) { return reason }
         guard head.state == .current, entry.completeUntil ?? Timestamp.none >= time else {
             return "it is \(head.state.rawValue), and not complete: \(head.reason ?? "no reason")"
         }

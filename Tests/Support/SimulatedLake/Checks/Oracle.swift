@@ -73,7 +73,7 @@ final class Oracle {
             expiredRecords.formUnion(reader.records.values.filter { $0.time.day < day }.map(\.number))
         }
         count(next)
-        if (try? site.rows.lake.reasonToWithhold(entry, inRegion: nil)) == nil { checkServed(entry, site.cluster) }
+        if (try? site.rows.lake.missingProtection(of: entry, inRegion: nil)) == nil { checkServed(entry, site.cluster) }
         head = next
     }
 

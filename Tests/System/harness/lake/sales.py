@@ -17,8 +17,7 @@ BY_KEY = {"myelin.erasure.subject": "key"}
 
 
 def until_refilled(table: Table) -> None:
-    until(lambda: (shown := table.describe())["state"] == "current" and "values back" not in str(shown["warnings"]),
-          "the rows have their values", table.describe)
+    table.until(state="current", flaws=[])
 
 
 def text_of(name, content):

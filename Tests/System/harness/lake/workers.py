@@ -86,6 +86,13 @@ class Table:
     def accept_loss(self) -> None:
         answered(self.account.post(f"{self.path}/accept-loss", {"loss": self.loss()["name"]}))
 
+    def accept_flaws(self) -> list[str]:
+        """Returns the kinds of those that were open."""
+        names = [flaw["name"] for flaw in self.describe()["flaws"] if not flaw["isAccepted"]]
+        for name in names:
+            answered(self.account.post(f"{self.path}/accept-loss", {"loss": name}))
+        return [name.partition(":")[0] for name in names]
+
     def until_current(self, seconds: float = PATIENCE) -> dict[str, Any]:
         """Waits until its current state has all records so far, and returns what the API shows of that."""
         now = time.time()

@@ -357,20 +357,88 @@ struct LakeTests {
         #expect(attended.health(at: now.advanced(byMilliseconds: 900_000)).cause?.contains("no progress") == true)
     }
 
-    @Test("every query hears of a compacted gap, and every query of the current state of its doubts")
-    mutating func doubts() throws {
-        try switchOn()
-        var (state, doubts) = (LakeCurrent(), StateDoubts())
-        doubts.hasFormerKeys = true
-        state.doubts = doubts
-        try commit {
-            $0.gaps = [.init(partition: 0, from: 1, to: 5, cause: LakeHead.Gap.compactedCause, at: Timestamp(0))]
-            $0.current = state
+    /// The kinds of the flaws for which the history and the current state are withheld.
+    private func withholding() throws -> [[Substring]] {
+        try [entry, #require(try entry.currentState)].map { served in
+            let isWithheld = try portal.rows.lake.reasonToWithhold(served, inRegion: nil) != nil
+            #expect(isWithheld == !served.openFlaws.isEmpty)
+            return served.openFlaws.map { $0.name.prefix { $0 != ":" } }
         }
-        var entry = try entry
-        entry.table.current = true
-        #expect(entry.queryWarnings.map { $0.contains("delete.retention.ms") } == [true])
-        #expect(entry.currentState?.queryWarnings.map { $0.contains("fields of the key") } == [false, true])
+    }
+
+    private mutating func accept(_ name: String, as person: TenancyWorld.Person = .admin) throws {
+        try portal.act(as: person) { _ = try $0.lake.acceptLoss(name, of: "pay.orders", in: "production", by: $1) }
+    }
+
+    private mutating func computeState() throws {
+        try switchOn()
+        try keepState(true)
+        try commit {
+            ($0.metadataFile, $0.current) = ("history", LakeCurrent())
+            $0.current?.metadataFile = "state"
+            $0.current?.completeUntil = Timestamp(1)
+        }
+    }
+
+    @Test("a gap withholds a table until an administrator accepts that very gap", arguments: ["trimmed", "compacted"])
+    mutating func gaps(cause: String) throws {
+        try computeState()
+        let (owner, kind) = (try portal.world.account(.viewer), cause == "trimmed" ? "gap" as Substring : "deletions")
+        try commit { $0.gaps = [.init(partition: 0, from: 1, to: 5, cause: cause, at: Timestamp(10))] }
+        #expect(try withholding() == [[kind], [kind]] && notices(of: owner).contains(.tableGap))
+        let first = try #require(try entry.openFlaws.first).name
+        #expect(throws: TenancyRefusal.self) { try accept(first, as: .developer) }
+        try accept(first)
+        #expect(try withholding() == [[], []] && !notices(of: owner).contains(.tableGap))
+
+        try commit { $0.gaps.append(.init(partition: 0, from: 7, to: 8, cause: cause, at: Timestamp(20))) }
+        #expect(throws: TenancyRefusal.self) { try accept(first) }
+        try commit { $0.current?.wholeSince = Timestamp(15) }
+        #expect(try withholding() == [[kind], [kind]])
+        try commit { $0.current?.wholeSince = Timestamp(21) }
+        #expect(try withholding() == [[kind], []])
+    }
+
+    @Test("a current state that lacks its beginning is withheld until a later snapshot, and its history is not")
+    mutating func beginning() throws {
+        try computeState()
+        try commit { $0.lacksRecordsBefore = Timestamp(10) }
+        try commit { $0.current?.wholeSince = Timestamp(5) }
+        #expect(try withholding() == [[], ["beginning"]])
+        try commit { $0.current?.wholeSince = Timestamp(11) }
+        #expect(try withholding() == [[], []])
+    }
+
+    @Test("the acceptance of a contradiction outlasts a new computation of the state, and ends with the contradiction")
+    mutating func doubts() throws {
+        try computeState()
+        var doubts = StateDoubts()
+        doubts.displacedCount = 1
+        try commit { $0.current?.doubts = doubts }
+        #expect(try withholding() == [[], ["replaced-rows"]])
+        try accept("replaced-rows")
+        var state = try entry.head.current
+        state?.doubts?.displacedCount = 2
+        try commit { $0.current?.discard() }
+        try commit { $0.current = state }
+        #expect(try withholding() == [[], []])
+        try commit { $0.current?.doubts = nil }
+        try commit { $0.current?.doubts = doubts }
+        #expect(try withholding() == [[], ["replaced-rows"]])
+    }
+
+    @Test("split columns and a refill withhold a table, and rows with an error do not")
+    mutating func partialColumns() throws {
+        try computeState()
+        try commit { $0.errorCount = 3 }
+        try commit { $0.current?.skippedCount = 3 }
+        #expect(try withholding() == [[], []])
+        try commit {
+            $0.note(splits: [["amount", "amount__2"]], hasRawValues: false)
+            $0.custody.masking.refill(from: [])
+        }
+        #expect(try withholding() == [["split", "refill"], ["split", "refill"]])
+        #expect(try portal.rows.lake.reasonToWithhold(entry, inRegion: nil)?.contains("amount") == false)
     }
 
     @Test("a derived topic has the warnings of the current state that it joins")

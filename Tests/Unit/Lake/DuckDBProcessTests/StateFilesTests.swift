@@ -57,6 +57,18 @@ struct StateFilesTests {
         #expect(SourceMarks(marks.text) == marks)
     }
 
+    @Test("a state is whole since a truncate, or since the first row of a snapshot that has ended")
+    func wholeSince() {
+        let millisecond: Int128 = 10_000_000_000_000_000_000_000
+        var marks = SourceMarks()
+        var times: [Int64] = []
+        for (kind, time) in [(SourceMarks.Kind.last, 2 as Int128), (.first, 3), (.last, 4), (.truncate, 5)] {
+            marks.add(kind, [time * millisecond])
+            times.append(marks.wholeSinceMilliseconds)
+        }
+        #expect(times == [0, 0, 3, 5])
+    }
+
     @Test("generations and offsets order a partition, and retention keeps the rows that give the same state")
     func keyedTopic() async throws {
         let stream = try TestStream(.keyed)

@@ -93,9 +93,7 @@ extension Admin.Finding {
             case .withheld: "Its worker ends that by itself, unless it is stopped."
             case .undecided: "'myelin table describe TOPIC' shows the columns, and the commands that decide."
             case .unclaimed: "Run 'myelin tier claim --only lake', unless this cluster is a copy of another."
-            case .gap:
-                "Raise the topic's retention, or its delete.retention.ms if it is compacted. Rebuilding the table ends "
-                    + "this warning, and its older history."
+            case .gap: "'myelin table describe TOPIC' shows how its team can repair that, or accept it."
             case .remains: "Let the lake's credentials list and delete old versions, and lift any lock on them."
             }
     }

@@ -13,7 +13,7 @@ extension Job {
         await worker.service.sql.state?.cache.review(at: worker.clock.uptime) { topic in
             try? await worker.store.read { rows in
                 guard let entry = try rows.lake.entry(topic) else { return nil }
-                return try rows.lake.reasonToWithhold(entry, inRegion: region) == nil ? entry : nil
+                return try rows.lake.missingProtection(of: entry, inRegion: region) == nil ? entry : nil
             }
         }
     }

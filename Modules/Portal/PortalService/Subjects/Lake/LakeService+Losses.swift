@@ -3,13 +3,13 @@
 internal import PortalAPI
 package import Tenancy
 
-// Masks that would delete values which only a table has.
+// The flaws of tables, and masks that would delete values which only a table has.
 extension LakeService {
     package func acceptLoss(_ name: String, of topic: String, in environment: String?, by account: Account) async throws
     {
         let environment = try self.environment(environment).name
         let loss = try await store.change { try $0.lake.acceptLoss(name, of: topic, in: environment, by: account) }
-        RequestTrail.note { $0.fields += loss.sortedColumns.map { "\($0.path) in \($0.rowCount) rows" } }
+        RequestTrail.note { $0.fields += loss?.sortedColumns.map { "\($0.path) in \($0.rowCount) rows" } ?? [name] }
     }
 
     package func withdraw(learnedMasks masks: [String], of topic: String, in environment: String?, by account: Account)
@@ -41,5 +41,13 @@ extension TableLossView {
             name: loss.name, rows: loss.rowCount,
             columns: loss.sortedColumns.map { Column(name: $0.path, rows: $0.rowCount) },
             learnedMasks: loss.learnedMasks)
+    }
+}
+
+extension TableFlawView {
+    init(_ flaw: TableFlaw, isAccepted: Bool) {
+        self.init(
+            name: flaw.name, problem: flaw.problem.asSentence, remedy: flaw.remedy,
+            concernsHistory: flaw.concernsHistory, isAccepted: isAccepted)
     }
 }

@@ -78,7 +78,7 @@ extension LakeService {
         view.warnings = [
             head.hasUnmappedSchema == true ? unmapped : nil, head.upkeepTrouble,
             head.outsideTrouble.map { "The company's own catalog lacks the latest commit: \($0)" },
-            head.gapWarning, head.lostRowsWarning, head.undatedWarning, head.refillWarning,
+            head.lostRowsWarning, head.undatedWarning,
         ].compactMap(\.self)
         view.retentionDays = table.retentionDays
         view.inheritsRetention = table.inheritsRetention
@@ -95,6 +95,10 @@ extension LakeService {
             current.files = state.head.fileCount
             view.currentTable = current
             view.warnings += head.current?.warnings ?? []
+            if view.state != .withheld, let flaw = state.openFlaws.first {
+                view.reason = "Its current state is withheld: \(flaw.text(forTableOf: table.topic))."
+                view.health = FlowHealth(.failing, because: view.reason)
+            }
         }
         if view.state == .withheld, head.outsideFile != nil {
             view.warnings.append("The company's own catalog may still serve it: no worker has withdrawn it there.")
@@ -108,6 +112,10 @@ extension LakeService {
             view.warnings.append("It does not follow these masks of its schemas: \(masks.joined(separator: ", ")).")
         }
         view.loss = isReader ? entry.openLoss.map(TableLossView.init) : nil
+        let flaws = entry.flaws
+        view.flaws =
+            flaws.open.map { TableFlawView($0, isAccepted: false) }
+            + flaws.accepted.map { TableFlawView($0, isAccepted: true) }
         view.gaps = head.gaps.map {
             .init(partition: $0.partition, from: $0.from, to: $0.to, cause: $0.cause, at: Moment($0.at))
         }

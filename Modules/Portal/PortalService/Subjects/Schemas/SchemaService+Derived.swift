@@ -44,7 +44,7 @@ extension SchemaService {
     ) async throws -> [String] {
         let (entry, isServed) = try await store.read { [region = lake?.region] rows -> (LakeEntry?, Bool) in
             guard let entry = try rows.lake.entry(topic.id) else { return (nil, false) }
-            let isWithheld = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: false) != nil
+            let isWithheld = try rows.lake.missingProtection(of: entry, inRegion: region) != nil
             return (entry, try !isWithheld && rows.lake.mayRead(topic, account, at: rows.now))
         }
         guard let entry, entry.head.recordCount > 0, isFirst || entry.table.infersColumns == true else { return [] }

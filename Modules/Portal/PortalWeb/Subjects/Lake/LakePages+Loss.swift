@@ -4,6 +4,33 @@ internal import PortalAPI
 internal import Tenancy
 
 extension LakePages {
+    /// Why the table's answers are known to be wrong, and the form that accepts that.
+    func flawsPanel(of table: LakeTableView, isAdmin: Bool, _ visit: Visit) -> Panel? {
+        guard let flaws = table.flaws, !flaws.isEmpty else { return nil }
+        let list = TableView(
+            columns: [.text("Name"), .text("Problem"), .text("State")],
+            rows: flaws.map {
+                [
+                    .init($0.name, isCode: true), .init($0.problem, note: $0.remedy),
+                    .init($0.isAccepted ? "accepted" : "open", isWarning: !$0.isAccepted),
+                ]
+            })
+        var parts: [(any PageContent)?] = [list]
+        if isAdmin, let open = flaws.first(where: { !$0.isAccepted }) {
+            var field = FormField(name: "loss", label: "Type \(open.name) to confirm", isName: true)
+            field.idPrefix = "flaw-"
+            parts.append(
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "Accept the flaw",
+                    consequence: "SQL, the catalog and derived topics then use the rows as they are.",
+                    button: "Accept the flaw",
+                    href: href(LakePath.table(of: table.topic, "accept-loss"), in: table.environment), isDanger: true,
+                    fields: [field]))
+        }
+        return Panel(
+            "Flaws", text: "A table is withheld until its flaws are repaired or accepted.", parts.compactMap(\.self))
+    }
+
     /// The loss for which a table waits, and the ways to decide about it.
     func lossPanel(of table: LakeTableView, isAdmin: Bool, _ visit: Visit) -> Panel? {
         guard let loss = table.loss else { return nil }

@@ -105,6 +105,7 @@ struct LakePages: SubjectPages {
         let status = Stack([Stack(table.callouts), Tiles(facts)])
         var parts: [(any PageContent)?] = [Refreshing(id: "table-state", from: isSettling ? path : nil, status)]
         parts.append(lossPanel(of: table, isAdmin: view.role == .admin, visit))
+        parts.append(flawsPanel(of: table, isAdmin: view.role == .admin, visit))
         if view.showsRecords {
             let list = TableView(
                 columns: [.text("Column"), .text("Type")],
