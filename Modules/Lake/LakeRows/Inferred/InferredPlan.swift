@@ -3,7 +3,6 @@
 internal import Iceberg
 internal import Primitives
 internal import RecordPrivacy
-internal import ShapeInference
 
 /// A table's columns, compiled for finding them by the names in JSON.
 final class InferredPlan {

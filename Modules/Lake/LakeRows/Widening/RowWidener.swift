@@ -11,6 +11,8 @@ internal import Text
 /// the cells are converted. It is not thread-safe.
 /// - SeeAlso: docs/contributing/decisions/0073-plain-json.md
 package final class RowWidener {
+    private enum Outcome { case written, lacksColumns, unreadable }
+
     private let plans: TablePlans
     private let stored: IcebergSchema
     /// The names that the table's own columns have in a line, except that of `_error`.
@@ -43,12 +45,17 @@ package final class RowWidener {
 
     /// The line that replaces a row's, with its line break. It is valid until the next call.
     package func line(for old: StoredRow) -> SharedBytes {
-        guard old.isInferred, let document = old.value else {
+        guard old.isInferred, var document = old.value else {
             let converter = converter ?? CellConverter(from: stored, to: schema)
             self.converter = converter
             return SharedBytes(converter.line(for: old).text + "\n")
         }
-        if write(document, of: old, lack: .report) {
+        var outcome = write(document, of: old, lack: .report)
+        if outcome == .unreadable, let plain = JSONRow.plainDocument(in: document) {
+            document = SharedBytes(plain.text)
+            outcome = write(document, of: old, lack: .report)
+        }
+        if outcome == .lacksColumns {
             var shape = InferredShape()
             shape.add(document)
             plans.addColumns(for: shape)
@@ -67,9 +74,7 @@ package final class RowWidener {
     }
 
     /// Writes the line up to its error.
-    ///
-    /// - Returns: Whether a column has to be added or widened.
-    private func write(_ document: SharedBytes, of old: StoredRow, lack: InferredRow.Lack) -> Bool {
+    private func write(_ document: SharedBytes, of old: StoredRow, lack: InferredRow.Lack) -> Outcome {
         let line = row.line
         row.begin()
         line.append("{")
@@ -78,10 +83,12 @@ package final class RowWidener {
         }
         let start = line.count
         var walk = InferredRow(plans.inferredPlan, document, into: row, lack: lack)
-        guard (try? walk.run()) == nil || line.count > Row.byteCountMax else { return walk.lacksColumns }
+        guard (try? walk.run()) == nil || line.count > Row.byteCountMax else {
+            return walk.lacksColumns ? .lacksColumns : .written
+        }
         line.rewind(to: start)
         row.error = "The value cannot be written into its columns."
-        return false
+        return .unreadable
     }
 
     /// Whether an error may be about a value that had no place in the earlier columns.

@@ -117,6 +117,13 @@ struct WideningTests {
         #expect(stored.rewriteCount == 0)
     }
 
+    @Test("a rewrite reads JSON with a repeated name or NaN as the table has read it")
+    func oddJSON() throws {
+        try stored.add(#"{"n":1,"n":2,"x":NaN}"#)
+        try stored.add(#"{"n":0.5}"#)
+        #expect(try stored.rows == [#"{"n":"2"}"#, #"{"n":"0.5"}"#])
+    }
+
     @Test("a rewrite gives a masked field no column")
     func masks() throws {
         let stored = StoredTable(masking: ["email"])
