@@ -114,13 +114,13 @@ def test_everybody_is_told_of_a_split_column_until_a_rebuild_joins_it(portal: Po
         schema = json.dumps({"type": "record", "name": "Payment", "fields": [{"name": "amount", "type": kind}]})
         produce(node.bootstrap, topic, [f"\0\0\0\0{chr(Registry(node.registry).register(f'{topic}-value', schema))}{encoded}"])
 
-    pay("long", "\2")
+    pay("bytes", "\0021")
     table = Table(team.account, topic)
     table.until(records=1)
-    pay("double", "\0" * 7 + "@")
+    pay("string", "\0022")
     produce(node.bootstrap, topic, ["no payment"])
     table.until(records=3, errorRecords=1)
-    query, told = f"SELECT sum(amount) FROM {table.name}", "amount and amount__2"
+    query, told = f"SELECT count(amount) FROM {table.name}", "amount and amount__2"
     assert "several types" in sql(team.account, query, 409)["detail"] and table.accept_flaws() == ["split"]
     split, unread = sql(team.account, query)["warnings"]
     assert told in split and "1 record was not read" in unread
@@ -133,4 +133,4 @@ def test_everybody_is_told_of_a_split_column_until_a_rebuild_joins_it(portal: Po
 
     answered(team.account.post(f"{table.path}/rebuild?confirm=true"))
     table.until(state="current", records=3, warnings=[])
-    assert sql(team.account, query)["rows"] == [[3]]
+    assert sql(team.account, query)["rows"] == [[2]]
