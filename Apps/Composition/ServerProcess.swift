@@ -75,7 +75,7 @@ package struct ServerProcess {
         let starting = Task { [group] in
             do { happened.yield(.started(try await start(group, reports))) } catch { reports.failed(error) }
         }
-        let looking = Task { await FreedMemory.returnWhenQuiet() }
+        let looking = Task { await FreedMemory.returnRegularly() }
         let reporting = Task { [logger = log.logger] in await Self.logRefusedConnections(to: logger) }
         defer {
             looking.cancel()

@@ -39,7 +39,8 @@ package final class TableIndex: Sendable {
         configuration.maximumReaderCount = 4
         configuration.busyMode = .timeout(5)
         // Anything lost in a crash is read again from the topic.
-        configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL") }
+        // Each connection has a cache of its own, of 2 MiB by default, although the kernel caches the file for all.
+        configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL; PRAGMA cache_size = -256") }
         let pool = try DatabasePool(path: settings.indexPath, configuration: configuration)
         try pool.write { database in
             let hasState = try database.tableExists("state")

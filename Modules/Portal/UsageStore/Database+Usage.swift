@@ -10,7 +10,8 @@ extension DatabasePool {
         var configuration = Configuration()
         configuration.maximumReaderCount = 4
         configuration.busyMode = .timeout(5)
-        configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL") }
+        // Each connection has a cache of its own, of 2 MiB by default, although the kernel caches the file for all.
+        configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL; PRAGMA cache_size = -256") }
         return try DatabasePool(path: path, configuration: configuration)
     }
 }
