@@ -136,6 +136,8 @@ struct Widening {
             schema: pass.rows.schema, added: new.map(\.file), removed: table.files, summary: summary(after: table))
         try await round.commit(change, warrant: .widening) { head in
             head.errorCount = max(0, head.errorCount + Int64(new.reduce(0) { $0 + $1.errorCount } - formerErrorCount))
+            // Rows may have gained values in columns that have kept their types.
+            head.current?.discard()
         }
         round.memory.widening = Memory(checkedTypes: declared)
         round.memory.cache.writer = nil
