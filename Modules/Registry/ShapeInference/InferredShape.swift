@@ -48,7 +48,12 @@ package struct InferredShape: Sendable {
                 fieldCount = reader.fieldCount
                 return true
             }
-        } catch {}
+        } catch {
+            // The standard form is strict JSON, so this recurs only once.
+            if let tree = try? JSONValue(record: text, budget: WorkBudget(.record)) {
+                return add(SharedBytes(tree.standardized.text))
+            }
+        }
         otherCount += 1
         return false
     }

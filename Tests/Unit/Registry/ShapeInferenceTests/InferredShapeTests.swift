@@ -73,9 +73,9 @@ struct InferredShapeTests {
     func others() throws {
         let records = ["hello", "", "[1]", "7", #"{"a":1,"#, #"{"b":1,"b":2}"#, #"{"c":1} x"#, "\u{feff} {\"d\":1}"]
         let found = try shape(of: records)
-        #expect(found.otherCount == 7)
-        #expect(found.objectCount == 1)
-        #expect(found.paths == [["d"]])
+        #expect(found.otherCount == 6)
+        #expect(found.objectCount == 2)
+        #expect(found.paths == [["b"], ["d"]])
     }
 
     @Test("an object with very many keys, or with keys that are data, is a map")
