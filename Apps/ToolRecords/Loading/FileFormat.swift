@@ -25,6 +25,8 @@ package struct FileOptions: Sendable {
     package var hasQuotes: Bool?
     /// The line with the names of the columns; 0 if there is none.
     package var namesLine: Int64?
+    /// Rows that begin before this line are left out, such as one of units below the names.
+    package var firstLine: Int64?
     /// Rows that begin after this line are left out.
     package var lastLine: Int64?
     package var decimalMark: DecimalMark?

@@ -32,6 +32,9 @@ struct FileInputOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The line that names the columns; 0 for none.", valueName: "number"))
     var namesLine: Int64?
 
+    @Option(help: ArgumentHelp("Leaves out the rows above this line, such as one of units.", valueName: "number"))
+    var firstLine: Int64?
+
     @Option(help: ArgumentHelp("Leaves out the rows below this line.", valueName: "number"))
     var lastLine: Int64?
 
@@ -55,7 +58,7 @@ struct FileInputOptions: ParsableArguments {
         try Self.require(input != nil, "--input", for: common.merging(forValues) { $1 })
         try Self.require(input != .records, "another --input than records", for: forValues)
         let forTables = [
-            "--delimiter": delimiter != nil, "--names-line": namesLine != nil,
+            "--delimiter": delimiter != nil, "--names-line": namesLine != nil, "--first-line": firstLine != nil,
             "--last-line": lastLine != nil, "--decimal-mark": decimalMark != nil, "--text-column": !textColumn.isEmpty,
             "--null": !null.isEmpty, "--quotes": quotes == true, "--no-quotes": quotes == false,
         ]
@@ -65,6 +68,7 @@ struct FileInputOptions: ParsableArguments {
             throw ValidationError("--delimiter takes one ASCII character, such as ';' or '\\t'")
         }
         if let namesLine, namesLine < 0 { throw ValidationError("--names-line is \(namesLine); 1 is the first") }
+        if let firstLine, firstLine < 1 { throw ValidationError("--first-line is \(firstLine); 1 is the first") }
         if let lastLine, lastLine < 1 { throw ValidationError("--last-line is \(lastLine); 1 is the first") }
     }
 
@@ -76,6 +80,7 @@ struct FileInputOptions: ParsableArguments {
         options.delimiter = delimiterBytes?.first
         options.hasQuotes = quotes
         options.namesLine = namesLine
+        options.firstLine = firstLine
         options.lastLine = lastLine
         options.decimalMark = decimalMark
         options.textColumns = textColumn

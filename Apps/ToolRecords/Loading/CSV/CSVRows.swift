@@ -10,7 +10,7 @@ struct CSVRows {
     /// The first line that repeats the names, as files that were joined do.
     private(set) var repeatedNamesLine: Int64?
     private let layout: CSVLayout
-    private let lastLine: Int64
+    private let firstLine, lastLine: Int64
     private let nullTexts: [[UInt8]]
     private let firstName: [UInt8]
     /// How many columns are left without the unnamed ones at the end.
@@ -19,6 +19,7 @@ struct CSVRows {
     init(_ input: InputBuffer, _ layout: CSVLayout, _ options: FileOptions) {
         scanner = CSVScanner(input, delimiter: layout.delimiter, allowsQuotes: options.hasQuotes != false)
         self.layout = layout
+        firstLine = max(options.firstLine ?? 0, layout.lastHeadLine + 1)
         lastLine = options.lastLine ?? .max
         nullTexts = options.nullTexts.map { Array($0.utf8) }
         firstName = Array(layout.names[0].utf8)
@@ -31,7 +32,7 @@ struct CSVRows {
     mutating func next() throws(Failure) -> Bool {
         while scanner.input.line <= lastLine {
             guard try scanner.nextRow() else { return false }
-            guard scanner.line > layout.lastHeadLine else { continue }
+            guard scanner.line >= firstLine else { continue }
             if scanner.cells.allSatisfy(\.isEmpty) {
                 blankCount += 1
             } else if repeatsNames {

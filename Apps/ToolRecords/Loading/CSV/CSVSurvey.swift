@@ -13,6 +13,8 @@ struct CSVSurvey: FileSurvey {
     private var profiles: [ColumnProfile] = []
     /// The first row that begins with a word such as `Total`.
     private var total: CellExample?
+    /// The first row, if it has only dashes, as one of units or a rule below the names may.
+    private var dashesLine: Int64?
     private var lastRowLine: Int64?
 
     init(_ options: FileOptions, fields: SchemaFields?) {
@@ -46,6 +48,11 @@ struct CSVSurvey: FileSurvey {
                 "\(total), so the last row seems to sum up the others",
                 advice: ["To leave it out: --last-line \(total.line - 1)", "To load it: --last-line \(total.line)"])
         }
+        if let line = dashesLine, options.firstLine == nil {
+            throw Failure(
+                "line \(line) has only dashes, so it seems to belong to the names",
+                advice: ["To leave it out: --first-line \(line + 1)", "To load it: --first-line \(line)"])
+        }
         if options.hasQuotes == nil { try quotes?.checkJoinedLines() }
         let plan = try ColumnPlan(layout, profiles, options, fields: fields, hasGuards: quotes?.hasGuards == true)
         let reader = CSVReader(CSVRows(InputBuffer(options.encoding), layout, options), plan)
@@ -64,6 +71,10 @@ struct CSVSurvey: FileSurvey {
         let first = rows.scanner.cells[0]
         if total == nil, lastRowLine != nil, case .total? = CellWord(first.range, in: bytes) {
             total = CellExample(first, in: bytes, line: line)
+        }
+        if lastRowLine == nil, rows.scanner.cells.allSatisfy({ $0.range.allSatisfy { bytes[$0] == UInt8(ascii: "-") } })
+        {
+            dashesLine = line
         }
         lastRowLine = line
     }

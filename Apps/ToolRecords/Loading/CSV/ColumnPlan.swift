@@ -172,6 +172,7 @@ struct ColumnPlan {
                 + [
                     "To keep a column as text: --text-column NAME. To read such a cell as empty: --null TEXT",
                     "If that line has the names of the columns: --names-line \(first.cell.line)",
+                    "If it has their units: --first-line \(first.cell.line + 1)",
                 ])
     }
 

@@ -162,6 +162,13 @@ struct CSVLoadingTests {
         ])
     func refusals(text: String, start: String) { #expect(refusal(text).hasPrefix(start)) }
 
+    @Test("a row of units is refused until an option leaves it out", arguments: [",EUR", "-,-", "---,---"])
+    func units(row: String) throws {
+        let text = "name,total\n\(row)\nann,1\nbob,2\n"
+        #expect(refusal(text).hasPrefix("line 2 has "))
+        #expect(try LoadedFile(text) { $0.firstLine = 3 }.values.first == #"{"name":"ann","total":1}"#)
+    }
+
     @Test("options settle what a file leaves open")
     func options() throws {
         let file = try LoadedFile("\"x;1.234;5\ny;?!;6\nTotal;1.234;11\n") { options in
