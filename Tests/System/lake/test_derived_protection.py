@@ -209,15 +209,16 @@ def test_no_header_or_key_names_a_person_whom_the_query_leaves_out(portal: Porta
 @pytest.mark.long
 def test_other_teams_do_not_get_the_subjects_that_were_written_without_stamps() -> None:
     with closing(Portal()) as portal:
-        # At this level the workers write what those of release 0.6.0 did.
-        portal.node.myelin("cluster", "features", "--set", "myelin.metadata=14", "--allow-downgrade", "--yes")
         shop, reader = Team(portal, "shop"), Team(portal, "ads").application("reader")
         orders = Source(shop, "orders", {"email": "string", "store": "string"}, settings={SUBJECT: "field:email"})
-        orders.write([{"email": "ann@example.com", "store": "Rome"}], key="opaque")
         sales = Derived(shop, "sales", f"SELECT store FROM {orders.topic}")
+        shop.grant(reader, sales.topic)
+        # At this level the workers write what those of release 0.6.0 did.
+        portal.node.myelin("cluster", "features", "--set", "myelin.metadata=14", "--allow-downgrade", "--yes")
+        until(lambda: "read-masked" in portal.node.myelin("acl", "list", "--user", reader.name).stdout, "the grant is masked")
+        orders.write([{"email": "ann@example.com", "store": "Rome"}], key="opaque")
         (stored,) = sales.records(1)
         assert stored.headers() == [("myelin.subject", b"ann@example.com")]
-        shop.grant(reader, sales.topic)
         (given,) = committed(reader, sales.topic)
         assert (given.key(), given.value()) == (b"opaque", stored.value()) and not dict(given.headers())["myelin.subject"]
         assert "example.com" not in str(reader.team.get(f"topics/{sales.topic}/records")["items"])

@@ -161,6 +161,7 @@ def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site,
     for topic in ("consents", "expired"):
         links.until_mirrored(source, target, topic)
     assert links.values(target, "expired") == [b"first", b"after the gap"]
+    trim(target, "expired", 3)
     assert set(drill(target, "gaps")["lack"]) == {"records:consents"}
     target.myelin("topic", "delete", "consents", "--yes")
     assert_same(source, target, "consents")

@@ -106,7 +106,12 @@ package struct DerivedProtectionService: SubjectService {
 
     /// Masks the header in which an output's records name people in clear text, and with it the grants on that output.
     func maskClearSubjects(of lineage: DerivedLineage, in environment: ClusterEnvironment) async throws {
-        guard lineage.queries.contains(where: \.revealsSubjects),
+        // After a downgrade of the metadata level, the present query has no stamps either.
+        var unstamped = lineage.current
+        unstamped.isStamped = nil
+        let revealsNow =
+            unstamped.revealsSubjects ? try await !environment.admin.clusterInfo().supports(.subjectStamps) : false
+        guard revealsNow || lineage.queries.contains(where: \.revealsSubjects),
             let output = try await store.read({ try $0.find(OwnedTopic.self, lineage.id) }),
             // A later topic of the same name has nothing to do with a deleted query.
             !output.origins.isEmpty, !output.maskedFields.contains(QueryLineage.subjectHeader)

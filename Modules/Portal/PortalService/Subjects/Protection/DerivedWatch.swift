@@ -53,7 +53,9 @@ package struct DerivedWatch {
             registryPosition: try await environment.registryCopy.latest().position,
             life: environment.health.info.lifeName, supportsStamps: environment.health.info.supports(.subjectStamps))
         guard version != settled else { return .zero }
-        let known = version.registryPosition == settled?.registryPosition ? protected : [:]
+        let isAlike =
+            version.registryPosition == settled?.registryPosition && version.supportsStamps == settled?.supportsStamps
+        let known = isAlike ? protected : [:]
         let outputs = try await outputs()
         protected = [:]
         var failure: (any Error)?
