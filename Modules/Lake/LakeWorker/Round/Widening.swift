@@ -132,8 +132,11 @@ struct Widening {
     private func commit(_ pass: Pass, on table: IcebergTable) async throws {
         let new = table.files.flatMap { pass.replacements[$0.path]?.files ?? [] }
         let formerErrorCount = pass.replacements.values.reduce(0) { $0 + $1.formerErrorCount }
-        let change = TableChange(
+        var change = TableChange(
             schema: pass.rows.schema, added: new.map(\.file), removed: table.files, summary: summary(after: table))
+        // A column's name may be a person's, and an erasure looks for that only in the present schema.
+        change.forgetsHistory = !Set(OwnColumn.inferredNames(in: pass.rows.schema))
+            .isSuperset(of: OwnColumn.inferredNames(in: table.metadata.schema))
         try await round.commit(change, warrant: .widening) { head in
             head.errorCount = max(0, head.errorCount + Int64(new.reduce(0) { $0 + $1.errorCount } - formerErrorCount))
             // Rows may have gained values in columns that have kept their types.
