@@ -262,7 +262,7 @@ def test_the_old_records_of_a_compacted_input_do_not_expire_in_the_output(shop: 
     for topic in (derived.topic, derived.dead_letter_topic):
         assert shop.get(f"topics/{topic}")["live"].get("retentionMilliseconds") is None
     assert not derived.show()["warnings"]
-    answered(shop.account.call("PATCH", f"topics/{derived.topic}", {"settings": {"retention.ms": "3600000"}}))
+    answered(shop.account.call("PATCH", f"topics/{derived.topic}", {"settings": {"cleanup.policy": "delete", "retention.ms": "3600000"}}))
     assert "shorter retention" in derived.show()["warnings"][0]
 
 
@@ -271,8 +271,8 @@ def test_the_deletions_of_a_compacted_input_reach_a_compacted_output(shop: Team)
     query = f"SELECT staff FROM {stores.topic} WHERE staff > 0"
     assert "would keep deleted rows" in refusal(shop, query, 422, key="staff")
     staffed = Derived(shop, "staffed", query)
-    policies = [shop.get(f"topics/{topic}")["live"]["settings"]["cleanup.policy"] for topic in (staffed.topic, staffed.dead_letter_topic)]
-    assert policies == ["compact", "delete"]
+    policies = [shop.get(f"topics/{topic}")["live"]["settings"].get("cleanup.policy") for topic in (staffed.topic, staffed.dead_letter_topic)]
+    assert policies == ["compact", None]
     stores.write([{"id": 1, "staff": 5}, {"id": 2, "staff": 3}, {"id": 1, "staff": 0}])
     assert not stores.writer.write(stores.topic, [{"key": "2", "value": None}])
     assert [(record.key(), record.value() is None) for record in staffed.records(4)] == [

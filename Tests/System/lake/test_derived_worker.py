@@ -29,6 +29,7 @@ from harness.chance import choose_seed
 from harness.lake.workers import PROMPT, Worker, samples
 from harness.node import BINARIES, DUCKDB, Node, clean_environment
 from harness.portal.api import Pages, Portal
+from harness.portal.command_line import Tool
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.waiting import PATIENCE, briefly, until
@@ -90,6 +91,28 @@ def test_deleted_input_stops_it_until_the_loss_is_accepted_and_new_partitions_ar
     admin.create_partitions([NewPartitions(orders.topic, 2)])[orders.topic].result(PATIENCE)
     orders.write(numbered(4), partition=1)
     assert copy.rows(3) == numbered(0, 3, 4)
+
+
+def test_deletions_that_compaction_may_have_removed_stop_it_until_that_is_accepted(portal: Portal, shop: Team, tmp_path: Path) -> None:
+    stores = Source(shop, "stores", {"id": "long"}, settings={"cleanup.policy": "compact", "delete.retention.ms": "1"})
+    stores.write(numbered(0))
+    copy = Derived(shop, "copy", f"SELECT id FROM {stores.topic}")
+    assert copy.rows(1) == numbered(0)
+    pause(portal, copy)
+    # An aborted record leaves an offset without a record, as a removed tombstone does.
+    producer = Producer(portal.node.client | {"transactional.id": stores.topic})
+    producer.init_transactions(PATIENCE)
+    producer.begin_transaction()
+    producer.produce(stores.topic, key="0")
+    assert producer.flush(PATIENCE) == 0
+    producer.abort_transaction(PATIENCE)
+    stores.write(numbered(1))
+    assert len(until(lambda: committed(copy.reader, stores.topic)[1:])) == 1
+    copy.post("resume")
+    loss = copy.reaches("stopped")["loss"]
+    assert "delete.retention.ms" in loss["problem"] and copy.rows(1) == numbered(0)
+    Tool(portal, shop.account, tmp_path).json("derived", "accept-loss", copy.topic, loss["name"])
+    assert copy.rows(2) == numbered(0, 1)
 
 
 def test_its_metrics_go_with_it(portal: Portal, shop: Team) -> None:

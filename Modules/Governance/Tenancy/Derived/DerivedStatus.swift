@@ -63,6 +63,8 @@ public struct DerivedStatus: Row, Hashable {
     public private(set) var jumps: [Jump] = []
     /// At most one for each input partition.
     var gaps: [Gap]?
+    /// By partition of a compacted input, a recent time at which the query had read all of it.
+    public var caughtUpAt: [Int: Timestamp]?
     /// Of the input records since the last edit that gave a row or a dead letter, which is a failure.
     public var outcomes: RecentOutcomes?
     /// The last record whose types have stopped the query. An edit is bound to columns that hold it.
@@ -122,7 +124,7 @@ extension DerivedTopics {
         let stopped = reports.first { $0.state == .stopped }
         if let loss = status.openLoss {
             progress.state = .stopped
-            progress.cause = "\(loss.problem) To continue without them, run: " + loss.command(for: derived)
+            progress.cause = "\(loss.problem) To accept that and continue, run: " + loss.command(for: derived)
             progress.loss = loss
         } else if let worst = stopped ?? reports.first(where: { $0.state == .held }) {
             progress.state = worst.state

@@ -11,13 +11,21 @@ public struct DerivedLoss: Equatable, Sendable {
     /// In sentences.
     public let problem: String
 
-    fileprivate init(_ jumps: [DerivedStatus.Jump], in status: DerivedStatus) {
-        let count = jumps.reduce(Int64(0)) { $0.clampedPlus($1.to - $1.from) }
-        let occasion = "\(status.id) \(status.run)" + jumps.map { " \($0.partition):\($0.from)-\($0.to)" }.joined()
-        name = "records:\(count):\(fingerprint(of: occasion.utf8).prefix(8))"
-        var sentences = jumps.prefix(Self.shownCountMax).map(\.warning)
-        if jumps.count > Self.shownCountMax {
-            sentences.append("In all, \(jumps.count) partitions lack \(count) offsets.")
+    fileprivate init(_ gaps: [DerivedStatus.Gap], in status: DerivedStatus) {
+        let deleted = gaps.filter { !$0.isCompacted }.map(\.jump)
+        let count = deleted.reduce(Int64(0)) { $0.clampedPlus($1.to - $1.from) }
+        let places = gaps.map { " \($0.jump.partition):\($0.jump.from)-\($0.jump.to)" }.joined()
+        let occasion = fingerprint(of: "\(status.id) \(status.run)\(places)".utf8).prefix(8)
+        name = deleted.isEmpty ? "deletions:\(occasion)" : "records:\(count):\(occasion)"
+        var sentences = deleted.prefix(Self.shownCountMax).map(\.warning)
+        if deleted.count > Self.shownCountMax {
+            sentences.append("In all, \(deleted.count) partitions lack \(count) offsets.")
+        }
+        if deleted.count < gaps.count {
+            sentences.append(
+                "The query was behind for longer than its input's delete.retention.ms, so compaction may have removed "
+                    + "deletions that it has not read. The output would keep those keys, which a new derived topic would not."
+            )
         }
         problem = sentences.joined(separator: " ")
     }
@@ -32,10 +40,13 @@ extension DerivedStatus {
     struct Gap: Codable, Hashable, Sendable {
         let jump: Jump
         var isAccepted = false
+
+        /// Whether it stands for deletions that compaction may have removed after the position, which stays.
+        var isCompacted: Bool { jump.from == jump.to }
     }
 
     public var openLoss: DerivedLoss? {
-        let open = (gaps ?? []).filter { !$0.isAccepted }.map(\.jump)
+        let open = (gaps ?? []).filter { !$0.isAccepted }
         return open.isEmpty ? nil : DerivedLoss(open, in: self)
     }
 
@@ -43,12 +54,12 @@ extension DerivedStatus {
     public func allows(_ jump: Jump) -> Bool {
         jump.to < jump.from
             || (gaps ?? []).contains {
-                $0.isAccepted && $0.jump.partition == jump.partition && $0.jump.from <= jump.from
+                $0.isAccepted && $0.jump.partition == jump.partition && $0.jump.from == jump.from
                     && jump.to <= $0.jump.to
             }
     }
 
-    /// Notes a jump that is allowed, and asks the team about any other.
+    /// Notes a jump that is allowed, and asks the team about any other. An empty one stands for lost tombstones.
     public mutating func meet(_ jump: Jump) {
         guard !allows(jump) else { return note(jump) }
         let others = (gaps ?? []).filter { $0.jump.partition != jump.partition }
@@ -75,7 +86,10 @@ extension DerivedTopics<Draft> {
                 .wrongState, "the query waits for another loss. \(loss.problem) Its name is \(loss.name)")
         }
         _ = try changeStatus(of: derived) { status in
-            status.gaps = status.gaps?.map { DerivedStatus.Gap(jump: $0.jump, isAccepted: true) }
+            let gaps = status.gaps ?? []
+            // Such a partition then counts as one that is read for the first time.
+            for gap in gaps where gap.isCompacted { status.caughtUpAt?[Int(gap.jump.partition)] = nil }
+            status.gaps = gaps.filter { !$0.isCompacted }.map { DerivedStatus.Gap(jump: $0.jump, isAccepted: true) }
         }
         return revise(derived, by: account)
     }

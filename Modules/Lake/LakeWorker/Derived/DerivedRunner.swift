@@ -42,6 +42,8 @@ actor DerivedRunner {
     private var session: (login: any ApplicationBrokers, rights: DerivedRights)?
     /// From before the fetch of all batches that `partitions` has.
     private var mark: DerivedGuard.Mark?
+    /// Whether the last round has read all that the input had. The worker then begins one for any new record.
+    private var wasCaughtUp = false
     private var renewAt: Instant
     private var sliceByteCount = 1 << 20
     /// The committed records with an outcome that the status does not count yet, and the dead letters among them.
@@ -67,10 +69,12 @@ actor DerivedRunner {
 
     /// - Parameter workers: The ids of all live workers.
     func round(among workers: [String]) async throws -> Outcome {
+        let isPrompt = exchange(&wasCaughtUp, with: false)
         if let outage = context.source.outage.withLock({ $0 }) { throw outage }
         _ = await partitions.takeFailure()
         let rights = try await rights()
         let ends = try await DerivedEnds(of: derived, in: context.source)
+        let tombstones = TombstoneWatch(of: derived, reading: ends.input, in: context)
         let own = ends.input.partitions.filter {
             keeper(of: "\(derived.id) \($0.partition)", among: workers) == tools.id
         }
@@ -84,7 +88,7 @@ actor DerivedRunner {
             retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows)
             do {
                 if !due.isEmpty || !retries.isEmpty, try await lookupWait.versions(ifSufficient: latest) != nil {
-                    try await process(due, after: retries, ends, rights)
+                    try await process(due, after: retries, ends, rights, checkedBy: isPrompt ? nil : tombstones)
                 }
             } catch {
                 // Each attempt fetches again, and the team pays for those bytes.
@@ -93,10 +97,11 @@ actor DerivedRunner {
             }
         }
         if let failure = await partitions.takeFailure() { throw failure }
+        try await tombstones?.note(partitions.offsets)
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        return await measureBacklog(of: own).isEmpty && retries.isEmpty
-            ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
+        wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty
+        return wasCaughtUp ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
     }
 
     /// What `unload` would free.
@@ -140,9 +145,10 @@ actor DerivedRunner {
     // MARK: A slice
 
     /// - Parameter retries: If there are any, the slice has only their records.
-    private func process(_ indices: [Int32], after retries: [OpenRetry], _ ends: DerivedEnds, _ rights: DerivedRights)
-        async throws
-    {
+    private func process(
+        _ indices: [Int32], after retries: [OpenRetry], _ ends: DerivedEnds, _ rights: DerivedRights,
+        checkedBy tombstones: TombstoneWatch?
+    ) async throws {
         let calls = try await calls(with: rights)
         let mark = if let mark { mark } else { try await protection.mark() }
         self.mark = mark
@@ -167,6 +173,7 @@ actor DerivedRunner {
         guard let versions = try await lookupWait.versions(ifSufficient: lookups()) else { return }
         let result = try await query.run(on: slices, joining: versions, ends, rights)
         guard await lookupWait.maybeAccept(result) else { return }
+        if result.passesDeletions { try await tombstones?.requireAllDeletions(in: slices, at: partitions.offsets) }
         guard try await protection.maybeAdmit(result) else { throw RoundEnd.overtaken }
         var outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
             .outputs(of: result, from: slices, stampedBy: stamper)
