@@ -335,3 +335,18 @@ def test_an_output_with_a_schema_stops_when_its_input_outgrows_it(shop: Team) ->
     assert "'id' no longer fits the output's schema. Save the query again" in derived.reaches("stopped")["cause"]
     derived.edit(query)
     assert derived.rows(2) == numbered(1, 1 << 40) and not committed(derived.reader, derived.dead_letter_topic)
+
+
+@pytest.mark.long
+def test_a_query_follows_the_wider_column_of_a_lookup(shop: Team) -> None:
+    prices, writer = shop.topic("prices"), shop.application("writer")
+    assert not writer.write(prices, [{"key": "1", "value": json.dumps({"id": 1, "price": 12})}])
+    answered(shop.account.call("PUT", f"topics/{prices}/table", {"lagSeconds": 1, "current": True, "infer": True}))
+    until(lambda: shop.account.post("sql", {"query": f"SELECT price FROM {prices}_current"}).json().get("rows") == [[12]])
+    orders = shop.topic("orders")
+    assert not writer.write(orders, [{"value": json.dumps({"id": 1})}])
+    derived = Derived(shop, "priced", f"SELECT * FROM {orders} JOIN {prices}_current USING (id)")
+    assert derived.rows(1) == [{"id": 1, "price": 12}]
+    assert not writer.write(prices, [{"key": "2", "value": json.dumps({"id": 2, "price": 19.5})}])
+    assert not writer.write(orders, [{"value": json.dumps({"id": 2})}])
+    assert derived.rows(2)[1] == {"id": 2, "price": 19.5}
