@@ -46,7 +46,7 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
         help: ArgumentHelp(
             "How late a record may arrive before a window drops it. A query with a window needs it.",
             valueName: "duration"))
-    var lateness: String?
+    var lateness: DurationArgument?
 
     @Flag(help: "Uses the class names of flink-sql-connector-kafka instead of flink-connector-kafka.")
     var shaded = false
@@ -65,7 +65,9 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let job = FlinkJob(query: query, topics: topic, into: into, key: key, shaded: shaded, lateness: lateness)
+        let job = FlinkJob(
+            query: query, topics: topic, into: into, key: key, shaded: shaded,
+            lateness: lateness.map { "\($0.milliseconds)ms" })
         let script = try await portal.call(
             PortalCall(
                 ApplicationEndpoints.flinkScript, application.name, query: application.environment.query, body: job))
