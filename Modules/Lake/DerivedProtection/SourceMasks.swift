@@ -41,7 +41,8 @@ struct SourceMasks {
         hasEvents = source.hasEvents == true || declaresEvents
         visibleIDs = Set(masker.remaining.allFields.map(\.id))
         opaqueIDs = Set(schema.opaqueFields.map(\.id))
-        mask = FieldMask(protection.maskedFields)
+        // Alone, the mask of this header hides nothing else.
+        mask = FieldMask(protection.maskedFields == [QueryLineage.subjectHeader] ? [] : protection.maskedFields)
         paths = protection.maskedFields.flatMap(FieldPath.readings)
     }
 
@@ -51,7 +52,10 @@ struct SourceMasks {
     ///
     /// - Parameter isCautious: Whether that includes the parts that can hold fields of any name.
     func hiddenParts(of field: LineageField, isCautious: Bool) -> [[String]] {
-        guard !isEmpty else { return [] }
+        guard !isEmpty else {
+            let hasSubjects = field.path.first == OwnColumn.headers.rawValue && !protection.maskedFields.isEmpty
+            return hasSubjects ? [[]] : []
+        }
         if field.jsonPath.last == LineageField.wildcard { return textPaths(in: field).isEmpty ? [] : [[]] }
         guard let column = schema.fields.first(where: { $0.name == field.path.first }) else { return [[]] }
         if isCautious, mayBeAttribute(field, in: column) || mayQuoteRow(field) { return [[]] }

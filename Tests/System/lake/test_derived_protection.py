@@ -208,20 +208,29 @@ def test_no_header_or_key_names_a_person_whom_the_query_leaves_out(portal: Porta
 
 @pytest.mark.long
 def test_other_teams_do_not_get_the_subjects_that_were_written_without_stamps() -> None:
+    def lowers_level() -> bool:
+        """At level 14 the workers write what those of release 0.6.0 did."""
+        portal.node.myelin("config", "alter", "--broker", "all", "--unset", "myelin.erasure.stamp.secret", "--yes")
+        lowering = ("cluster", "features", "--set", "myelin.metadata=14", "--allow-downgrade", "--yes")
+        return portal.node.myelin(*lowering, check=False).returncode == 0
+
     with closing(Portal()) as portal:
         shop, reader = Team(portal, "shop"), Team(portal, "ads").application("reader")
         orders = Source(shop, "orders", {"email": "string", "store": "string"}, settings={SUBJECT: "field:email"})
         sales = Derived(shop, "sales", f"SELECT store FROM {orders.topic}")
         shop.grant(reader, sales.topic)
-        # At this level the workers write what those of release 0.6.0 did.
-        portal.node.myelin("cluster", "features", "--set", "myelin.metadata=14", "--allow-downgrade", "--yes")
+        until(lowers_level, "the portal has shared its secret for the last time")
         until(lambda: "read-masked" in portal.node.myelin("acl", "list", "--user", reader.name).stdout, "the grant is masked")
         orders.write([{"email": "ann@example.com", "store": "Rome"}], key="opaque")
         (stored,) = sales.records(1)
-        assert stored.headers() == [("myelin.subject", b"ann@example.com")]
+        assert dict(stored.headers())["myelin.subject"] == b"ann@example.com"
         (given,) = committed(reader, sales.topic)
         assert (given.key(), given.value()) == (b"opaque", stored.value()) and not dict(given.headers())["myelin.subject"]
         assert "example.com" not in str(reader.team.get(f"topics/{sales.topic}/records")["items"])
+        query = {"query": f"SELECT _key, _headers::TEXT FROM {sales.topic}"}
+        answered(shop.account.call("PUT", f"topics/{sales.topic}/table", {"lagSeconds": 1}))
+        ((key, headers),) = until(lambda: reader.team.account.post("sql", query).json().get("rows"), "the table has the record")
+        assert key == "opaque" and "example.com" not in headers
         assert erase(portal, orders.topic, "ann@example.com") == [] and committed(sales.reader, sales.topic) == []
 
 

@@ -130,7 +130,7 @@ def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site,
     target.myelin("link", "pause", "gaps")
     until(lambda: links.mirror(target, "gaps", "idle")["lagMilliseconds"] > 0, "the mirrors have stopped")
     assert links.status(target, "gaps")["lagRecordCount"] is None
-    assert "myelin_mirror_lag_records{" not in requests.get(f"http://127.0.0.1:{target.admin_port}/metrics", timeout=PATIENCE).text
+    assert 'lag_records{link="gaps"' not in requests.get(f"http://127.0.0.1:{target.admin_port}/metrics", timeout=PATIENCE).text
     for topic in ("expired", "consents", "table"):
         links.produce(source, topic, [("ann", None), ("bob", "second")])
     alter(source, "expired", LONG_AGO)

@@ -69,6 +69,12 @@ struct OutputProtectionTests {
         #expect(try masks(of: joined, under: "email") == ["out"])
     }
 
+    @Test("a source's only mask on its subjects reaches no column but those made from headers")
+    func subjectHeader() throws {
+        #expect(try masks(of: copy(field("_key")), under: QueryLineage.subjectHeader) == [])
+        #expect(try masks(of: copy(field("_headers")), under: QueryLineage.subjectHeader) == ["out"])
+    }
+
     @Test("a mask has the name that a column has in plain JSON, without the characters that would split it")
     func plainNames() throws {
         #expect(try masks(of: copy(field("email"), as: "to, cc"), under: "email") == ["tocc"])
