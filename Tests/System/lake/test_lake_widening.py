@@ -6,6 +6,7 @@ import random
 import time
 from datetime import date, datetime
 from decimal import Decimal
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -13,7 +14,8 @@ import pytest
 from harness.lake.sales import PROMPT
 from harness.lake.workers import Table, produce, sql
 from harness.portal.api import Portal
-from harness.portal.tenant_clients import Team
+from harness.portal.command_line import tool
+from harness.portal.tenant_clients import Team, answered
 from harness.registry import Registry
 
 PORTAL_SETTINGS = PROMPT
@@ -109,3 +111,19 @@ def test_a_schema_that_changes_long_to_double_keeps_one_column(portal: Portal) -
         assert sql(team.account, f"SELECT sum(amount) FROM {table.name}{suffix}")["rows"] == [[3.5]]
         assert sorted(table.load(suffix).scan().to_arrow()["amount"].to_pylist()) == [1, 2.5]
     assert table.load().scan(snapshot_id=table.load().snapshots()[-3].snapshot_id).to_arrow()["amount"].to_pylist() == [1]
+
+
+def test_a_file_declares_a_type_and_ends_that_without_losing_a_value(portal: Portal, tmp_path: Path) -> None:
+    team, file = Team(portal, "shop"), tmp_path / "tables.yaml"
+    topic = team.topic("orders")
+    produce(portal.node.bootstrap, topic, ['{"total": 1, "email": "ann@example.com"}', '{"total": "n/a"}'], key="a")
+    answered(team.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["email"]}))
+    table = Table(team.account, topic, infer=True, current=True)
+    for types, error_count, totals in (("{Total: long}", 1, [1, None]), ("{}", 0, ["1", "n/a"])):
+        file.write_text(f"topics: [{{name: {topic}, table: {{columnTypes: {types}}}}}]")
+        assert [tool(portal, team.account, "apply", "--yes", "-f", str(file)).stdout.endswith(end)
+                for end in ("1 change made\n", "nothing to do\n")] == [True, True]
+        assert "email" not in str(table.until(records=2, errorRecords=error_count)["columns"])
+        assert table.load().scan().to_arrow().sort_by("_offset")["total"].to_pylist() == totals
+        table.until_current()
+        assert sql(team.account, f"SELECT total FROM {table.name}_current")["rows"] == [totals[1:]]

@@ -79,7 +79,14 @@ package final class RowWidener {
         row.begin()
         line.append("{")
         for member in Cell(old.line).objectMembers where member.value != .null && ownKeys.contains(member.name) {
-            line.append(verbatim: "\"\(member.name)\":\(member.value.text),")
+            line.append(string: member.name)
+            line.append(":")
+            switch member.value {
+            case .string(let text): line.append(string: text)
+            case .number(let text): line.append(verbatim: text)
+            default: line.append(verbatim: member.value.text)
+            }
+            line.append(",")
         }
         let start = line.count
         var walk = InferredRow(plans.inferredPlan, document, into: row, lack: lack)

@@ -60,7 +60,7 @@ struct Widening {
         throw RoundEnd.unfinished
     }
 
-    /// - Parameter pause: Notes in the head that records wait, before the round ends with files left.
+    /// - Parameter pause: Notes in the head that records wait. It is called between the slow steps.
     func run(pause: () async throws -> Void) async throws {
         guard let table = try await round.table() else { return }
         let known = round.memory.widening.pass
@@ -72,11 +72,9 @@ struct Widening {
         // A file that widens a column again outdates the others. The rest are read first, since they may do so too.
         while pass.replacements.count < files.count {
             for file in files where pass.replacements[file.path] == nil {
-                guard round.now < end else {
-                    try await pause()
-                    throw RoundEnd.unfinished
-                }
-                try await rewrite(file, of: table, in: pass)
+                guard round.now < end else { throw RoundEnd.unfinished }
+                try await pause()
+                try await rewrite(file, of: table, in: pass, pause: pause)
             }
         }
         try await commit(pass, on: table)
@@ -106,9 +104,11 @@ struct Widening {
         return Pass(on: table, declared: declared, rows: rows)
     }
 
-    private func rewrite(_ file: DataFile, of table: IcebergTable, in pass: Pass) async throws {
+    private func rewrite(_ file: DataFile, of table: IcebergTable, in pass: Pass, pause: () async throws -> Void)
+        async throws
+    {
         let copy = try await round.download(file)
-        let (rows, columns) = (pass.rows, RowLayout(table.metadata.schema).allIDs)
+        let (rows, columns) = (pass.rows, try Self.neededColumns(of: file, table.metadata.schema))
         var chunks = LineChunks(in: round)
         var errorCount = 0
         var wideningCount: Int
@@ -122,11 +122,19 @@ struct Widening {
         } while rows.wideningCount != wideningCount
         var files: [Replacement] = []
         for chunk in try chunks.files() {
+            try await pause()
             let written = try await round.write(lines: chunk, schema: rows.schema)
             files += try await round.replacement(written, day: file.day, in: table)
         }
         round.keepUploads(files.map(\.file))
         pass.replacements[file.path] = (files, errorCount)
+    }
+
+    /// A row with `_value` needs none of its other cells.
+    private static func neededColumns(of file: DataFile, _ schema: IcebergSchema) throws -> Set<Int> {
+        let layout = RowLayout(schema)
+        let counts = try file.filledCounts(of: [OwnColumn.value.field(in: schema)?.id ?? 0])
+        return counts == [file.recordCount] ? layout.ids(with: OwnColumn.allCases) : layout.allIDs
     }
 
     private func commit(_ pass: Pass, on table: IcebergTable) async throws {

@@ -16,7 +16,8 @@ struct InferredShapeTests {
             throw ParseError("It is not a JSON Schema.")
         }
         for object in objects {
-            #expect(schema.validate(try JSONValue(parsing: object.trimmingPrefix("\u{feff}").utf8)).isEmpty)
+            let document = try JSONValue(record: InferredShape.withoutByteOrderMark(SharedBytes(object)))
+            #expect(schema.validate(document.standardized).isEmpty)
         }
         return shape
     }
