@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from pyiceberg.exceptions import ForbiddenError
 
 from harness.clocks import clock_at
 from harness.erasure import erase_and_wait
@@ -29,6 +30,16 @@ def own_portal() -> Iterator[Portal]:
     """A renaming is suspected from every subject that has a record's schema, also from those of other tests."""
     with closing(Portal(**PROMPT)) as made:
         yield made
+
+
+def until_served(check: Callable[[], bool]) -> None:
+    """The catalog withholds a table while its rows get their values back."""
+    def holds() -> bool:
+        try:
+            return check()
+        except ForbiddenError:
+            return False
+    until(holds, "the table has the values again")
 
 
 def set_masks(portal: Portal, team: Team, topic: str, *masks: str) -> None:
@@ -80,7 +91,7 @@ def test_a_row_with_an_error_gets_its_bytes_back_when_the_mask_ends(portal: Port
     table.until(state="current")
     assert "canary" not in str(rows(table, "_value"))
     set_masks(portal, shop, topic)
-    until(lambda: set(rows(table, "_value", "_error")) == set(before), "the row has its value")
+    until_served(lambda: set(rows(table, "_value", "_error")) == set(before))
 
 
 @pytest.mark.long
@@ -106,8 +117,7 @@ def test_an_acceptance_covers_only_what_was_shown(portal: Portal) -> None:
     until(lambda: any(second["name"] in str(entry) and "card in 2 rows" in str(entry) for entry in portal.audit()))
 
     set_masks(portal, shop, topic)
-    until(lambda: "card" in table.load().schema().column_names)
-    until_refilled(table)
+    until_served(lambda: "card" in table.load().schema().column_names)
     assert rows(table, "customer", "card") == [("ann", None), ("bob", None), ("cy", "card of cy")]
 
 
@@ -145,8 +155,7 @@ def test_a_suspected_renaming_that_needs_no_acceptance_is_told_and_can_be_undone
     table.until(state="current", records=2)
     assert "card of" not in stored(table.folder())
     answered(portal.administrator.post(f"{table.path}/withdraw-masks", {"masks": ["card"]}))
-    until(lambda: "card" in table.load().schema().column_names)
-    until_refilled(table)
+    until_served(lambda: "card" in table.load().schema().column_names)
     assert rows(table, "card") == ["card of ann", "card of bob"]
 
 

@@ -110,7 +110,7 @@ def test_a_query_reads_nothing_but_tables(shop, tmp_path):
 def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_path):
     (tmp_path / "sums.sql").write_bytes(f"\ufeff{shop.sums};\r\n".encode("utf-16-le"))
     shown = tool(portal, shop.team.account, "sql", "--file", str(tmp_path / "sums.sql"), "--format", "csv")
-    assert shown.stdout.splitlines() == ["\ufeffstore,cents", f'"\'=1+1","\'{2**63 - 1}"', "Rome,12"]
+    assert shown.stdout.splitlines() == ["\ufeffstore,cents", f"\"'=1+1\",'{2**63 - 1}", "Rome,12"]
     long = tool(portal, shop.team.account, "sql", "SELECT 1::HUGEINT << 100 FROM range(51)", "--output", "json")
     assert json.loads(long.stdout)["rows"] == 50 * [[2**100]] and "cut off" in long.stderr and long.returncode == 1
     for options, expected in (([], (0, 52)), (["--max", "5"], (0, 6))):
