@@ -35,24 +35,18 @@ package struct InferredShape: Sendable {
     /// - Returns: Whether it is a JSON object.
     @discardableResult
     package mutating func add(_ record: SharedBytes) -> Bool {
-        let text = Self.withoutByteOrderMark(record)
+        var text = Self.withoutByteOrderMark(record)
         var names = JSONNames()
         var cursor = JSONCursor(text)
-        do {
-            // A record that breaks off must leave no fields behind.
-            let place = try cursor.checkValue(&names)
-            try cursor.finish()
-            if text[place.lowerBound] == UInt8(ascii: "{") {
-                var reader = ShapeReader(text, fieldCount: fieldCount)
-                try reader.read(into: &root, depth: 0)
-                fieldCount = reader.fieldCount
-                return true
-            }
-        } catch {
-            // The standard form is strict JSON, so this recurs only once.
-            if let tree = try? JSONValue(record: text, budget: WorkBudget(.record)) {
-                return add(SharedBytes(tree.standardized.text))
-            }
+        // A record that breaks off must leave no fields behind.
+        if (try? cursor.checkValue(&names)) == nil || !cursor.isAtEnd {
+            text = JSONValue(plain: text).map { SharedBytes($0.text) } ?? .empty
+        }
+        cursor = JSONCursor(text)
+        var reader = ShapeReader(text, fieldCount: fieldCount)
+        if cursor.take("{"), (try? reader.read(into: &root, depth: 0)) != nil {
+            fieldCount = reader.fieldCount
+            return true
         }
         otherCount += 1
         return false
@@ -92,7 +86,7 @@ private struct ShapeReader {
     init(_ text: SharedBytes, fieldCount: Int) {
         self.text = text
         self.fieldCount = fieldCount
-        cursor = JSONCursor(text)
+        cursor = JSONCursor(text, dialect: .lenient)
     }
 
     mutating func read(into shape: inout ValueShape, depth: Int) throws(JSONFault) {

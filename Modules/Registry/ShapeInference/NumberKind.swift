@@ -44,7 +44,7 @@ package struct NumberDigits {
     /// Before and after the point, without the zeros at either end.
     private let wholeCount, fractionCount: Int
 
-    /// - Parameter bytes: A number as JSON writes it.
+    /// - Parameter bytes: A number as JSON writes it, or an infinity of the lenient dialect.
     package init(_ bytes: SharedBytes) {
         var (start, point, end) = (bytes[0] == UInt8(ascii: "-") ? 1 : 0, bytes.count, bytes.count)
         for index in start..<end {
@@ -61,16 +61,19 @@ package struct NumberDigits {
 
     package var text: String { bytes.text(in: 0..<bytes.count) }
 
+    package var isInfinite: Bool { hasExponent && bytes[bytes.count - 1] == UInt8(ascii: "y") }
+
     /// Whether it is written as an integer, and fits 64 bits.
     package var isInteger: Bool { !hasPoint && !hasExponent && (wholeCount <= 18 || Int64(text) != nil) }
 
     package func fits(precision: Int, scale: Int) -> Bool {
         guard hasExponent else { return fractionCount <= scale && wholeCount <= precision - scale }
-        return JSONNumber(text).unscaled(by: scale, digitCountMax: precision) != nil
+        return !isInfinite && JSONNumber(text).unscaled(by: scale, digitCountMax: precision) != nil
     }
 
     package var fitsDouble: Bool {
         if !hasExponent, wholeCount + fractionCount <= Self.doubleDigitCount { return true }
+        if isInfinite { return true }
         let text = text
         guard let number = Double(text), number.isFinite else { return false }
         let printed = number.description

@@ -43,8 +43,10 @@ struct InferredRow {
     /// Whether the column at hand has a declared type, which is never a struct, list or map.
     private var isDeclared = false
 
-    /// - Parameter document: Valid UTF-8.
-    init(_ plan: InferredPlan, _ document: SharedBytes, into row: Row, lack: Lack) {
+    /// - Parameters:
+    ///   - document: Valid UTF-8.
+    ///   - dialect: The lenient one is only for the text of `JSONValue(plain:)`.
+    init(_ plan: InferredPlan, _ document: SharedBytes, in dialect: JSONDialect = .strict, into row: Row, lack: Lack) {
         self.plan = plan
         self.document = document
         // Proof: `run` keeps `document` alive until it returns.
@@ -52,7 +54,7 @@ struct InferredRow {
         self.row = row
         self.lack = lack
         line = row.line
-        cursor = JSONCursor(text)
+        cursor = JSONCursor(text, dialect: dialect)
     }
 
     /// Appends the members of a line, each with its comma.
@@ -171,7 +173,7 @@ struct InferredRow {
         switch kind {
         case .long where number.isInteger: line.append(bytes)
         case .long:
-            guard let integer = JSONNumber(number.text).integer else { return false }
+            guard !number.isInfinite, let integer = JSONNumber(number.text).integer else { return false }
             line.append(integer: Int64(integer))
         case .decimal(let precision, let scale, _):
             guard number.fits(precision: precision, scale: scale) else { return false }
@@ -182,6 +184,7 @@ struct InferredRow {
                 line.append(bytes)
                 line.append("\"")
             }
+        case _ where number.isInfinite: row.write(bytes[0] == UInt8(ascii: "-") ? -Double.infinity : Double.infinity)
         default:
             if !number.fitsDouble {
                 guard converts || isDeclared, JSONNumber(number.text).rounded(to: Double.self) != nil else {

@@ -3,6 +3,7 @@
 internal import Primitives
 internal import RecordPrivacy
 internal import SchemaRegistry
+internal import ShapeInference
 internal import Text
 
 /// A key or value with the schema by which it is read.
@@ -61,7 +62,7 @@ extension TablePlans {
         default:
             let start = Self.envelopeStart
             guard value.count > start.count, value.slice(from: 0, count: start.count) == start,
-                let document = (try? JSONRow.document(in: value)) ?? JSONRow.plainDocument(in: value),
+                let document = (try? JSONRow.document(in: value)) ?? JSONValue(plain: value),
                 ChangeEvent(document) != nil
             else { return nil }
             return FramedValue(source: schemalessEnvelope, payload: value, document: document)

@@ -344,9 +344,9 @@ final class RowComposer {
         return true
     }
 
-    private func maybeWriteColumns(of document: SharedBytes) -> Bool {
+    private func maybeWriteColumns(of document: SharedBytes, in dialect: JSONDialect = .strict) -> Bool {
         let start = line.count
-        var walk = InferredRow(plans.inferredPlan, document, into: row, lack: sampler.lack)
+        var walk = InferredRow(plans.inferredPlan, document, in: dialect, into: row, lack: sampler.lack)
         guard (try? walk.run()) != nil else {
             line.rewind(to: start)
             row.forgetValue()
@@ -356,25 +356,9 @@ final class RowComposer {
         return true
     }
 
-    /// For a document that the walk has refused. `NaN` stands for a missing number, but an infinite one is a value.
+    /// For a document that the strict walk has refused.
     private func maybeWriteColumns(ofLenient document: SharedBytes) -> Bool {
-        guard let tree = (try? JSONValue(record: document, budget: WorkBudget(.record)))?.withUniqueNames(),
-            maybeWriteColumns(of: SharedBytes(tree.standardized.text))
-        else { return false }
-        func hasInfinity(_ value: JSONValue) -> Bool {
-            switch value {
-            case .array(let elements): elements.contains(where: hasInfinity)
-            case .object(let members): members.contains { hasInfinity($0.value) }
-            default: value.isNonFinite && value != .number("NaN")
-            }
-        }
-        let columns = plans.columns
-        let isRead = Cell(tree).objectMembers.contains { member in
-            hasInfinity(member.value)
-                && (!columns.isClosed || columns.fields.contains { ColumnName.field(of: $0.name) == member.name })
-        }
-        if isRead, row.error == nil { row.error = "The value has an infinite number, which no column holds." }
-        return true
+        JSONValue(plain: document).map { maybeWriteColumns(of: SharedBytes($0.text), in: .lenient) } ?? false
     }
 
     private func text(of obstacle: Obstacle, isTagged: Bool) throws(SubjectReader.Gap) -> String {

@@ -5,6 +5,7 @@ internal import Primitives
 internal import RecordBatch
 package import RecordPrivacy
 package import SchemaRegistry
+internal import ShapeInference
 package import Text
 
 /// Applies a new mask to the rows that a table has, by showing each to the masker as a record in JSON.
@@ -130,7 +131,7 @@ package final class RowMasker {
         }
         if raw != nil {
             line.append(Self.cell(record.value, own[.value], own[.valueBytes]))
-            guard row.isInferred, let masked = record.value.flatMap(JSONRow.plainDocument) else {
+            guard row.isInferred, let masked = record.value.flatMap(JSONValue.init(plain:)) else {
                 return line
             }
             return line + InferredCells(hidden: hidden).members(of: row.line, row.layout.fields, in: masked)

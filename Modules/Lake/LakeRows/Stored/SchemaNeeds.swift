@@ -4,6 +4,7 @@ internal import Primitives
 package import RecordBatch
 internal import RecordPrivacy
 package import SchemaRegistry
+internal import ShapeInference
 internal import Text
 
 /// The parts of its record that a row has in decoded form. The record alone does not bring those back.
@@ -26,6 +27,6 @@ package struct SchemaNeeds: Sendable {
         }
         guard isValueDecoded, let value = record.value else { return tags }
         if let found = MaskedTopic.tag(of: .value, value, in: record) { return tags + [found.tag] }
-        return JSONRow.plainDocument(in: value) == nil ? nil : tags
+        return JSONValue(plain: value) == nil ? nil : tags
     }
 }

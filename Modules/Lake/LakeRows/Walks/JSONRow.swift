@@ -21,11 +21,6 @@ struct JSONRow {
         }
     }
 
-    /// Plain JSON as its columns have it; nil if the bytes are no JSON, even in the lenient dialect.
-    static func plainDocument(in bytes: SharedBytes) -> JSONValue? {
-        (try? JSONValue(record: bytes, budget: WorkBudget(.record)))?.standardized
-    }
-
     func write(_ value: JSONValue, _ index: Int) throws(Row.Failure) {
         let (node, line) = (plan.nodes[index], row.line)
         try row.enter(node)

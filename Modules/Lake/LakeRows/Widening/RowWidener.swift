@@ -50,17 +50,18 @@ package final class RowWidener {
             self.converter = converter
             return SharedBytes(converter.line(for: old).text + "\n")
         }
-        var outcome = write(document, of: old, lack: .report)
-        if outcome == .unreadable, let plain = JSONRow.plainDocument(in: document) {
-            document = SharedBytes(plain.text)
-            outcome = write(document, of: old, lack: .report)
+        var dialect = JSONDialect.strict
+        var outcome = write(document, in: dialect, of: old, lack: .report)
+        if outcome == .unreadable, let plain = JSONValue(plain: document) {
+            (document, dialect) = (SharedBytes(plain.text), .lenient)
+            outcome = write(document, in: dialect, of: old, lack: .report)
         }
         if outcome == .lacksColumns {
             var shape = InferredShape()
             shape.add(document)
             plans.addColumns(for: shape)
             converter = nil
-            _ = write(document, of: old, lack: .count)
+            _ = write(document, in: dialect, of: old, lack: .count)
         }
         let line = row.line
         let earlier = old[.error]?.stringValue.flatMap { Self.mayBeOutdated($0) ? nil : $0 }
@@ -74,7 +75,9 @@ package final class RowWidener {
     }
 
     /// Writes the line up to its error.
-    private func write(_ document: SharedBytes, of old: StoredRow, lack: InferredRow.Lack) -> Outcome {
+    private func write(_ document: SharedBytes, in dialect: JSONDialect, of old: StoredRow, lack: InferredRow.Lack)
+        -> Outcome
+    {
         let line = row.line
         row.begin()
         line.append("{")
@@ -89,7 +92,7 @@ package final class RowWidener {
             line.append(",")
         }
         let start = line.count
-        var walk = InferredRow(plans.inferredPlan, document, into: row, lack: lack)
+        var walk = InferredRow(plans.inferredPlan, document, in: dialect, into: row, lack: lack)
         guard (try? walk.run()) == nil || line.count > Row.byteCountMax else {
             return walk.lacksColumns ? .lacksColumns : .written
         }

@@ -19,11 +19,12 @@ struct UnusualRecordTests {
             #"{"id":1,"n":5,"n":6}"#, #"{"id":2,"text":"cut \ud83d"}"#, #"{"id":3,"n":NaN}"#,
             #"{"id":4,"n":-Infinity}"#,
         ]
-        let rows = try rows(values, in: .inferring())
+        let table = Table.inferring()
+        let rows = try rows(values, in: table)
         #expect(rows.map { $0["id"]?.text } == ["1", "2", "3", "4"])
-        #expect(rows.map { $0["n"]?.text } == ["6", nil, nil, nil])
+        #expect(rows.map { $0["n"]?.text } == ["6", nil, nil, #""-Infinity""#] && table.columns.contains("n double"))
         #expect(rows[1]["text"] == "cut \u{fffd}" && rows.map { $0["_value"]?.stringValue } == values)
-        #expect(rows.map { $0["_error"] != nil } == [false, false, false, true])
+        #expect(rows.allSatisfy { $0["_error"] == nil })
     }
 
     @Test("a mask takes every occurrence of a name, and leaves the other columns")
