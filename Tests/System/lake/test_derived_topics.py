@@ -326,6 +326,20 @@ def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team)
     assert not committed(derived.reader, derived.dead_letter_topic)
 
 
+def test_a_filter_stops_instead_of_comparing_numbers_as_text(shop: Team) -> None:
+    topic, writer = shop.topic("plain"), shop.application("writer")
+
+    def write(*pairs: tuple[object, object]) -> None:
+        assert not writer.write(topic, [{"value": json.dumps({"price": price, "cost": cost})} for price, cost in pairs])
+    write((2, 1))
+    derived = Derived(shop, "gains", f"SELECT price FROM {topic} WHERE price > cost")
+    write(("n/a", "n/a"), (9, 10), (100, 20))
+    assert "change what the query computes" in derived.reaches("stopped")["cause"]
+    price, cost = (f"TRY_CAST({name} AS DECIMAL(38,9))" for name in ("price", "cost"))
+    derived.edit(f"SELECT {price} AS price FROM {topic} WHERE {price} > {cost}")
+    assert derived.rows(2) == [{"price": 2}, {"price": 100}]
+
+
 def test_an_output_with_a_schema_stops_when_its_input_outgrows_it(shop: Team) -> None:
     orders = Source(shop, "orders", {"id": "int"})
     orders.write([{"id": 1}])

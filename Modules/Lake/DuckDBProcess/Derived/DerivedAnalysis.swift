@@ -26,6 +26,7 @@ public struct DerivedAnalysis: Sendable {
     /// Whether a further field of the stream may become a column of the result, as with `*`.
     public let selectsAllFields: Bool
     package let valueAliases: ValueAliases
+    package let operations: QueryOperations
 
     /// The result stays the same if the table's other columns are null.
     public func usedColumns(of table: TableName) -> Set<String> {

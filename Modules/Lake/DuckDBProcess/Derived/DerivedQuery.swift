@@ -93,7 +93,8 @@ public struct DerivedQuery: Sendable {
             equalities: lineage.result.equalities.sorted { ($0.left, $0.right) < ($1.left, $1.right) },
             mixedLookups: lineage.mixedTables.subtracting([stream]), unnests: lineage.unnests,
             unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))),
-            selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases)
+            selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases,
+            operations: QueryOperations(in: answers[1]))
     }
 
     /// An expression for the text of a syntax tree.

@@ -6,6 +6,7 @@ internal import Derivation
 internal import DerivedProtection
 internal import DuckDBProcess
 internal import Iceberg
+internal import LakeRows
 internal import Primitives
 internal import Settings
 internal import Tenancy
@@ -44,14 +45,22 @@ struct QueryWidening {
     /// - Parameter cause: What needs the columns, as the subject of a sentence.
     private func widen(_ table: TableName, to columns: IcebergSchema, for cause: String) async throws -> Never {
         let change = Self.firstChange(from: try derived.definition.schemas[table]?.fields ?? [], to: columns.fields)
-        let fact = "\(cause) " + (change.map { "widens '\($0.path)' to \($0.new)" } ?? "has a new field")
+        let fact = "\(cause) " + (change.map { "widens '\($0.path)' to \($0.new)" } ?? "has the first value of a field")
         guard try await context.source.brokers.clusterInfo().supports(.derivedJSON) else {
             throw DerivedTrouble(.obstacle, "\(fact). That needs 'myelin cluster upgrade --finalize'.")
         }
+        let cast = change?.former.map { ", for example with TRY_CAST(\(change?.path ?? "") AS \($0))" } ?? ""
         do {
-            try await store(definition(reading: table, as: columns), because: fact)
+            let wider = definition(reading: table, as: columns)
+            let analysis = try await wider.analysis(by: duckDB, context.tools)
+            if change != nil, try await !keepsMeaning(analysis) {
+                throw DerivedTrouble(
+                    .query,
+                    "\(fact), which would change what the query computes, or the text of its key. Edit it to name the "
+                        + "type that you mean wherever it computes with such a field\(cast).")
+            }
+            try await store(wider, analysis, because: fact)
         } catch DerivedRefusal.invalid(let reason) {
-            let cast = change?.former.map { ", for example with TRY_CAST(\(change?.path ?? "") AS \($0))" } ?? ""
             throw DerivedTrouble(.query, "\(fact), on which the query fails. Edit it\(cast). The error: \(reason)")
         } catch TenancyRefusal.conflict(_, let reason), TenancyRefusal.invalid(_, let reason, _) {
             throw DerivedTrouble(.query, "\(fact), which the query cannot take up by itself. Edit it: \(reason).")
@@ -71,9 +80,21 @@ struct QueryWidening {
         return definition
     }
 
-    private func store(_ wider: DerivedDefinition, because fact: String) async throws {
+    /// Whether a record like the earlier ones still gives the same values and the same key.
+    private func keepsMeaning(_ wider: DerivedAnalysis) async throws -> Bool {
+        let former = try await derived.definition.analysis(by: duckDB, context.tools)
+        let key = former.columns.first { $0.name.lowercased() == derived.definition.key?.lowercased() }
+        // A time has one spelling as a key, and text keeps that of each record.
+        if let key, key.typeName.hasPrefix("TIMESTAMP"),
+            !wider.columns.contains(where: { $0.name == key.name && $0.type == key.type })
+        {
+            return false
+        }
+        return wider.operations.meanTheSame(as: former.operations)
+    }
+
+    private func store(_ wider: DerivedDefinition, _ analysis: DerivedAnalysis, because fact: String) async throws {
         var definition = wider
-        let analysis = try await definition.analysis(by: duckDB, context.tools)
         definition.columns = analysis.definedColumns
         if definition.hasSchema, case let former = derived.definition.columns, definition.columns != former {
             let column = (former.first { !definition.columns.contains($0) }?.name).map { "'\($0)'" } ?? "the result"
@@ -90,15 +111,18 @@ struct QueryWidening {
         }
     }
 
-    /// The first field whose type differs. A type with fields is not spelled out, because their names may be data.
+    /// The first field that has had values, and whose type differs. A type with fields is not spelled out, because
+    /// their names may be data.
     private static func firstChange(from former: [IcebergField], to new: [IcebergField])
         -> (path: String, former: String?, new: String)?
     {
         func name(of type: IcebergType) -> String? { type.children.isEmpty ? type.sqlName : nil }
-        for field in former {
+        for field in former where !field.isProvisional {
             guard let wider = new.first(where: { $0.name == field.name }), wider.type != field.type else { continue }
             guard case (.structure(let members), .structure(let widerMembers)) = (field.type, wider.type) else {
-                return (field.name, name(of: field.type), name(of: wider.type) ?? "another nested type")
+                // A cast from text to an integer would round later fractions.
+                let own = field.type == .long && wider.type == .string ? .decimal(precision: 38, scale: 9) : field.type
+                return (field.name, name(of: own), name(of: wider.type) ?? "another nested type")
             }
             if let inner = firstChange(from: members, to: widerMembers) {
                 return ("\(field.name).\(inner.path)", inner.former, inner.new)
