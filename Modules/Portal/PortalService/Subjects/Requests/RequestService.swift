@@ -72,7 +72,7 @@ package struct RequestService: SubjectService {
             try $0.grants.unmask(request: id, fields: fields, reason: reason, by: account)
         }
         try await bringAbout(request)
-        // A grant that stays full is settled already, but its cluster has to know the fields before it gets their masks.
+        // A grant that stays full counts as settled, but the cluster has to know the fields before their masks.
         for grant in try await store.read({ try $0.products.grants(of: request) }) {
             guard let scope = grant.accessScope else { continue }
             do { try await provisioner.settleAccess(scope, in: environment(grant.environment)) } catch let error
