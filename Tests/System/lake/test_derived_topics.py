@@ -50,6 +50,7 @@ def test_a_query_with_a_lookup_becomes_a_topic_and_failures_become_dead_letters(
     orders.write([{"id": number, "store": "Rome", "cents": cents} for number, cents in enumerate(amounts)], partition=1)
     query = f"SELECT id, region FROM {shop.name}.web_orders JOIN {stores.lookup(1)} USING (store) WHERE cents::INT > 100"
 
+    assert "would lose the records" in refusal(shop, query.replace("id, region", "unnest(split(region, ' ')) AS region"), 422)
     tried = preview(shop, query)
     assert (tried["records"], tried["rows"]) == (4, [[0, "south"], [3, "south"]])
     assert [(failure["partition"], failure["offset"]) for failure in tried["failures"]] == [(1, 2)]

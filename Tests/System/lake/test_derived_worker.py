@@ -115,6 +115,23 @@ def test_deletions_that_compaction_may_have_removed_stop_it_until_that_is_accept
     assert copy.rows(2) == numbered(0, 1)
 
 
+def test_an_input_that_ends_before_its_position_stops_it_and_no_new_record_is_skipped(portal: Portal, shop: Team, admin: AdminClient) -> None:
+    orders, copy = copy_of_one_record(shop)
+    pause(portal, copy)
+    group = copy.show()["group"]
+    admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)], require_stable=True)[group].result(PATIENCE)
+    # The query stands where it would after the loss of two records that it has read.
+    beyond = ConsumerGroupTopicPartitions(group, [TopicPartition(orders.topic, 0, 3)])
+    admin.alter_consumer_group_offsets([beyond])[group].result(PATIENCE)
+    copy.post("resume")
+    until(lambda: metric(portal.node, "state", copy.topic, "stopped"), facts=copy.show)
+    orders.write(numbered(1, 2, 3))
+    loss = copy.show()["loss"]
+    assert "has lost offsets 1 to 2" in loss["problem"] and copy.rows(1) == numbered(0)
+    copy.post("accept-loss", {"loss": loss["name"]})
+    assert copy.rows(4) == numbered(0, 1, 2, 3)
+
+
 def test_its_metrics_go_with_it(portal: Portal, shop: Team) -> None:
     _, copy = copy_of_one_record(shop)
     until(lambda: metric(portal.node, "records_total", copy.topic))

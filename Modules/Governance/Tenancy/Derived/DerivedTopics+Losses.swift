@@ -2,7 +2,8 @@
 
 public import Primitives
 
-/// Input that was deleted before a query read it. The query does not pass it until its team accepts the loss by name.
+/// Input that was deleted before a query read it, or truncated afterwards. The query stops until its team accepts the
+/// loss by name.
 public struct DerivedLoss: Equatable, Sendable {
     private static let shownCountMax = 3
 
@@ -10,10 +11,13 @@ public struct DerivedLoss: Equatable, Sendable {
     public let name: String
     /// In sentences.
     public let problem: String
+    /// Whether the input has lost records that were read. No position then waits at the loss, so workers have to ask.
+    public let hasTruncation: Bool
 
     fileprivate init(_ gaps: [DerivedStatus.Gap], in status: DerivedStatus) {
         let deleted = gaps.filter { !$0.isCompacted }.map(\.jump)
-        let count = deleted.reduce(Int64(0)) { $0.clampedPlus($1.to - $1.from) }
+        let count = deleted.reduce(Int64(0)) { $0.clampedPlus(abs($1.to - $1.from)) }
+        hasTruncation = gaps.contains(where: \.isTruncation)
         let places = gaps.map { " \($0.jump.partition):\($0.jump.from)-\($0.jump.to)" }.joined()
         let occasion = fingerprint(of: "\(status.id) \(status.run)\(places)".utf8).prefix(8)
         name = deleted.isEmpty ? "deletions:\(occasion)" : "records:\(count):\(occasion)"
@@ -43,6 +47,7 @@ extension DerivedStatus {
 
         /// Whether it stands for deletions that compaction may have removed after the position, which stays.
         var isCompacted: Bool { jump.from == jump.to }
+        var isTruncation: Bool { jump.to < jump.from }
     }
 
     public var openLoss: DerivedLoss? {
@@ -50,25 +55,29 @@ extension DerivedStatus {
         return open.isEmpty ? nil : DerivedLoss(open, in: self)
     }
 
-    /// Whether a worker may commit the jump. One that leads back skips no record.
-    public func allows(_ jump: Jump) -> Bool {
-        jump.to < jump.from
-            || (gaps ?? []).contains {
-                $0.isAccepted && $0.jump.partition == jump.partition && $0.jump.from == jump.from
-                    && jump.to <= $0.jump.to
-            }
+    /// Whether a worker may commit the jump. It goes back at once, because new records take the truncated offsets.
+    public func allows(_ jump: Jump) -> Bool { jump.to < jump.from || hasAccepted(jump) }
+
+    private func hasAccepted(_ jump: Jump) -> Bool {
+        (gaps ?? []).contains { gap in
+            let known = gap.jump
+            return gap.isAccepted && known.partition == jump.partition && known.from == jump.from
+                && (min(known.from, known.to)...max(known.from, known.to)).contains(jump.to)
+        }
     }
 
-    /// Notes a jump that is allowed, and asks the team about any other. An empty one stands for lost tombstones.
+    /// Notes a jump that the team has accepted, and asks about any other. An empty one stands for lost tombstones.
     public mutating func meet(_ jump: Jump) {
-        guard !allows(jump) else { return note(jump) }
+        guard !hasAccepted(jump) else { return note(jump) }
         let others = (gaps ?? []).filter { $0.jump.partition != jump.partition }
         gaps = (others + [Gap(jump: jump)]).sorted { $0.jump.partition < $1.jump.partition }
     }
 
     /// Forgets the gaps at which these partitions no longer stand, as after a reset of the group's offsets.
     public mutating func forgetGaps(besides positions: [Int32: Offset]) {
-        gaps?.removeAll { gap in positions[gap.jump.partition].map { $0.rawValue != gap.jump.from } ?? false }
+        gaps?.removeAll { gap in
+            !gap.isTruncation && positions[gap.jump.partition].map { $0.rawValue != gap.jump.from } == true
+        }
     }
 }
 
@@ -87,6 +96,7 @@ extension DerivedTopics<Draft> {
         }
         _ = try changeStatus(of: derived) { status in
             let gaps = status.gaps ?? []
+            for gap in gaps where gap.isTruncation { status.note(gap.jump) }
             // Such a partition then counts as one that is read for the first time.
             for gap in gaps where gap.isCompacted { status.caughtUpAt?[Int(gap.jump.partition)] = nil }
             status.gaps = gaps.filter { !$0.isCompacted }.map { DerivedStatus.Gap(jump: $0.jump, isAccepted: true) }

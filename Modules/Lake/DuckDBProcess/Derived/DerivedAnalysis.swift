@@ -23,6 +23,8 @@ public struct DerivedAnalysis: Sendable {
     public let unnests: Bool
     /// The statement of a `MatchProbe`; nil if the query has no inner join with a lookup.
     package let unmatchedText: String?
+    /// Whether that statement misses unmatched records, because a later step drops them for their missing columns.
+    package let hidesUnmatched: Bool
     /// Whether a further field of the stream may become a column of the result, as with `*`.
     public let selectsAllFields: Bool
     package let valueAliases: ValueAliases

@@ -93,6 +93,7 @@ public struct DerivedQuery: Sendable {
             equalities: lineage.result.equalities.sorted { ($0.left, $0.right) < ($1.left, $1.right) },
             mixedLookups: lineage.mixedTables.subtracting([stream]), unnests: lineage.unnests,
             unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))),
+            hidesUnmatched: !variants.isEmpty && lineage.dropsByJoinedLookup,
             selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases,
             operations: QueryOperations(in: answers[1]))
     }

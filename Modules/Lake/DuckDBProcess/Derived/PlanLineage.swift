@@ -14,6 +14,8 @@ struct PlanLineage {
         /// The fields that have decided which rows these are.
         var conditions: Set<SourceField> = []
         var equalities: Set<FieldEquality> = []
+        /// The lookups that inner joins have added to the stream's records.
+        var joinedLookups: Set<TableName> = []
     }
 
     let stream: TableName
@@ -24,6 +26,8 @@ struct PlanLineage {
     private(set) var uses = FieldUses()
     private(set) var mixedTables: Set<TableName> = []
     private(set) var unnests = false
+    /// Whether a step other than WHERE keeps or drops rows by the columns of one of the `Rows.joinedLookups`.
+    private(set) var dropsByJoinedLookup = false
     private var bindings: [Int: [Origin]] = [:]
     private var commonTables: [Int: Rows] = [:]
 
@@ -76,6 +80,7 @@ struct PlanLineage {
         case "UNNEST":
             let elements = try origins(of: expressions, on: rows)
             uses.unnest(elements)
+            noteDropping(of: rows, by: Origin(from: elements))
             unnests = true
             rows.columns += elements
         case "WINDOW": rows.columns += combining(try origins(of: expressions, on: rows), over: rows)
@@ -178,8 +183,13 @@ struct PlanLineage {
         uses.touch(parameters)
         let match = Origin(from: parameters + [.computed(rows.conditions)])
         rows.conditions.formUnion(left.conditions)
+        let kind = node["join_type"]?.stringValue ?? "INNER"
+        let (records, other) = left.tables.contains(stream) ? (left, right) : (right, left)
+        let added = kind == "INNER" && records.tables.contains(stream) ? other.tables.subtracting([stream]) : []
+        if kind == "SEMI" || kind == "INNER" && added.isEmpty { noteDropping(of: records, by: match) }
+        rows.joinedLookups = records.joinedLookups.union(added)
         rows.columns = try Self.picking(node["left_projection_map"], of: left.columns)
-        switch node["join_type"]?.stringValue ?? "INNER" {
+        switch kind {
         case "SEMI": break
         case "ANTI": rows.equalities = left.equalities
         case "MARK":
@@ -192,9 +202,13 @@ struct PlanLineage {
                 $0.sources.isEmpty ? Origin(from: [$1, match]) : $1
             }
             rows.columns += try Self.picking(node["right_projection_map"], of: optional)
-        case let kind: throw Self.notUnderstood("a \(kind) join")
+        default: throw Self.notUnderstood("a \(kind) join")
         }
         return rows
+    }
+
+    private mutating func noteDropping(of rows: Rows, by origin: Origin) {
+        if origin.sources.contains(where: { rows.joinedLookups.contains($0.table) }) { dropsByJoinedLookup = true }
     }
 
     private mutating func withStandIn(_ side: Rows) -> Rows {

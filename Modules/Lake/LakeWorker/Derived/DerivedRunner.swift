@@ -83,6 +83,8 @@ actor DerivedRunner {
         let due = await measureBacklog(of: own)
         var retries: [OpenRetry] = []
         if !derived.isPaused {
+            let loss = try await context.rows.read { [derived] in try $0.derived.status(of: derived).openLoss }
+            if let loss, loss.hasTruncation { throw DerivedTrouble(.obstacle, loss.problem) }
             let latest = try await lookups()
             await query.review(latest)
             retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows)

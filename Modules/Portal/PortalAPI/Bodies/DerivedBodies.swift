@@ -186,7 +186,7 @@ package struct DerivedTopicView: APIBody {
     /// Why it does not run or is failing, in sentences.
     package var cause: String?
     package var health: FlowHealth?
-    /// Input that was deleted before the query read it. The query stops there until that loss is accepted.
+    /// Input that was deleted unread, or truncated. The query stops until that loss is accepted.
     package var loss: RecordLossView?
     /// The input's offsets that it has yet to process, and the age of the first; absent while they are unknown.
     package var lag, lagMilliseconds: Int64?

@@ -93,6 +93,26 @@ struct DerivedTopicTests {
         #expect(status.openLoss == nil)
     }
 
+    @Test("after a truncation of its input, a query goes back at once, and stops until the team has accepted the loss")
+    mutating func truncation() throws {
+        let derived = try big()
+        let jump = DerivedStatus.Jump(partition: 0, from: Offset(9), to: Offset(6))
+        _ = try world.rows.decide { try $0.derived.changeStatus(of: derived) { $0.meet(jump) } }
+        var status = try world.rows.derived.status(of: derived)
+        status.forgetGaps(besides: [0: Offset(6)])
+        let loss = try #require(status.openLoss)
+        #expect(status.allows(jump) && loss.hasTruncation && loss.name.hasPrefix("records:3:"))
+        _ = try world.act(as: .stranger) {
+            try $0.derived.acceptLoss(named: loss.name, for: "big", of: "web", in: "production", by: $1)
+        }
+        status = try world.rows.derived.status(of: derived)
+        #expect(status.jumps == [jump])
+        status.meet(jump)
+        #expect(status.openLoss == nil)
+        status.meet(DerivedStatus.Jump(partition: 0, from: Offset(9), to: Offset(2)))
+        #expect(status.openLoss != nil)
+    }
+
     @Test("a running query is failing while its records become dead letters or wait, and its team is told")
     mutating func health() throws {
         let derived = try big()

@@ -125,6 +125,27 @@ struct DerivedQueryTests {
         #expect(analysis.usedColumns(of: Self.orders) == ["buyer", "card", "items"])
     }
 
+    @Test(
+        "a step that would drop an unmatched record for its missing columns is noticed",
+        arguments: [
+            ("SELECT unnest(split(region, ',')) FROM s.o JOIN s.c_current ON cid = buyer", true),
+            ("SELECT part FROM s.o JOIN s.c_current ON cid = buyer, unnest(split(region, ',')) t(part)", true),
+            ("SELECT id FROM s.o JOIN s.c_current ON cid = buyer SEMI JOIN (VALUES ('a')) v(r) ON r = region", true),
+            ("SELECT id FROM (FROM s.o JOIN s.c_current ON cid = buyer) JOIN (VALUES ('a')) v(r) ON r = region", true),
+            ("SELECT unnest(items), region FROM s.o JOIN s.c_current ON cid = buyer", false),
+            ("SELECT i.n, region FROM s.o JOIN s.c_current ON cid = buyer, unnest(items) t(i)", false),
+            ("SELECT id FROM s.o JOIN s.c_current a ON a.cid = buyer JOIN s.c_current b ON b.region = a.region", false),
+            (
+                "SELECT (SELECT max(p) FROM unnest(split(region, ',')) t(p)) FROM s.o JOIN s.c_current ON cid = id",
+                false
+            ),
+            ("SELECT unnest(split(region, ',')) FROM s.o LEFT JOIN s.c_current ON cid = buyer", false),
+            ("SELECT p FROM s.o JOIN (SELECT cid, unnest(split(region, ',')) p FROM s.c_current) ON cid = id", false),
+        ])
+    func hiddenUnmatched(text: String, isHidden: Bool) async throws {
+        #expect(try await analyze(text).hidesUnmatched == isHidden)
+    }
+
     @Test("a lookup that is joined twice is mixed, and an alternative is not an equality")
     func mixed() async throws {
         let analysis = try await analyze(

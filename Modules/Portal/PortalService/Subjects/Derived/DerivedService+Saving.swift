@@ -2,6 +2,7 @@
 
 package import PortalAPI
 internal import DerivedProtection
+internal import DuckDBProcess
 internal import Primitives
 internal import SchemaRegistry
 package import Tenancy
@@ -84,6 +85,7 @@ extension DerivedService {
     {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
+        try bound.requireUnmatchedFound()
         let cluster = request.cluster
         try await cluster.identities.requirePasswords("the worker of a derived topic can log in only with a key")
         let derived = DerivedTopic(
@@ -118,6 +120,7 @@ extension DerivedService {
     {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
+        try bound.requireUnmatchedFound()
         let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
             let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)
             if let output = try draft.find(OwnedTopic.self, edited.id) {
@@ -171,5 +174,16 @@ extension DerivedDefinition {
             let ruleSet = try encryption.map { try RuleSet(JSONValue(parsing: $0.ruleSet)) }
             return SchemaDefinition(.avro, schema, ruleSet: ruleSet ?? RuleSet())
         }
+    }
+}
+
+extension BoundQuery {
+    fileprivate func requireUnmatchedFound() throws(TenancyRefusal) {
+        guard analysis.hidesUnmatched else { return }
+        throw .invalid(
+            field: "query",
+            "would lose the records without a match, because it unnests or filters by a joined lookup's column after "
+                + "the join. Do that in a subquery of the lookup, or write LEFT JOIN to drop such records on purpose",
+            validValue: "")
     }
 }

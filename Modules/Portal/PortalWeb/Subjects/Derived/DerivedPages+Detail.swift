@@ -164,7 +164,7 @@ extension DerivedPages {
         guard let loss = derived.loss else { return nil }
         let acceptance = ActionView(
             csrf: csrf, does: "Accept the loss",
-            consequence: "The query continues, and the output never gets these changes.",
+            consequence: "The query continues, and the output keeps this difference from its input.",
             button: "Accept the loss", href: address("accept-loss", of: derived), isDanger: true,
             fields: [FormField(name: "loss", label: "Type \(loss.name) to confirm", isName: true)])
         return Panel("Input that is gone", text: loss.problem, [acceptance])
