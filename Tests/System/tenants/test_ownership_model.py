@@ -249,9 +249,10 @@ class Company:
         roles_of = {user["name"]: {f"Role:{role}" for role in user["roles"]} for user in users}
         yield from (f"a role outlives its application: {name}" for name in roles_of.keys() - model.applications.keys() if roles_of[name])
         for rule in rules:
-            if rule.principal.removeprefix("User:") not in (*model.applications, *roles, "*"):
+            is_reservation = (rule.principal, rule.operation, rule.allows) == ("User:ANONYMOUS", "all", False)
+            if not is_reservation and rule.principal.removeprefix("User:") not in (*model.applications, *roles, "*"):
                 yield f"a rule outlives its application: {rule}"
-            if rule.resource == "topic" and not rule.is_prefix and rule.name not in model.topics:
+            if rule.resource == "topic" and not rule.is_prefix and rule.name not in (*model.topics, "_schemas"):
                 yield f"a rule outlives its topic: {rule}"
         for application in model.applications.values():
             for key in application.keys:
