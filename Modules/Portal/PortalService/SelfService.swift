@@ -126,7 +126,8 @@ package final class SelfService: Sendable {
             context: context, grantService: grants, ledgerService: ledger, requestService: requests,
             termsService: terms, usageService: usage)
         promotions = PromotionService(context: context, schemaService: schemas, topicService: topics)
-        records = RecordService(context: context, schemaService: schemas, topicService: topics)
+        records = RecordService(
+            context: context, derivedProtection: derivedProtection, schemaService: schemas, topicService: topics)
         regions = RegionService(context: context, requestService: requests)
         savings = SavingsService(context: context, ledgerService: ledger, topicService: topics, usageService: usage)
         tier = TierService(context: context, ledgerService: ledger, topicService: topics)

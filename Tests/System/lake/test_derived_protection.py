@@ -5,6 +5,7 @@ import json
 import re
 import secrets
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 
@@ -185,6 +186,22 @@ def test_erasures_in_the_input_and_in_a_lookup_reach_the_output(portal: Portal, 
     assert committed(sales.reader, sales.dead_letter_topic) == []
     orders.write([order("bob", "sue", "4")])
     assert sales.rows(2) == [{"amount": 2, "home": "Rome"}, {"amount": 4, "home": None}]
+
+
+def test_an_operators_mask_reaches_renamed_columns_before_the_next_read(portal: Portal, shop: Team) -> None:
+    orders = Source(shop, "orders", {"store": "string", "email": "string"})
+    orders.write([{"store": "Rome", "email": "ann@example.com"}])
+    contacts = Derived(shop, "contacts", f"SELECT store, email AS contact FROM {orders.topic}")
+    letters = Derived(shop, "letters", f"SELECT store, contact AS recipient FROM {contacts.topic}")
+    reader = Team(portal, "ads").application("reader")
+    shop.grant(reader, letters.topic)
+    assert letters.records(1) and "example.com" in content(reader, letters.topic)
+    portal.node.myelin("topic", "alter", orders.topic, "--set", "myelin.masked.fields=email")
+    with ThreadPoolExecutor() as pool:
+        page = pool.submit(reader.team.get, f"topics/{letters.topic}/records")
+        (record,) = reader.read(letters.topic, 1, "after", errors=[], partition=0)
+    for seen in (str(record.value()), str(page.result()["items"])):
+        assert "Rome" in seen and "example.com" not in seen
 
 
 def test_no_header_or_key_names_a_person_whom_the_query_leaves_out(portal: Portal, shop: Team) -> None:

@@ -104,7 +104,17 @@ package final class Masking {
             }
             return MaskingPass.Item(run: run, mask: mask)
         }
-        guard items.contains(where: { $0.mask != nil }) else { return reply(results(of: items, entries)) }
+        for (run, entry) in zip(runs, entries) where entry == .unreviewed {
+            let topic = shard.image.topic(run.partition.topic)?.name ?? ""
+            shard.logger.warning(
+                "masked readers of \(topic) wait until a portal has followed a new mask through the query that fills it",
+                limitedBy: "unreviewed mask")
+        }
+        guard items.contains(where: { $0.mask != nil }) else {
+            guard entries.contains(.unreviewed) else { return reply(results(of: items, entries)) }
+            shard.schedule(afterMilliseconds: Self.backoffMilliseconds) { [self] in reply(results(of: items, entries)) }
+            return
+        }
         let registry = shard.node.registry.port?.image ?? RegistryImage()
         let pass = MaskingPass(items, byteCountMax: byteCountMax, registry: registry)
         let job = Job(pass, entries, for: client.principal, rate: rate)
@@ -252,6 +262,7 @@ package final class Masking {
             case .masked: return item.result
             case .open: return MaskedRun(records: item.run.records, nextOffset: item.run.nextOffset)
             case .gone: return MaskedRun()
+            case .unreviewed: return MaskedRun(isDeferred: true)
             }
         }
     }

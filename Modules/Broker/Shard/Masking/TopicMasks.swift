@@ -16,6 +16,8 @@ struct TopicMasks {
         case open
         /// The topic has been deleted, and with it the settings that said what to mask.
         case gone
+        /// A query may have renamed a field that has just got a mask, and the portal has yet to mask that name.
+        case unreviewed
     }
 
     private var known: [TopicID: Entry] = [:]
@@ -28,9 +30,31 @@ struct TopicMasks {
         let fields = image.protection(of: topic).maskedFields
         // A schema can tag a field before the topic has a mask for it.
         let isOpen = fields.isEmpty && !image.security.hasMaskedEntries
-        let entry = isOpen ? Entry.open : .masked(Self.mask(fields, of: topic, in: image, configs))
+        let entry: Entry =
+            isOpen
+            ? .open
+            : Self.awaitsReview(topic, in: image)
+                ? .unreviewed : .masked(Self.mask(fields, of: topic, in: image, configs))
         known[id] = entry
         return entry
+    }
+
+    /// Whether the topic, or one that it has records of, is the output of a query whose origins have a new mask.
+    private static func awaitsReview(_ topic: String, in image: MetadataImage) -> Bool {
+        var (open, seen) = ([topic], Set([topic]))
+        while let name = open.popLast() {
+            // A mirror gets its masks from its link, which copies them in no particular order.
+            guard SchemaSources(in: image).mirror(named: name)?.state ?? .writable == .writable else { continue }
+            let origins = CopyOrigin.list(image.configValue(CopyOrigin.settingName, of: .topic(name))).map(\.topic)
+            if let reviewed = ReviewedSources(
+                in: image.configValue(Protection.knownColumnsName, of: .topic(name)) ?? ""),
+                !reviewed.covers(ReviewedSources(masks: origins.map { image.protection(of: $0).maskedFields }))
+            {
+                return true
+            }
+            open += origins.filter { seen.insert($0).inserted }
+        }
+        return false
     }
 
     private static func mask(_ fields: [String], of topic: String, in image: MetadataImage, _ configs: EffectiveConfigs)

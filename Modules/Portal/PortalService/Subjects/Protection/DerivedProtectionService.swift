@@ -6,6 +6,7 @@ internal import DerivedProtection
 internal import DuckDBProcess
 internal import MaskedReading
 internal import Primitives
+internal import RecordPrivacy
 internal import SchemaRegistry
 internal import Settings
 internal import Tenancy
@@ -96,12 +97,51 @@ package struct DerivedProtectionService: SubjectService {
         if let subject = protection.subject, "\(subject)" != lineage.subjects.last {
             try await provisioner.store.change { try $0.derivedLineage.note(subject, of: id) }
         }
-        let additions = protection.additions
+        var additions = protection.additions
+        if let review = try await review(of: topic, after: additions, topics.merging(others) { $1 }, in: environment) {
+            // In one change with the masks, so readers go on only if the cluster has taken those.
+            if !additions.contains(where: { $0.topic == topic }) { additions.append((topic, [:])) }
+            for place in additions.indices where additions[place].topic == topic {
+                additions[place].settings[Protection.knownColumnsName] = review
+            }
+        }
         let refusals = additions.isEmpty ? [:] : try await environment.protection.add(additions)
         try await provisioner.refresh(additions.map(\.topic), in: environment)
         try await maskClearSubjects(of: lineage, in: environment)
         guard let (name, reason) = refusals.min(by: <) else { return }
         throw TenancyRefusal.conflict(.protected, "topic '\(name)' cannot get the protection of its sources: \(reason)")
+    }
+
+    /// Follows new masks through the queries that fill these topics, so that the portal's own reads need not wait.
+    func followNewMasks(into topics: [String], in environment: ClusterEnvironment, below: Set<String> = []) async throws
+    {
+        for topic in topics where !below.contains(topic) {
+            let id = OwnedTopic.id(environment.name, topic)
+            let origins = try await store.read { try $0.find(OwnedTopic.self, id)?.origins.map(\.topic) ?? [] }
+            try await followNewMasks(into: origins, in: environment, below: below.union([topic]))
+            guard !origins.isEmpty, try await store.read({ try $0.find(DerivedLineage.self, id) != nil }) else {
+                continue
+            }
+            let names = origins.filter { $0 != CopyOrigin.anyDeadLetters.topic && !CopyOrigin.isAlias($0) }
+            let found = try await environment.topics.sightings(of: Set(names + [topic]).sorted())
+            let masks = origins.map { Protection(settings: found[$0]?.settings ?? [:]).maskedFields }
+            let reviewed = ReviewedSources(in: found[topic]?.settings[Protection.knownColumnsName] ?? "")
+            if reviewed?.covers(ReviewedSources(masks: masks)) != true { try await protect(topic, in: environment) }
+        }
+    }
+
+    /// The output's `myelin.masked.columns` with the masks that its origins have in `topics`; nil if it needs no change.
+    private func review(
+        of topic: String, after additions: [(topic: String, settings: [String: String])],
+        _ topics: [String: ProtectedTopic], in environment: ClusterEnvironment
+    ) async throws -> String? {
+        let added = CopyOrigin.list(additions.first { $0.topic == topic }?.settings[CopyOrigin.settingName])
+        let origins = (topics[topic]?.origins ?? []) + added
+        // A later topic of the same name has nothing to do with a deleted query.
+        guard !origins.isEmpty, let own = try await environment.protection.ownSettings(of: topic) else { return nil }
+        let present = ReviewedSources(masks: origins.map { topics[$0.topic]?.protection.maskedFields ?? [] })
+        let setting = own[Protection.knownColumnsName] ?? ""
+        return ReviewedSources(in: setting) == present ? nil : present.written(into: setting)
     }
 
     /// Masks the header in which an output's records name people in clear text, and with it the grants on that output.

@@ -10,6 +10,7 @@ internal import Text
 /// Browses, searches and sends a topic's records.
 package struct RecordService: SubjectService {
     package let context: ServiceContext
+    @Given var derivedProtection: DerivedProtectionService
     @Given var schemaService: SchemaService
     @Given var topicService: TopicService
     let grantReads = GrantReads()
@@ -153,7 +154,10 @@ package struct RecordService: SubjectService {
     /// Brings the topics' rows up to date, or throws: an operator may have masked a field in the cluster a moment ago.
     func confirm(_ names: [String], in cluster: ClusterEnvironment) async throws {
         try cluster.requireAnswers()
-        try await cluster.within(.question) { try await provisioner.refresh(names, in: cluster) }
+        try await cluster.within(.question) {
+            try await derivedProtection.followNewMasks(into: names, in: cluster)
+            try await provisioner.refresh(names, in: cluster)
+        }
         let topics = try await store.read { try $0.catalogue.topics(named: Set(names), in: cluster.name) }
         // If this fails, the masked readers go on waiting, which must not keep the topic's own team from its records.
         for topic in topics { _ = try? await provisioner.masks(in: cluster).repeatIfReadersWait(for: topic) }
