@@ -53,7 +53,12 @@ struct ColumnInference {
     static func mayHaveColumn(_ name: String, isNested: Bool) -> Bool {
         var taken: Set<String> = []
         return InferredShape.isFieldName(name, isNested: isNested)
-            && member(of: ColumnName.new(for: name, among: &taken)).elementsEqual(name.utf8)
+            && member(of: columnName(for: name, among: &taken)).elementsEqual(name.utf8)
+    }
+
+    /// An export has the escape of a dot in its names. As a member's name, that is escaped in turn.
+    private static func columnName(for member: String, among taken: inout Set<String>) -> String {
+        ColumnName.new(for: member.replacing("_x2E", with: "_x5Fx2E"), among: &taken)
     }
 
     mutating func widen(_ fields: inout [IcebergField], to shape: InferredShape) {
@@ -74,7 +79,7 @@ struct ColumnInference {
                 !isAllMasked(field.shape, at: inner)
             {
                 let new = declared[inner.path].map { Column(type: $0) } ?? column(for: field.shape, at: inner)
-                fields.append(newField(ColumnName.new(for: field.name, among: &taken), new.type, doc: new.note))
+                fields.append(newField(Self.columnName(for: field.name, among: &taken), new.type, doc: new.note))
             }
         }
     }
@@ -92,12 +97,25 @@ struct ColumnInference {
             }
     }
 
-    /// Whether the objects have keys that are data, or too many for a struct that has these columns.
-    private func needsMap(_ shape: ValueShape, beside fields: [IcebergField], at place: Place) -> Bool {
+    /// The columns of a struct that holds the objects too. Nil if they need a map, because their keys are data or too
+    /// many, or because the table has no room for them.
+    private mutating func maybeGrow(_ fields: [IcebergField], to shape: ValueShape, at place: Place) -> [IcebergField]?
+    {
         let known = Set(fields.map { Self.member(of: $0.name) })
-        let new = shape.fields.filter { !known.contains(Array($0.name.utf8)) && self.place(of: $0, in: place) != nil }
-        return shape.mapValues != nil || !new.isEmpty && fields.count + new.count > InferredShape.keyCountMax
-            || new.contains { !Self.mayHaveColumn($0.name, isNested: true) }
+        let new = shape.fields.filter { field in
+            !known.contains(Array(field.name.utf8))
+                && self.place(of: field, in: place).map { !isAllMasked(field.shape, at: $0) } == true
+        }
+        guard shape.mapValues == nil, new.isEmpty || fields.count + new.count <= InferredShape.keyCountMax,
+            new.allSatisfy({ Self.mayHaveColumn($0.name, isNested: true) })
+        else { return nil }
+        var grown = fields
+        let roomBefore = room
+        widen(&grown, to: shape, at: place)
+        let members = Set(grown.map { Self.member(of: $0.name) })
+        if new.allSatisfy({ $0.shape.kind == nil || members.contains(Array($0.name.utf8)) }) { return grown }
+        room = roomBefore
+        return nil
     }
 
     // MARK: Types
@@ -146,12 +164,12 @@ struct ColumnInference {
             if isReplaced { key.id = newID() }
             column.type = .map(key: key, value: value)
             return isReplaced
-        case (.structure(var fields), .object):
-            guard needsMap(shape, beside: fields, at: place) else {
-                widen(&fields, to: shape, at: place)
-                column.type = .structure(fields)
+        case (.structure(let fields), .object):
+            if let grown = maybeGrow(fields, to: shape, at: place) {
+                column.type = .structure(grown)
                 return false
             }
+            room += IcebergSchema(fields: fields).allFields.count
             column = map(for: shape, at: place)
         default: column = Column(type: Self.scalarType(for: shape, after: before))
         }
@@ -166,10 +184,8 @@ struct ColumnInference {
             let inner = shape.elements.map { column(for: $0, at: place) } ?? .null
             return Column(type: .list(newField("element", inner.type)), note: inner.note)
         case .object:
-            guard !needsMap(shape, beside: [], at: place) else { return map(for: shape, at: place) }
             guard Self.hasRoom(room, isNested: true) else { return .text }
-            var fields: [IcebergField] = []
-            widen(&fields, to: shape, at: place)
+            guard let fields = maybeGrow([], to: shape, at: place) else { return map(for: shape, at: place) }
             // Iceberg has no struct without a field.
             return fields.isEmpty
                 ? Column(type: .string, note: IcebergField.onlyEmptyNote) : Column(type: .structure(fields))

@@ -227,7 +227,8 @@ struct InferredRow {
         let isNested = index != plan.root
         let hasRoom = ColumnInference.hasRoom(plan.room, isNested: isNested)
         let isName = ColumnInference.mayHaveColumn(name, isNested: isNested)
-        let needsMap = isNested && (!isName || plan.nodes[index].members.count >= InferredShape.keyCountMax)
+        // A struct that cannot get the column becomes a map.
+        let needsMap = isNested && (!isName || content == .values)
         if lack == .report, needsMap || hasRoom && isName { lacksColumns = true }
         guard content == .values else { return }
         try row.enter(plan.nodes[index])

@@ -179,5 +179,7 @@ package enum ColumnName {
     }
 
     /// The name by which a mask finds a column.
-    package static func field(of column: String) -> String { stem(of: column).replacing("_x2E", with: ".") }
+    package static func field(of column: String) -> String {
+        stem(of: column).replacing("_x2E", with: ".").replacing("_x5Fx2E", with: "_x2E")
+    }
 }

@@ -88,7 +88,7 @@ struct InferredColumnTests {
     @Test("names that collide get a number, and keys that are data get no column")
     func names() throws {
         let record = #"{"id":1,"ID":2,"_value":3,"a.b":4,"":5,"a_x2Eb":6,"ann@example.com":7}"#
-        let cells = #"{"id":1,"ID__2":2,"_value__2":3,"a_x2Eb":4,"_x":5,"#
+        let cells = #"{"id":1,"ID__2":2,"_value__2":3,"a_x2Eb":4,"_x":5,"a_x5Fx2Eb":6,"#
         for _ in 0..<2 {
             #expect(try table.cells(record) == [cells + #""_error":"The value has a key that cannot name a column."}"#])
             try table.resume()

@@ -117,6 +117,15 @@ struct WideningTests {
         #expect(stored.rewriteCount == 0)
     }
 
+    @Test("a struct for which the columns run out becomes a map")
+    func limit() throws {
+        func object(_ keys: Range<Int>) -> String { "{" + keys.map { #""k\#($0)":1"# }.joined(separator: ",") + "}" }
+        let values = [0..<130, 130..<150].map { #"{"a":\#(object($0)),"b":\#(object($0)),"c":\#(object($0))}"# }
+        for value in values { try stored.add(value) }
+        #expect(try stored.rows == values)
+        #expect(stored.table.columns.contains("a [string: long]"))
+    }
+
     @Test("a rewrite reads JSON with a repeated name or NaN as the table has read it")
     func oddJSON() throws {
         try stored.add(#"{"n":1,"n":2,"x":NaN}"#)

@@ -188,7 +188,7 @@ package struct SQLService: SubjectService {
             let advice = selections.compactMap {
                 TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.schema)
             }
-            throw DuckDBFault.refused(([cause] + advice.prefix(1)).joined(separator: "\n"))
+            throw DuckDBFault.refused(([cause] + advice.prefix(1)).joined(separator: " "))
         }
         let result = try outcome.get()
         if spool != nil, result.isCutOff {
