@@ -75,7 +75,10 @@ final class OutgrowthSearch {
         if let path = Self.retypedField(among: plan.writtenColumns.recordFields, in: needed.recordFields) {
             return .secondColumn(path.joined(separator: "."))
         }
-        let wider = ColumnWidening(of: saved, to: needed, adding: additions).schema
+        // The second writer starts without the columns that the query does not read, so it does not know their types.
+        let unread = Set(saved.fields.map(\.name)).subtracting(plan.writtenColumns.fields.map(\.name))
+        let read = IcebergSchema(fields: needed.fields.filter { !unread.contains($0.name) })
+        let wider = ColumnWidening(of: saved, to: read, adding: additions).schema
         let visible = plan.query.analysis.valueAliases.hidingColumns(of: wider)
         return visible == saved ? nil : .columns(visible)
     }

@@ -49,7 +49,7 @@ struct QueryWidening {
         guard try await context.source.brokers.clusterInfo().supports(.derivedJSON) else {
             throw DerivedTrouble(.obstacle, "\(fact). That needs 'myelin cluster upgrade --finalize'.")
         }
-        let cast = change?.former.map { ", for example with TRY_CAST(\(change?.path ?? "") AS \($0))" } ?? ""
+        let cast = change?.cast.map { ", for example with TRY_CAST(\(change?.path ?? "") AS \($0))" } ?? ""
         do {
             let wider = definition(reading: table, as: columns)
             let analysis = try await wider.analysis(by: duckDB, context.tools)
@@ -114,18 +114,23 @@ struct QueryWidening {
     /// The first field that has had values, and whose type differs. A type with fields is not spelled out, because
     /// their names may be data.
     private static func firstChange(from former: [IcebergField], to new: [IcebergField])
-        -> (path: String, former: String?, new: String)?
+        -> (path: String, cast: String?, new: String)?
     {
         func name(of type: IcebergType) -> String? { type.children.isEmpty ? type.sqlName : nil }
         for field in former where !field.isProvisional {
             guard let wider = new.first(where: { $0.name == field.name }), wider.type != field.type else { continue }
             guard case (.structure(let members), .structure(let widerMembers)) = (field.type, wider.type) else {
-                // A cast from text to an integer would round later fractions.
-                let own = field.type == .long && wider.type == .string ? .decimal(precision: 38, scale: 9) : field.type
+                // A cast to the former type would round the fractions that have come, or may yet come.
+                let own: IcebergType =
+                    switch (field.type, wider.type) {
+                    case (_, .decimal), (_, .double): .double
+                    case (.long, .string): .decimal(precision: 38, scale: 9)
+                    default: field.type
+                    }
                 return (field.name, name(of: own), name(of: wider.type) ?? "another nested type")
             }
             if let inner = firstChange(from: members, to: widerMembers) {
-                return ("\(field.name).\(inner.path)", inner.former, inner.new)
+                return ("\(field.name).\(inner.path)", inner.cast, inner.new)
             }
         }
         return nil

@@ -85,6 +85,19 @@ import Text
         #expect(rows.map { $0["total"]?.text } == totals)
     }
 
+    @Test("a column that the query does not read keeps its type", arguments: ["a", "* EXCLUDE (b)"])
+    func unread(columns: String) async throws {
+        let shop = try Shop(fields: nil)
+        let values = [#"{"b":0.5,"a":1}"#, #"{"b":1,"a":1}"#, #"{"b":"x","a":1.5}"#].map { SharedBytes($0) }
+        let saved = try await shop.source.columns(sampling: [InputBatches([values[0]])])
+        let engine = shop.engine(
+            try await shop.plan("SELECT \(columns) FROM shop.orders", columns: saved, hasSchema: false))
+        #expect(try await engine.run([InputBatches(values)]).origins == [0, 1])
+        let need = try await engine.outgrowth(in: InputBatches(values, from: Offset(2)))?.need
+        let wider: [IcebergField] = if case .columns(let schema)? = need { schema.fields } else { [] }
+        #expect(zip(saved.fields, wider).filter { $0 != $1 }.map(\.0.name) == ["a"])
+    }
+
     @Test(
         "a new field reaches only plain JSON, and only through a star or a whole object",
         arguments: [

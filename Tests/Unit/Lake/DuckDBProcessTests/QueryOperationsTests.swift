@@ -21,6 +21,7 @@ struct QueryOperationsTests {
         ("SELECT a FROM s.o WHERE a > b AND name > 'a'", .long, .string),
         ("SELECT a FROM s.o WHERE a >= '2024-01-01 12:00:00'", .timestamptz, .string),
         ("SELECT a FROM s.o WHERE a = 12", .long, .string),
+        ("SELECT a FROM s.o JOIN (VALUES (2)) t(id) ON a = id", amount, .string),
         ("SELECT a // 5 FROM s.o", .long, amount),
         ("SELECT 'order-' || (a + 1) FROM s.o", .long, amount),
         ("SELECT a::VARCHAR FROM s.o", amount, .string),
