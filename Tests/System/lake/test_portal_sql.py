@@ -123,6 +123,12 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     assert len(answer["rows"]) == 3 and answer["isCut"]
 
 
+def test_the_tool_prints_the_hints_of_an_error_on_their_own_lines(portal, shop):
+    refused = tool(portal, shop.team.account, "sql", f"SELECT stor FROM {shop.stores}")
+    problem, hint = refused.stderr.splitlines()
+    assert refused.returncode == 1 and "not found" in problem and '"store"' in hint
+
+
 def test_an_export_has_all_rows_or_is_refused_before_its_first_byte(portal, shop):
     account, query = shop.team.account, "SELECT range AS id, repeat('x', 100) AS note FROM range({})"
     expected = ["\ufeffid,note", *(f"{number},{100 * 'x'}" for number in range(6_000))]

@@ -95,6 +95,10 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         var prepared: Set<String> = []
         while true {
             let response = try await patient.answer(to: call)
+            // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
+            if let lines = response.problem?.detail.split(separator: "\n").map(String.init), lines.count > 1 {
+                throw Failure(lines[0], advice: Array(lines.dropFirst()))
+            }
             guard let problem = response.problem, let topic = problem.topic, prepared.insert(topic).inserted else {
                 return try patient.checked(response, to: call)
             }
