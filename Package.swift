@@ -612,7 +612,7 @@ let clients: [Target] = [
     module(
         "MaskedReading", .off,
         [
-            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "SchemaRegistry", "RecordPrivacy",
+            "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "SchemaRegistry", "RecordPrivacy",
             "AdminClient", "MyelinClient", "RegistryClient",
         ]),
     module(

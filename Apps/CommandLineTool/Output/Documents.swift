@@ -2,11 +2,18 @@
 
 import AdminProtocol
 import Primitives
-import Text
+package import Text
 import WireProtocol
 
 extension JSONValue {
     static func unlessEmpty(_ text: String) -> JSONValue { text.isEmpty ? .null : .string(text) }
+
+    /// A document of the given fields, leaving out the empty ones.
+    package static func declaration(_ fields: KeyValuePairs<String, JSONValue>) -> JSONValue {
+        .object(
+            fields.filter { $0.value != "" && $0.value != .null && $0.value != .array([]) && $0.value != [:] }.map(
+                JSONMember.init))
+    }
 
     /// The error as a document; null if there is none.
     static func error(_ error: RPCError?) -> JSONValue {

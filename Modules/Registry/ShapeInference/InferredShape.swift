@@ -40,7 +40,7 @@ package struct InferredShape: Sendable {
         var cursor = JSONCursor(text)
         // A record that breaks off must leave no fields behind.
         if (try? cursor.checkValue(&names)) == nil || !cursor.isAtEnd {
-            text = JSONValue(plain: text).map { SharedBytes($0.text) } ?? .empty
+            text = PlainJSON.document(in: text).map { SharedBytes($0.text) } ?? .empty
         }
         cursor = JSONCursor(text)
         var reader = ShapeReader(text, fieldCount: fieldCount)

@@ -72,9 +72,10 @@ def test_the_portal_shows_and_finds_no_more_than_the_broker_gives(shop: Shop, ha
     sent = [(None, value), (json.dumps({"ref": CARD}), value), ("order-7", f"paid by {CARD}"), ("order-8", value)]
     assert not shop.till.write(shop.topic, [{"key": key, "value": value, "headers": headers} for key, value in sent])
     shop.grant(masked=True)
-    given = {one.offset(): one for one in shop.offers.read(shop.topic, 4, "sums", errors=[], partition=0)}
+    given = {one.offset(): one for one in shop.offers.read(shop.topic, 5, "sums", errors=[], partition=0)}
     shown = {one["offset"]: one for one in shop.ads.get(path)["items"]}
-    assert sorted(given) == [0, 1, 2, 4] and (shown[3]["key"], shown[3]["value"], shown[3].get("headers") or {}) == ("•••", "•••", {})
+    assert sorted(given) == [0, 1, 2, 3, 4] and (given[3].key(), given[3].headers()) == (None, [("myelin.withheld", b"true")])
+    assert (shown[3]["key"], shown[3]["value"], shown[3].get("headers") or {}) == ("•••", "•••", {})
     for offset in (1, 2, 4):
         expected = {name: (text or b"").decode() or "•••" for name, text in given[offset].headers()}
         assert shown[offset]["headers"] == expected and (expected["h"], expected["trace"]) == ("•••", "7f3a")

@@ -2,12 +2,11 @@
 
 import ArgumentParser
 import ClusterSecurity
-import ClusterSecurity
 import PortalAPI
 import SchemaRegistry
 import Settings
 import Tenancy
-package import Text
+import Text
 
 struct ExportCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -98,15 +97,6 @@ private struct Export: Report {
     }
 
     func lines(on terminal: Terminal) -> [String] { [] }
-}
-
-extension JSONValue {
-    /// A document of the given fields, leaving out the empty ones.
-    package static func declaration(_ fields: KeyValuePairs<String, JSONValue>) -> JSONValue {
-        .object(
-            fields.filter { $0.value != "" && $0.value != .null && $0.value != .array([]) && $0.value != [:] }.map(
-                JSONMember.init))
-    }
 }
 
 extension KnownState.Tenant {

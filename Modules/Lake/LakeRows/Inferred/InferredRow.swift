@@ -45,7 +45,7 @@ struct InferredRow {
 
     /// - Parameters:
     ///   - document: Valid UTF-8.
-    ///   - dialect: The lenient one is only for the text of `JSONValue(plain:)`.
+    ///   - dialect: The lenient one is only for the text of `PlainJSON.document`.
     init(_ plan: InferredPlan, _ document: SharedBytes, in dialect: JSONDialect = .strict, into row: Row, lack: Lack) {
         self.plan = plan
         self.document = document

@@ -62,7 +62,7 @@ extension TablePlans {
         default:
             let start = Self.envelopeStart
             guard value.count > start.count, value.slice(from: 0, count: start.count) == start,
-                let document = (try? JSONRow.document(in: value)) ?? JSONValue(plain: value),
+                let document = (try? JSONRow.document(in: value)) ?? PlainJSON.document(in: value),
                 ChangeEvent(document) != nil
             else { return nil }
             return FramedValue(source: schemalessEnvelope, payload: value, document: document)

@@ -358,7 +358,7 @@ final class RowComposer {
 
     /// For a document that the strict walk has refused.
     private func maybeWriteColumns(ofLenient document: SharedBytes) -> Bool {
-        JSONValue(plain: document).map { maybeWriteColumns(of: SharedBytes($0.text), in: .lenient) } ?? false
+        PlainJSON.document(in: document).map { maybeWriteColumns(of: SharedBytes($0.text), in: .lenient) } ?? false
     }
 
     private func text(of obstacle: Obstacle, isTagged: Bool) throws(SubjectReader.Gap) -> String {

@@ -131,7 +131,7 @@ package final class RowMasker {
         }
         if raw != nil {
             line.append(Self.cell(record.value, own[.value], own[.valueBytes]))
-            guard row.isInferred, let masked = record.value.flatMap(JSONValue.init(plain:)) else {
+            guard row.isInferred, let masked = record.value.flatMap(PlainJSON.document) else {
                 return line
             }
             return line + InferredCells(hidden: hidden).members(of: row.line, row.layout.fields, in: masked)

@@ -27,6 +27,6 @@ package struct SchemaNeeds: Sendable {
         }
         guard isValueDecoded, let value = record.value else { return tags }
         if let found = MaskedTopic.tag(of: .value, value, in: record) { return tags + [found.tag] }
-        return JSONValue(plain: value) == nil ? nil : tags
+        return PlainJSON.document(in: value) == nil ? nil : tags
     }
 }

@@ -52,7 +52,7 @@ package final class RowWidener {
         }
         var dialect = JSONDialect.strict
         var outcome = write(document, in: dialect, of: old, lack: .report)
-        if outcome == .unreadable, let plain = JSONValue(plain: document) {
+        if outcome == .unreadable, let plain = PlainJSON.document(in: document) {
             (document, dialect) = (SharedBytes(plain.text), .lenient)
             outcome = write(document, in: dialect, of: old, lack: .report)
         }
