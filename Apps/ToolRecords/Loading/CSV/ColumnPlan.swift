@@ -43,7 +43,9 @@ struct ColumnPlan {
     ) throws(Failure) {
         self.hasGuards = hasGuards
         if hasGuards { notes.append("the apostrophes that protect cells from spreadsheets are dropped") }
-        let sources = named(layout, profiles, options).map { index, name in
+        let names = named(layout, profiles, options)
+        let sources = names.map { index, written in
+            let name = options.knownTypes.field(for: written) ?? written
             let field = fields?.field(for: name)
             // An export shows its types itself.
             let known = hasGuards ? nil : options.knownTypes.kinds[name]
@@ -51,12 +53,16 @@ struct ColumnPlan {
             if known == .number, options.knownTypes.quantities.contains(name) { profile.assumeQuantities() }
             let isText =
                 field?.kind.map { $0 != .number && $0 != .integer }
-                ?? (options.textColumns.contains(name) || profile.isMarkedAsText || known == .text)
+                ?? (options.textColumns.contains { $0 == name || $0 == written } || profile.isMarkedAsText
+                    || known == .text)
             return Source(
                 index: index, name: name, profile: profile, field: field, known: known, isText: isText,
                 mayBeNested: layout.hasByteOrderMark || known == .json)
         }
-        if let unknown = options.textColumns.first(where: { name in !sources.contains { $0.name == name } }) {
+        let renamed = zip(sources, names).filter { $0.name != $1.name }.map { source, _ in source.name }
+        if !renamed.isEmpty { notes.append("names are spelled as in the topic's records: \(Self.list(renamed))") }
+        let allNames = sources.map(\.name) + names.map(\.name)
+        if let unknown = options.textColumns.first(where: { !allNames.contains($0) }) {
             throw Failure("the table has no column '\(unknown)'", advice: ["It has \(Self.list(sources.map(\.name)))."])
         }
         if let mark = options.decimalMark {
@@ -65,7 +71,9 @@ struct ColumnPlan {
             try findDecimalMark(in: sources, delimiter: layout.delimiter)
             try checkGrouping(sources.filter { $0.field?.kind == nil && kind(of: $0) == .number })
         }
-        if !hasGuards { try checkNearlyNumeric(sources.filter { !$0.isText && $0.field?.kind == nil }) }
+        if !hasGuards {
+            try checkNearlyNumeric(sources.filter { !$0.isText && $0.field?.kind == nil }, below: layout.lastHeadLine)
+        }
         columns = sources.map { source in
             var column = Column(index: source.index, name: source.field?.name ?? source.name, kind: kind(of: source))
             if let fields { column.emptyValue = fields.emptyValue(of: source.field) }
@@ -83,7 +91,9 @@ struct ColumnPlan {
         -> [(index: Int, name: String)]
     {
         let written = layout.names.map { [hasGuards] name in
-            name.trimmingPrefix(hasGuards ? "'" : "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            let words = name.trimmingPrefix(hasGuards ? "'" : "").split(whereSeparator: \.isWhitespace)
+            // A table has this escape for a dot in a field's name, and so has an export of it.
+            return words.joined(separator: " ").replacing("_x2E", with: ".")
         }
         let reserved = Set(written.map { $0.lowercased() })
         var counts: [String: Int] = [:]
@@ -155,7 +165,7 @@ struct ColumnPlan {
     }
 
     /// Refuses columns in which a few cells contradict the numbers, because as text they could not be summed.
-    private func checkNearlyNumeric(_ sources: [Source]) throws(Failure) {
+    private func checkNearlyNumeric(_ sources: [Source], below namesLine: Int64) throws(Failure) {
         let doubts = sources.compactMap { source -> (name: String, cell: CellExample)? in
             let numbers = source.profile.numbers(with: decimalMark)
             let otherCount = source.profile.valueCount - numbers.count
@@ -165,15 +175,20 @@ struct ColumnPlan {
             return otherCount == 1 || 20 * otherCount <= numbers.count ? (source.name, other) : nil
         }
         guard let first = doubts.first else { return }
+        let others = doubts.dropFirst().prefix(Self.shownNameCountMax).map {
+            "Also, \($0.cell) in column '\($0.name)'."
+        }
+        let cellAdvice = "To keep it as text: --text-column '\(first.name)'. To read such a cell as empty: --null TEXT"
+        // Further down, these options would drop the rows above.
+        let line = first.cell.line
+        let lineAdvice = [
+            "If that line has the names of the columns: --names-line \(line)",
+            "If it has their units: --first-line \(line + 1)",
+        ]
         let isKnown = sources.contains { $0.name == first.name && $0.known == .number }
         throw Failure(
             "\(first.cell) in column '\(first.name)', which \(isKnown ? "has numbers in the topic" : "otherwise has numbers")",
-            advice: doubts.dropFirst().prefix(Self.shownNameCountMax).map { "Also, \($0.cell) in column '\($0.name)'." }
-                + [
-                    "To keep a column as text: --text-column NAME. To read such a cell as empty: --null TEXT",
-                    "If that line has the names of the columns: --names-line \(first.cell.line)",
-                    "If it has their units: --first-line \(first.cell.line + 1)",
-                ])
+            advice: others + [cellAdvice] + (line <= namesLine + 2 ? lineAdvice : []))
     }
 
     private func kind(of source: Source) -> Kind {

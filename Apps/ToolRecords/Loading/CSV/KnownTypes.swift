@@ -16,6 +16,13 @@ package struct KnownTypes: Sendable {
 
     package init() {}
 
+    /// The field of this name, or else the only one whose name differs just in case.
+    func field(for column: String) -> String? {
+        guard kinds[column] == nil else { return column }
+        let similar = kinds.keys.filter { $0.lowercased() == column.lowercased() }
+        return similar.count == 1 ? similar[0] : nil
+    }
+
     /// A value counts only if it is a JSON object. As in a table, values of different kinds make a field text.
     package mutating func add(_ value: SharedBytes) {
         guard case .object(let members)? = try? JSONValue(record: value) else { return }

@@ -110,6 +110,12 @@ struct CSVLoadingTests {
         #expect(file.values == [#"{"id":1,"a":\#(value)}"#])
     }
 
+    @Test("a column gets the name that its field has in the topic, or had before a table escaped it")
+    func knownNames() throws {
+        let file = try LoadedFile("ZIP,No_x2E\n10115,1\n") { $0.knownTypes.add(SharedBytes(#"{"zip":"01067"}"#)) }
+        #expect(file.values == [#"{"zip":"10115","No.":1}"#])
+    }
+
     @Test("a word in a column that has numbers in the topic is refused")
     func wordAmongKnownNumbers() {
         let failure = #expect(throws: Failure.self) {
