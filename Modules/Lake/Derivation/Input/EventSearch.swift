@@ -46,7 +46,7 @@ package enum EventSearch {
     private static func mayBeEvent(_ value: SharedBytes) -> Bool {
         let text = Array(value.array.dropFirst(prefixCounts[value[0]] ?? 0))
         // DuckDB accepts more than this parser does.
-        guard let document = try? JSONValue(parsing: text) else { return text.first == UInt8(ascii: "{") }
+        guard let document = try? JSONValue(record: SharedBytes(text)) else { return text.first == UInt8(ascii: "{") }
         // Connect's JSON has the event beside its schema.
         return EventBinding.isStructured(document) || EventBinding.isStructured(document["payload"] ?? .null)
     }
