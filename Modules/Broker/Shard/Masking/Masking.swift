@@ -277,6 +277,8 @@ package final class Masking {
                 limitedBy: "unreadable masked batch")
         }
         if let offset = item.lostDeletion, item.result.isDeferred {
+            // Some clients retry in silence, so the alert for withheld records has to tell of the stop.
+            numbers.topics[topic, default: .init()].withheldCount += 1
             shard.logger.warning(
                 "\(reader) stops at the deletion at offset \(offset) of \(topic)-\(item.run.partition.index), whose key may be a masked value",
                 limitedBy: "masked deletion")
@@ -288,7 +290,7 @@ package final class Masking {
         }
         guard let first = item.result.withheld.first?.lowerBound else { return }
         shard.logger.warning(
-            "\(reader) does not get \(item.withheldCount) records of \(topic)-\(item.run.partition.index) that cannot be masked, the first at offset \(first)",
+            "\(reader) gets no content of \(item.withheldCount) records of \(topic)-\(item.run.partition.index) that cannot be masked, the first at offset \(first)",
             limitedBy: "withheld records")
         guard mask.scope.distrustsIDs else { return }
         shard.logger.warning(

@@ -282,7 +282,7 @@ struct MaskedReadTests {
         #expect(try cluster.ask(request, version: 11).firstErrorCode == 0)
         cluster.publish([.configSet(.topic("sales"), name: "cleanup.policy", value: "compact")])
         let reader = Reader(cluster)
-        #expect(try isDeferred(reader))
+        #expect(try isDeferred(reader) && numbers.topics["sales"]?.withheldCount == 1)
         cluster.publish([.configSet(.topic("sales"), name: MaskedKeys.settingName, value: keys.rawValue)])
         #expect(try reader.ask(fetch()).offsets() == [0] && reader.hasSeenCard == (keys == .visible))
     }
