@@ -226,7 +226,10 @@ struct GeneratedSchemaTests {
         }
         let result = topic.mask([Batch(of: records)], mask)
         #expect(result.recordCount + result.withheldCount == records.count)
-        for record in try result.records { _ = try topic.decode(record.value, version) }
+        for value in try result.records.compactMap(\.value) {
+            // Damage can repeat a name, which the masked JSON then does too.
+            _ = try format == .json ? JSONValue(record: value.slice(5..<value.count)) : topic.decode(value, version)
+        }
         let reader = SubjectReader(.key, in: topic.scope, registry: topic.image)
         #expect(records.allSatisfy { reader.read($0).subjects.first == $0.key })
     }
