@@ -204,6 +204,18 @@ def test_an_operators_mask_reaches_renamed_columns_before_the_next_read(portal: 
         assert "Rome" in seen and "example.com" not in seen
 
 
+@pytest.mark.long
+def test_a_record_with_odd_escapes_does_not_pass_for_an_event(portal: Portal, shop: Team) -> None:
+    topic = shop.topic("odd")
+    values = ['{"uid": 6, "email": "a", "s": "b"}', r'{"uid": 7, "em\u0061il": "c", "s": "\ud83d"}']
+    assert not shop.application("odd-writer").write(topic, [{"value": value} for value in values])
+    copy = Derived(shop, "uids", f"SELECT uid, upper(email) AS up FROM {topic}")
+    assert copy.records(2)
+    answered(shop.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["email"]}))
+    given = masked_reader(portal, shop, copy.topic).read(copy.topic, 2, "odd", errors=[], partition=0)
+    assert [json.loads(record.value()) for record in given] == [{"uid": 6, "up": None}, {"uid": 7, "up": None}]
+
+
 def test_no_header_or_key_names_a_person_whom_the_query_leaves_out(portal: Portal, shop: Team) -> None:
     orders = Source(shop, "orders", {"email": "string", "store": "string"}, settings={SUBJECT: "field:email"})
     for email, key in (("ann@example.com", "ann@example.com"), ("ann@example.com", "order-2"), ("bob@example.com", "order-3")):

@@ -130,7 +130,7 @@ package struct DerivedProtectionService: SubjectService {
         }
     }
 
-    /// The output's `myelin.masked.columns` with the masks that its origins have in `topics`; nil if it needs no change.
+    /// The output's `myelin.masked.columns` with the masks that its origins have in `topics`; nil if it has them.
     private func review(
         of topic: String, after additions: [(topic: String, settings: [String: String])],
         _ topics: [String: ProtectedTopic], in environment: ClusterEnvironment
