@@ -35,6 +35,8 @@ def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Ca
     cluster.stop("broker", 3)
     until(lambda: "Broker 3 Down" in operator.words("/cluster") and "Broker 3 is fenced" in operator.words("/cluster"))
     assert "2 of 3 up" in operator.words("/cluster")
-    until(lambda: re.search(r"Size orders 0 Under-replicated \d [\d, ]+ 3 ", operator.words("/cluster/partitions")))
+    until(
+        lambda: re.search(r"Size orders 0 Under-replicated \d [\d, ]+ 3 ", operator.words("/cluster/partitions")),
+        facts=lambda: operator.words("/cluster/partitions"))
     stopped = answered(admin.get("cluster"))["brokers"][2]
     assert not {"cpuPercent", "diskUsedPercent", "bytesInPerSecond"} & stopped.keys()
