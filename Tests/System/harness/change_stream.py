@@ -240,6 +240,10 @@ class ChangeStream:
         """The rows of the current state, without the column that the database has dropped."""
         assert self.table.until_current()["skippedRecords"] == 0
         query = f"SELECT * FROM {self.table.name}_current"
+        # Some rows are older than the table's ALTER statements.
+        before = self.owner.account.post("sql", {"query": query})
+        kinds = self.table.accept_flaws()
+        assert (kinds, before.status_code) in (([], 200), (["former-columns"], 409)), (kinds, before.text)
         if self.form == "schemaless":
             return [json.loads(row) for (row,) in self._call("POST", "sql", {"query": query})["rows"]]
         answer = self._call("POST", "sql", {"query": query})

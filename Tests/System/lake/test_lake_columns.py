@@ -8,6 +8,7 @@ import pytest
 from pyiceberg.catalog import load_catalog
 
 from harness.lake.schemas import FORMATS, Story
+from harness.lake.workers import accept_splits
 from harness.portal.tenant_clients import Team, answered
 from harness.waiting import until
 
@@ -35,6 +36,7 @@ def check(portal, seed):
     token = team.account.session.headers["authorization"].removeprefix("Bearer ")
     catalog = load_catalog("myelin", uri=f"{portal.address}/iceberg", token=token)
     for topic, story in stories.items():
+        accept_splits(team.account, topic)
         name = topic.replace("-", "_")
         assert story.differences(catalog.load_table(name).scan().to_arrow().to_pylist(), is_pyiceberg=True) == [], topic
         answer = team.account.post("sql", {"query": f"SELECT * FROM {name}"}).json(parse_float=Decimal)

@@ -9,6 +9,7 @@ from decimal import Decimal
 import pytest
 
 from harness.lake.schemas import FORMATS, Story
+from harness.lake.workers import accept_splits
 from harness.object_store import Bucket, S3Server
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
@@ -38,6 +39,8 @@ def filled(name: str, portal: Portal, formats: list[str], endpoint: str | None =
         for table, story in stories.items():
             path, count = f"topics/{topics[table]}/table", len(story.expected)
             until(lambda: team.get(path)["records"] == count, facts=lambda: team.get(path))
+    for table in stories:
+        accept_splits(team.account, topics[table])
     token = team.account.session.headers["authorization"].removeprefix("Bearer ")
     catalog = Catalog(name, f"{portal.address}/iceberg", token, endpoint=endpoint)
     return Lake(catalog, {topics[table]: story for table, story in stories.items()}, topics["unused"])

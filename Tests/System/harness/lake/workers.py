@@ -11,6 +11,7 @@ import requests
 from pyiceberg.catalog import load_catalog
 
 from harness import node as nodes
+from harness.portal.api import Account
 from harness.portal.tenant_clients import answered
 from harness.producer import Producer
 from harness.waiting import PATIENCE, until
@@ -62,6 +63,21 @@ def produce(bootstrap, topic, values, **more):
     assert producer.flush(PATIENCE) == 0
 
 
+def accept_flaws(account: Account, table_path: str) -> list[str]:
+    """Returns the kinds of those that were open."""
+    names = [flaw["name"] for flaw in answered(account.get(table_path))["flaws"] if not flaw["isAccepted"]]
+    for name in names:
+        answered(account.post(f"{table_path}/accept-loss", {"loss": name}))
+    return [name.partition(":")[0] for name in names]
+
+
+def accept_splits(account: Account, topic: str) -> None:
+    """Lets readers have a table whose schemas may have given a field several types."""
+    before = account.post("sql", {"query": f"DESCRIBE {topic.replace('-', '_')}"})
+    kinds = accept_flaws(account, f"topics/{topic}/table")
+    assert (kinds, before.status_code) in (([], 200), (["split"], 409)), (kinds, before.text)
+
+
 class Table:
     """Switches a topic's table on."""
 
@@ -87,11 +103,7 @@ class Table:
         answered(self.account.post(f"{self.path}/accept-loss", {"loss": self.loss()["name"]}))
 
     def accept_flaws(self) -> list[str]:
-        """Returns the kinds of those that were open."""
-        names = [flaw["name"] for flaw in self.describe()["flaws"] if not flaw["isAccepted"]]
-        for name in names:
-            answered(self.account.post(f"{self.path}/accept-loss", {"loss": name}))
-        return [name.partition(":")[0] for name in names]
+        return accept_flaws(self.account, self.path)
 
     def until_current(self, seconds: float = PATIENCE) -> dict[str, Any]:
         """Waits until its current state has all records so far, and returns what the API shows of that."""
