@@ -14,13 +14,16 @@ struct DeclarationTests {
     @Test("every declared setting is listed in its table", arguments: ["Settings", "ServiceSettings"])
     func listed(module: String) throws {
         let tables: [Substring: SettingsTable] = ["Broker": .node, "Topic": .topic, "Group": .group]
+        let constants: [Substring: String] = [
+            "Residency.settingName": Residency.settingName, "KeyFormat.settingName": "myelin.key.format",
+        ]
         let folder = sources.appending(path: module)
         var count = 0
         for file in try FileManager.default.subpathsOfDirectory(atPath: folder.path) where file.hasSuffix(".swift") {
             let text = try String(contentsOf: folder.appending(path: file), encoding: .utf8)
             for declaration in text.matches(of: /static let \w+ = (\w+)Key<[^(]+\(\s*(?:inheriting: )?([^,)]+)/) {
                 let (_, owner, written) = declaration.output
-                let name = written == "Residency.settingName" ? Residency.settingName : written.filter { $0 != "\"" }
+                let name = constants[written] ?? written.filter { $0 != "\"" }
                 #expect(tables[owner]?[name] != nil, "add \(name) to a list of settings in \(file)")
                 count += 1
             }

@@ -106,6 +106,7 @@ struct MaskedReadTests {
             "super.users": "User:ANONYMOUS",
         ]
         cluster = HandDrivenCluster(brokerCount: 2, settings: try BrokerSettings(SettingLayers(flags: flags)))
+        cluster.publish([.featureLevelSet(name: "myelin.metadata", level: 15)])
         topic = cluster.create("sales", on: [1, 2])
         mask("card")
         cluster.publish([.security(.entryAdded(rule(.readMasked)))])
