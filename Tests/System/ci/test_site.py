@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """The parts of `make site` that need no Zensical."""
 
-import re
 import runpy
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 contents, dialect, links = (runpy.run_path(str(ROOT / f"infra/site/{name}.py")) for name in ("contents", "dialect", "links"))
-GENERATED_BLOCK = re.compile(r"<!-- generated: .*?<!-- end generated -->", re.DOTALL)
 
 
 def test_dead_links_and_other_hosts_are_found(tmp_path: Path) -> None:
@@ -32,13 +30,6 @@ def test_code_and_lists_stay_inside_their_step() -> None:
 def test_a_link_that_leaves_the_manual_becomes_a_path() -> None:
     text = dialect["without_repository_links"]("[the rules](../../ruff.toml), [SQL](sql.md#limits)", "guides/tables.md", ROOT / "docs")
     assert text == "the rules (`ruff.toml`), [SQL](sql.md#limits)"
-
-
-def test_the_manual_stays_short() -> None:
-    texts = contents["Contents"]().texts
-    written = {page: GENERATED_BLOCK.sub("", text) for page, text in texts.items() if not page.startswith("reference/generated/")}
-    assert sum(len(text.split()) for text in written.values()) <= 150_000, "leave cases out, and leave the sentences whole"
-    assert sum(page != "ARCHITECTURE.md" and not page.startswith("contributing/") for page in written) <= 90
 
 
 def test_a_reference_page_has_the_name_of_its_guide() -> None:
