@@ -124,9 +124,9 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
 
 
 def test_the_tool_prints_the_hints_of_an_error_on_their_own_lines(portal, shop):
-    refused = tool(portal, shop.team.account, "sql", f"SELECT stor FROM {shop.stores}")
+    refused = tool(portal, shop.team.account, "sql", "SELECT sale.stor FROM (SELECT {'store': 1} AS sale)")
     problem, hint = refused.stderr.splitlines()
-    assert refused.returncode == 1 and "not found" in problem and '"store"' in hint
+    assert refused.returncode == 1 and 'Could not find key "stor"' in problem and '"store"' in hint
 
 
 def test_an_export_has_all_rows_or_is_refused_before_its_first_byte(portal, shop):
