@@ -33,7 +33,7 @@ demo: ## Build and start one node with a made-up retailer whose teams write and 
 	@infra/local/duckdb || true
 	@$(TRY_SITE)
 	@infra/local/build myelin-standalone myelin
-	@.build/demo-python/bin/python Apps/demo/run $(ARGS)
+	@.build/demo-python/bin/python infra/demo/run $(ARGS)
 
 cluster: ## Build and start three brokers, three controllers, a portal and a lake worker in ./.cluster (ARGS="…" passes flags on)
 	@infra/local/forecast myelin-broker myelin-controller myelin-portal myelin-lake myelin

@@ -48,7 +48,7 @@ func cModule(_ name: String, links libraries: [String]) -> Target {
     .target(name: name, linkerSettings: libraries.map { .linkedLibrary($0) })
 }
 
-/// In `Modules/`, every unsafe expression also has to say so.
+/// A library in which every unsafe expression also has to say so.
 func module(
     _ name: String, _ optimization: Optimization, _ imports: [String], exclude: [String] = [], embed: [String] = []
 ) -> Target {
@@ -58,9 +58,9 @@ func module(
         swiftSettings: strict + [.strictMemorySafety()] + optimization.settings)
 }
 
-func library(_ name: String, in folder: String, _ optimization: Optimization, _ imports: [String]) -> Target {
+func library(_ name: String, in folder: String? = nil, _ optimization: Optimization, _ imports: [String]) -> Target {
     .target(
-        name: name, dependencies: dependencies(imports), path: "\(folder)/\(name)",
+        name: name, dependencies: dependencies(imports), path: folder.map { "\($0)/\(name)" },
         swiftSettings: strict + optimization.settings)
 }
 
@@ -161,10 +161,25 @@ let protocols: [Target] = [
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
 ]
 
-let coordinator: [Target] = [
-    module("Consensus", .off, ["Primitives"]),
+let node: [Target] = [
     module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
     module("ServiceSettings", .off, ["Settings"]),
+    module(
+        "NodeRuntime", .off,
+        [
+            "Primitives", "Text", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity", "Settings",
+            "Metadata", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry",
+        ]),
+    module(
+        "AdminPort", .off,
+        ["Text", "ClusterSecurity", "Settings", "Transport", "HTTPRouting", "Telemetry", "NodeRuntime"]),
+
+    tests("Settings", ["Primitives", "ClusterSecurity", "Settings", "ServiceSettings"]),
+    tests("AdminPort", ["Text", "ClusterSecurity", "Settings", "Transport", "NodeRuntime", "AdminPort"]),
+]
+
+let coordinator: [Target] = [
+    module("Consensus", .off, ["Primitives"]),
     module("Topology", .on, ["Primitives", "PersistentCollections", "Settings", "HashTreeCollections"]),
     module(
         "Metadata", .off,
@@ -180,15 +195,6 @@ let coordinator: [Target] = [
             "PartitionControl",
         ]),
     module(
-        "NodeRuntime", .off,
-        [
-            "Primitives", "Text", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity", "Settings",
-            "Metadata", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry",
-        ]),
-    module(
-        "AdminPort", .off,
-        ["Text", "ClusterSecurity", "Settings", "Transport", "HTTPRouting", "Telemetry", "NodeRuntime"]),
-    module(
         "ControllerNode", .off,
         [
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
@@ -196,7 +202,6 @@ let coordinator: [Target] = [
         ]),
 
     tests("Consensus", ["Primitives", "Consensus"], exclude: ["Scenarios"]),
-    tests("Settings", ["Primitives", "ClusterSecurity", "Settings", "ServiceSettings"]),
     tests(
         "Metadata",
         ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "ClusterControl"]),
@@ -206,7 +211,6 @@ let coordinator: [Target] = [
             "Primitives", "RecordBatch", "WireProtocol", "StorageEngine", "Consensus", "Settings", "Metadata",
             "ClusterControl", "Transport", "NodeRuntime", "ControllerNode", "Simulation", "TestServer",
         ]),
-    tests("AdminPort", ["Text", "ClusterSecurity", "Settings", "Transport", "NodeRuntime", "AdminPort"]),
 ]
 
 let broker: [Target] = [
@@ -585,7 +589,7 @@ let encryption: [Target] = [
         ]),
 ]
 
-/// The portal's features. Each has a folder with its modules, as in `Modules/Features/Connect/ConnectModel`.
+/// The portal's features. Each has a folder with its modules, as in `Modules/Portal/Features/Connect`.
 let features: KeyValuePairs<String, [Target]> = [
     "Connect": connect, "Community": community, "Reviews": reviews, "SSO": sso, "Directory": directory,
     "Encryption": encryption,
@@ -646,30 +650,12 @@ let clients: [Target] = [
     tests("RowStore", ["Primitives", "AdminClient", "MyelinClient", "RowStore", "TestNode"]),
 ]
 
-let parts: KeyValuePairs = [
-    "Base": base, "Storage": storage, "Protocol": protocols, "Coordinator": coordinator, "Broker": broker,
-    "Registry": registry, "Governance": governance, "Lake": lake, "Portal": portal, "Clients": clients,
-]
-for (part, targets) in parts {
-    for target in targets { target.path = "\(target.isTest ? "Tests/Unit" : "Modules")/\(part)/\(target.name)" }
-}
-for (feature, targets) in features {
-    for target in targets {
-        target.path = "\(target.isTest ? "Tests/Unit/Features" : "Modules/Features/\(feature)")/\(target.name)"
-    }
-}
-
-let apps: [Target] = [
+let tool: [Target] = [
     library(
-        "BrokerProcess", in: "Apps", .off,
-        [
-            "WireProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry", "NodeRuntime", "AdminPort",
-            "ObjectStorage", "Shard", "AdminFrontEnd", "HTTPFrontEnd", "BrokerNode", "RegistryServer", "Composition",
-            "Logging", "KafkaFrontEnd", "Kerberos",
-        ]),
-    library("BuildStamp", in: "Apps", .off, ["Primitives"]),
+        "ToolRecords", .on,
+        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "TextFiles", "MyelinClient"]),
     library(
-        "CommandLineTool", in: "Apps", .off,
+        "CommandLineTool", .off,
         [
             "Primitives", "Text", "Certificates", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "ServiceSettings", "SchemaRegistry",
@@ -677,34 +663,78 @@ let apps: [Target] = [
             "ToolRecords", "DataContracts", "BuildStamp", "ArgumentParser", "Yams",
         ]),
     library(
-        "Composition", in: "Apps", .off,
-        [
-            "CShims", "Primitives", "ClusterSecurity", "Settings", "ServiceSettings", "TextFiles", "Transport",
-            "Telemetry", "NodeRuntime", "BuildStamp", "CDispatchGuard", "ArgumentParser", "Logging", "Yams",
-        ]),
-    library(
-        "PortalProcess", in: "Apps", .off,
-        [
-            "ClusterSecurity", "Settings", "ServiceSettings", "Transport", "Telemetry", "NodeRuntime", "AdminPort",
-            "Portal", "DuckDBProcess", "Composition", "PortalRole", "Logging",
-        ]),
-    library(
-        "PortalRole", in: "Apps", .off,
-        [
-            "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "ServiceSettings",
-            "Transport", "AdminClient", "NodeRuntime", "Composition",
-        ]),
-    library(
-        "ToolRecords", in: "Apps", .on,
-        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "TextFiles", "MyelinClient"]),
-    library(
-        "ToolRoot", in: "Apps", .off,
+        "ToolRoot", .off,
         [
             "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "Transport", "KafkaClient",
             "PortalAPI", "BuildStamp", "CommandLineTool", "ConnectCommands",
             "CommunityCommands", "ReviewsCommands", "EncryptionCommands",
             "ArgumentParser",
         ]),
+
+    tests(
+        "CLI",
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "SchemaRegistry",
+            "TextFiles", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
+            "CommandLineTool", "TestNode", "ToolRecords", "ToolRoot", "Settings", "Composition", "myelin",
+            "ArgumentParser", "Yams",
+        ]),
+]
+
+let process: [Target] = [
+    library("BuildStamp", .off, ["Primitives"]),
+    library(
+        "Composition", .off,
+        [
+            "CShims", "Primitives", "ClusterSecurity", "Settings", "ServiceSettings", "TextFiles", "Transport",
+            "Telemetry", "NodeRuntime", "BuildStamp", "CDispatchGuard", "ArgumentParser", "Logging", "Yams",
+        ]),
+    library(
+        "PortalRole", .off,
+        [
+            "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "ServiceSettings",
+            "Transport", "AdminClient", "NodeRuntime", "Composition",
+        ]),
+    library(
+        "BrokerProcess", .off,
+        [
+            "WireProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry", "NodeRuntime", "AdminPort",
+            "ObjectStorage", "Shard", "AdminFrontEnd", "HTTPFrontEnd", "BrokerNode", "RegistryServer", "Composition",
+            "Logging", "KafkaFrontEnd", "Kerberos",
+        ]),
+    library(
+        "PortalProcess", .off,
+        [
+            "ClusterSecurity", "Settings", "ServiceSettings", "Transport", "Telemetry", "NodeRuntime", "AdminPort",
+            "Portal", "DuckDBProcess", "Composition", "PortalRole", "Logging",
+        ]),
+
+    tests(
+        "Metrics",
+        ["Telemetry", "NodeRuntime", "ControllerNode", "AdminFrontEnd", "LakeWorker", "PortalService", "Portal"]),
+    tests(
+        "RemoteCalls",
+        [
+            "Primitives", "Tenancy", "SchemaRegistry", "Transport", "HTTPCalls", "ObjectStorage", "RegistryClient",
+            "KafkaClient", "TokenCheck", "PortalAPI", "PortalService", "CommandLineTool", "TestServer", "Logging",
+        ]),
+]
+
+let parts: KeyValuePairs = [
+    "Base": base, "Storage": storage, "Protocol": protocols, "Node": node, "Coordinator": coordinator, "Broker": broker,
+    "Registry": registry, "Governance": governance, "Lake": lake, "Portal": portal, "Clients": clients, "Tool": tool,
+    "Process": process,
+]
+for (part, targets) in parts {
+    for target in targets { target.path = "\(target.isTest ? "Tests/Unit" : "Modules")/\(part)/\(target.name)" }
+}
+for (feature, targets) in features {
+    for target in targets {
+        target.path = "\(target.isTest ? "Tests/Unit/Portal" : "Modules/Portal/Features/\(feature)")/\(target.name)"
+    }
+}
+
+let apps: [Target] = [
     program("myelin-broker", at: "Apps/broker", .off, ["Settings", "BrokerProcess", "Composition", "ArgumentParser"]),
     program(
         "myelin-controller", at: "Apps/controller", .off,
@@ -741,24 +771,6 @@ let apps: [Target] = [
     program(
         "usage-history", at: "infra/tools/UsageHistory", .off,
         ["Primitives", "RecordBatch", "StorageEngine", "Metering", "ArgumentParser"]),
-
-    tests(
-        "Metrics", in: "Apps",
-        ["Telemetry", "NodeRuntime", "ControllerNode", "AdminFrontEnd", "LakeWorker", "PortalService", "Portal"]),
-    tests(
-        "RemoteCalls", in: "Apps",
-        [
-            "Primitives", "Tenancy", "SchemaRegistry", "Transport", "HTTPCalls", "ObjectStorage", "RegistryClient",
-            "KafkaClient", "TokenCheck", "PortalAPI", "PortalService", "CommandLineTool", "TestServer", "Logging",
-        ]),
-    tests(
-        "CLI", in: "Apps",
-        [
-            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "SchemaRegistry",
-            "TextFiles", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
-            "CommandLineTool", "TestNode", "ToolRecords", "ToolRoot", "Settings", "Composition", "myelin",
-            "ArgumentParser", "Yams",
-        ]),
 ]
 
 let testSupport: [Target] = [

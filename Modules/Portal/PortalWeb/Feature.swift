@@ -5,7 +5,7 @@ package import Tenancy
 
 /// A part of the portal that the core does not know. The module `Portal` has the list of them.
 ///
-/// - SeeAlso: Modules/Features/README.md
+/// - SeeAlso: Modules/Portal/Features/README.md
 package struct Feature: Sendable {
     package let rules: any FeatureRules
     package let services: any FeatureServices.Type

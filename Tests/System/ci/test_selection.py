@@ -84,7 +84,7 @@ def chosen(*paths: str) -> set[str]:
     ("docs/groups.md", "test_documents"),
     ("docs/operations/lag.md", "test_documents test_lag"),
     ("docs/reference/settings-table.md", "test_documents GroupsTests"),
-    ("Apps/demo/run", "test_documents"),
+    ("infra/demo/run", "test_documents"),
     (".github/workflows/test.yml", ""),
 ])
 def test_a_change_chooses_what_depends_on_it(path: str, expected: str) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`make demo`: what the portal says of the made-up retailer follows from Apps/demo/retailer.yaml and its programs."""
+"""`make demo`: what the portal says of the made-up retailer follows from infra/demo/retailer.yaml and its programs."""
 
 import itertools
 import re
@@ -62,7 +62,7 @@ def demo() -> Iterator[Demo]:
     settings = [f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000", "sql.timeout.ms=120000"]
     flags += [f"--set=myelin.{setting}" for setting in settings]
     flags += [f"--set={name}={value}" for name, value in ISSUER.items() if "portal" not in name]
-    command = [sys.executable, ROOT / "Apps/demo/run", "--node", BINARIES, *flags]
+    command = [sys.executable, ROOT / "infra/demo/run", "--node", BINARIES, *flags]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=clean_environment()) as demo:
         try:
             greeting = ""
@@ -144,7 +144,7 @@ def test_the_company_has_grown_in_every_month(administrator: Account) -> None:
 
 def test_the_history_skips_no_month_on_any_date() -> None:
     """A month gets its figures only if the node runs in it. The first run has no traffic yet, and stores none."""
-    teams = yaml.safe_load((ROOT / "Apps/demo/retailer.yaml").read_text())["teams"]
+    teams = yaml.safe_load((ROOT / "infra/demo/retailer.yaml").read_text())["teams"]
     runs = sorted({0, *(team["daysAgo"] for team in teams.values())})[:-1]
     for today in (date(2027, 1, 1) + timedelta(days) for days in range(365 + 366)):
         months = [(today - timedelta(days_ago)).month for days_ago in range(runs[-1] + 1)]
@@ -161,7 +161,7 @@ def test_the_past_is_billed_and_agrees_with_the_logs(demo: Demo) -> None:
 
 def test_the_demo_refuses_a_folder_that_has_data(tmp_path: Path) -> None:
     (tmp_path / "orders-0").mkdir()
-    command = [sys.executable, ROOT / "Apps/demo/run", "--node", tmp_path, "--data", tmp_path]
+    command = [sys.executable, ROOT / "infra/demo/run", "--node", tmp_path, "--data", tmp_path]
     done = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
     assert done.returncode == 2 and "is not empty" in done.stderr
 

@@ -249,7 +249,7 @@ def test_every_quota(subject: Subject) -> None:
 @pytest.mark.parametrize("end", [0, -1], ids=["lowest", "highest"])
 @pytest.mark.long
 def test_a_node_starts_and_stops_with_the_extremes_of_all_other_numbers(own_node: Any, end: int) -> None:
-    sources = "".join(path.read_text() for path in (ROOT / "Modules/Coordinator").glob("*Settings/*.swift"))
+    sources = "".join(path.read_text() for path in (ROOT / "Modules/Node").glob("*Settings/*.swift"))
     settings = {}
     for name, bounds, row in documented_settings("Broker settings"):
         if bounds and "| read-only" in row and not re.search(r"\.port$|threads|node\.id", name):

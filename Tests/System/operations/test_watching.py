@@ -192,7 +192,7 @@ def warnings():
     """Every line that a node writes at warning or above, with … for what differs."""
     literal = r'"(?:\\.|[^"\\])*"'
     call = re.compile(rf"\b(?:log|logger)\.(?:warning|error|critical)\(\s*({literal}(?:\s*\+\s*{literal})*)")
-    folders = ("Modules/Broker", "Modules/Coordinator", "Apps/Composition", "Apps/BrokerProcess")
+    folders = ("Modules/Broker", "Modules/Node", "Modules/Coordinator", "Modules/Process/Composition", "Modules/Process/BrokerProcess")
     assert all((ROOT / folder).is_dir() for folder in folders)
     sources = [source for folder in folders for source in (ROOT / folder).rglob("*.swift")]
     for source in sources:

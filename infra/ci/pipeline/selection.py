@@ -22,7 +22,7 @@ STAGES_OF_EXECUTABLES = {"torture", "exactly-once", "deployment"}
 # In these patterns, a star also matches slashes.
 DOCUMENTS = [
     "README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "docs/*.md", "docs/*.png", "docs/*.svg",
-    "Apps/README.md", "Modules/README.md", "Modules/Features/README.md", "Tests/README.md", "infra/README.md"]
+    "Apps/README.md", "Modules/README.md", "Modules/Portal/Features/README.md", "Tests/README.md", "infra/README.md"]
 # Only the linters and the tests of CI itself read these, unless a test imports or names them.
 LINTED = [
     ".github/*", "Benchmarks/*", "ruff.toml", "infra/ci/architecture", "infra/ci/flakes", "infra/ci/generated",
@@ -112,7 +112,7 @@ def _rule(path: str, sources: Sources) -> tuple[str, Selection]:
         return "documentation", selection
     if _matches(path, LINTED):
         return "not part of the product", _of_python({path}, sources)
-    if path.startswith("Apps/demo/"):
+    if path.startswith("infra/demo/"):
         return "the demo", _of_python({path, *(file for file in sources.python if file.startswith(MANUAL_AREA))}, sources)
     if path.startswith("Tests/Fuzz/Corpus/"):
         return "an input of the fuzzers", Selection(stages={"fuzzers"})

@@ -87,7 +87,7 @@ def python_file(path: str, text: str) -> PythonFile:
 
 
 def read_sources() -> Sources:
-    scripts = [path for path in files(".py", "python3?") if path.parts[0] in ("Tests", "Benchmarks", "Apps")]
+    scripts = [path for path in files(".py", "python3?") if str(path).startswith(("Tests/", "Benchmarks/", "infra/demo/"))]
     return Sources(
         {target["name"]: swift_target(target) for target in manifest_targets()},
         {str(path): python_file(str(path), (ROOT / path).read_text()) for path in scripts})

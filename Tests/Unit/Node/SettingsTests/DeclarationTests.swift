@@ -9,7 +9,7 @@ import Testing
 @Suite("the declarations of settings")
 struct DeclarationTests {
     private let sources = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../../../Modules/Coordinator").standardized
+        .appending(path: "../../../../Modules/Node").standardized
 
     @Test("every declared setting is listed in its table", arguments: ["Settings", "ServiceSettings"])
     func listed(module: String) throws {

@@ -27,7 +27,7 @@ private struct KafkaSettingsPage {
         is refused where Myelin applies one value to all listeners. Most TLS settings can be given
         [for one listener](../../guides/security.md#a-certificate-for-each-listener).
 
-        `RECORD=1 swift test --filter KafkaSettingsPageTests` writes this page from `Modules/Coordinator/Settings/Kafka`.
+        `RECORD=1 swift test --filter KafkaSettingsPageTests` writes this page from `Modules/Node/Settings/Kafka`.
 
         ## Applied
 

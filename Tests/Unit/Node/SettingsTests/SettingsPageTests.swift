@@ -11,7 +11,7 @@ private struct SettingsPage {
         """
         # Settings
 
-        <!-- Generated from Modules/Coordinator/Settings by 'RECORD=1 make unit MODULE=Settings'. Do not edit. -->
+        <!-- Generated from Modules/Node/Settings by 'RECORD=1 make unit MODULE=Settings'. Do not edit. -->
 
         A flag (`--set num.partitions=3`) overrides an environment variable (`MYELIN_NUM_PARTITIONS=3`), which overrides the
         configuration file. A *read-only* setting is read when the node starts. You can change a *cluster-wide* setting while
