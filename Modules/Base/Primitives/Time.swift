@@ -33,3 +33,11 @@ public struct Timestamp: Number {
         return Timestamp(overflow ? (milliseconds < 0 ? .min : .max) : sum)
     }
 }
+
+/// The lengths of units of time, as in `30 * Milliseconds.day`.
+public enum Milliseconds {
+    @inlinable public static var second: Int64 { 1_000 }
+    @inlinable public static var minute: Int64 { 60_000 }
+    @inlinable public static var hour: Int64 { 3_600_000 }
+    @inlinable public static var day: Int64 { 86_400_000 }
+}
