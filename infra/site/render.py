@@ -15,7 +15,6 @@ from pathlib import Path
 
 import dialect
 import links
-import redirects
 from contents import DOCS, HERE, Contents
 
 # A row of a table that begins with a name, such as that of a setting, a metric or an alert.
@@ -102,7 +101,6 @@ def main(destination: Path) -> int:
         for page in site.rglob("*.html"):
             finish(page, site)
         write_indexes(contents, site)
-        redirects.write(site)
         shutil.rmtree(destination, ignore_errors=True)
         shutil.move(site, destination)
     findings = [*contents.findings(), *links.findings(destination)]

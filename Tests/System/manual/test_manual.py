@@ -88,7 +88,7 @@ def test_every_alert_links_to_its_place_in_the_manual(installed: Installed) -> N
 
 
 @pytest.mark.parametrize("source", ["portal", pytest.param("disk", marks=pytest.mark.long)])
-def test_the_search_and_an_old_address_lead_to_their_pages(installed: Installed, source: str) -> None:
+def test_the_search_leads_to_its_page(installed: Installed, source: str) -> None:
     base = f"http://127.0.0.1:{installed.portal_port}/docs" if source == "portal" else installed.manual.as_uri()
     with closing(Browser()) as browser:
         browser.open(f"{base}/guides/sql.html")
@@ -98,9 +98,6 @@ def test_the_search_and_an_old_address_lead_to_their_pages(installed: Installed,
         assert "contributors" not in browser.text("#search-dialog ol")
         browser.press("Enter", loads=True)
         assert browser.run("location.href").startswith(f"{base}/guides/nodes.html")
-        browser.open(f"{base}/operations/alerts.html#myelindiskfull")
-        browser.wait_for("#myelindiskfull", "MyelinDiskFull")
-        assert browser.run("location.href") == f"{base}/reference/generated/alerts.html#myelindiskfull"
         assert not browser.errors
         if source == "portal":
             assert browser.run("fetch('/help').then(() => 'read', () => 'refused')") == "refused"
