@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A librdkafka client for Benchmarks/zones. It runs until it is killed, or until its first error.
+"""A librdkafka client for Benchmarks/run zones. It runs until it is killed, or until its first error.
 
     paced.py produce SETTINGS TOPIC RATE BYTES    sends RATE records a second on schedule, to the partitions in turn
     paced.py consume SETTINGS TOPIC               reads all partitions from their ends

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Consumers that ask for much and read little. Benchmarks/slow uses them too."""
+"""Consumers that ask for much and read little. The benchmark `slow` uses them too."""
 
 import os
 import socket

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A single produce, fetch or offset commit stays within the counts that Benchmarks/request allows it."""
+"""A single produce, fetch or offset commit stays within the counts that the benchmark `request` allows it."""
 
 import subprocess
 import sys
@@ -12,6 +12,6 @@ ROOT = Path(__file__).resolve().parents[3]
 
 
 def test_single_requests_stay_within_their_budgets() -> None:
-    command = [sys.executable, ROOT / "Benchmarks/request", "--node", BINARIES]
+    command = [sys.executable, "-P", ROOT / "Benchmarks/Suites/request.py", "--node", BINARIES]
     run = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
     assert run.returncode == 0, run.stdout + run.stderr

@@ -44,12 +44,7 @@ def python(run: StageRun) -> None:
     run.check(PYTHON, "-m", "ruff", "check", *paths)
     folders = defaultdict(list)
     for path in paths:
-        if path.is_relative_to("Tests"):
-            continue
-        if (TEST_HELPERS / f"{path.name}.py").exists():
-            # As a module, this script would hide the helper of the same name.
-            mypy(run, path.parent, path)
-        else:
+        if not path.is_relative_to("Tests"):
             folders[import_folder(path)].append(path)
     # One call for each folder, because their modules have the same names.
     for folder, members in folders.items():

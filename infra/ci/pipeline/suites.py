@@ -313,13 +313,13 @@ def thresholds(run: StageRun, night: Night) -> None:
     names = []
     for file in sorted((ROOT / "Benchmarks/Thresholds").glob("*.json")):
         names += sample(night, sorted({figure.rpartition("/")[0] for figure in json.loads(file.read_text())}))
-    run.check("env", "-u", "KAFKA_HOME", PYTHON, "Benchmarks/run", "--check", "--repetitions", str(night.size(5, 3)), *names)
-    run.check(PYTHON, "Benchmarks/batch")
-    run.check(PYTHON, "Benchmarks/slow", "--rounds", str(night.size(3, 1)))
+    run.check("env", "-u", "KAFKA_HOME", "Benchmarks/run", "--check", "--repetitions", str(night.size(5, 3)), *names)
+    run.check("Benchmarks/run", "batch")
+    run.check("Benchmarks/run", "slow", "--rounds", str(night.size(3, 1)))
 
 
 def soak(run: StageRun, night: Night) -> None:
-    run.check(PYTHON, "Benchmarks/soak", "--minutes", str(night.size(60, 15)))
+    run.check("Benchmarks/run", "soak", "--minutes", str(night.size(60, 15)))
 
 
 # MARK: Other machines and conditions

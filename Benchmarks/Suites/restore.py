@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """How long it takes to serve again: from the object store, from copies of the folders, and after a lost quorum.
 
-    Benchmarks/restore [store] [folders] [quorum] [--node DIR] [--topics N] [--partitions N] [--schemas N] [--groups N]
+    Benchmarks/run restore [store] [folders] [quorum] [--node DIR] [--topics N] [--partitions N] [--schemas N] [--groups N]
 
 Needs confluent-kafka (.build/python has it). The store is a folder, the records are made up, and everything that is
 written is removed.

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What a standalone node uses while no client calls it: memory when it is empty, and CPU time with many topics.
 
-    Benchmarks/idle [--node DIR] [--data DIR] [--tenants N] [--topics N] [--applications N] [--seconds N]
+    Benchmarks/run idle [--node DIR] [--data DIR] [--tenants N] [--topics N] [--applications N] [--seconds N]
 
 The topics belong to a made-up company, so all of the portal's jobs run. Exit status 1 if a figure is beyond its budget.
 """
@@ -17,7 +16,7 @@ from Driver import company
 from harness import node as nodes
 from harness.portal.api import Portal
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 EMPTY_BUDGET_MEBIBYTES = 70
 BUDGET_PERCENT = 1
 # The jobs' first rounds are part of the start, and a portal is idle only after a minute.

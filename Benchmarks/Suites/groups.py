@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What a rolling restart of a large consumer group (KIP-848) costs its coordinator and its members.
 
-    Benchmarks/groups [--node DIR] [--members N] [--topics N] [--partitions N] [--restarts N] [--assignor NAME]
+    Benchmarks/run groups [--node DIR] [--members N] [--topics N] [--partitions N] [--restarts N] [--assignor NAME]
 
 The members are only heartbeats on one connection. Each one leaves and joins again, and the group becomes stable after
 each of these steps. The time of an assignment is the processor time of the whole node during the heartbeat that causes
@@ -20,7 +19,7 @@ from harness import node as nodes
 from harness.protocol import wire
 from harness.protocol.wire import compact_array, compact_string, int32
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 HEARTBEAT, NULL, NO_TAGS = 68, b"\0", b"\0"
 COORDINATOR_NOT_READY = (14, 15, 16)
 Partition = tuple[bytes, int]

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Counts what one batch costs the broker from socket to answer, and fails if a count exceeds its budget.
 
-    Benchmarks/batch [--node DIR] [LOAD ...]
+    Benchmarks/run batch [--node DIR] [LOAD ...]
 
 The node has two shards, logins, ACLs and metering, and one request is in flight.
 """
@@ -16,7 +15,7 @@ from typing import NamedTuple
 
 from Driver import counts, programs, sites
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 KIB = 1024
 # The warm-up makes both shards busy enough to buffer their writes.
 WARM_UP_BYTES = 8 << 20

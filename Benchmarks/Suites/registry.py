@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What the schema registry of one node costs with few schemas and with many: start, memory, reads and registrations.
 
-    Benchmarks/registry [--node DIR] [--schemas N ...] [--reads N] [--registrations N]
+    Benchmarks/run registry [--node DIR] [--schemas N ...] [--reads N] [--registrations N]
 
 Needs confluent-kafka (.build/python has it). The schemas are Avro records of ten fields, ten versions to a subject, written
 to `_schemas` by a plain producer. One client sends one request at a time over a bare socket. The line for `GET /` shows how
@@ -23,7 +22,7 @@ from harness import node as nodes
 from harness.registry import MEDIA_TYPE, Registry, create_topic, record, schema_record, write_topic
 from harness.waiting import until
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 VERSIONS_PER_SUBJECT = 10
 
 

@@ -1,12 +1,11 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Figures of a cluster of three brokers and three controllers on this machine, acks=all, durable when acknowledged.
 
-    Benchmarks/cluster/run                          everything
-    Benchmarks/cluster/run replication              RF 3 beside RF 1: wait at 1,000/s, throughput, CPU of all brokers
-    Benchmarks/cluster/run failover --partitions 1000,10000
-    Benchmarks/cluster/run balance                  wait at 80 % load, alone and while the cluster evens out its brokers
-    Benchmarks/cluster/run start                    seconds until a cluster is ready, memory of each broker
+    Benchmarks/run cluster                          everything
+    Benchmarks/run cluster replication              RF 3 beside RF 1: wait at 1,000/s, throughput, CPU of all brokers
+    Benchmarks/run cluster failover --partitions 1000,10000
+    Benchmarks/run cluster balance                  wait at 80 % load, alone and while the cluster evens out its brokers
+    Benchmarks/run cluster start                    seconds until a cluster is ready, memory of each broker
 
 RF 1 and RF 3 take turns on the same cluster, so that a machine that becomes slow becomes slow for both. Clients,
 brokers and controllers share the processors. All runs go to a JSON file whose path is printed last.
@@ -30,8 +29,7 @@ from Driver import machine
 from harness.cluster import Cluster
 from harness.waiting import until
 
-HERE = Path(__file__).resolve().parent
-BENCHMARKS = HERE.parent
+BENCHMARKS = Path(__file__).resolve().parents[1]
 ROOT = BENCHMARKS.parent
 PRODUCER = BENCHMARKS / ".build" / "cluster-producer"
 PARTITIONS = 6
@@ -51,7 +49,7 @@ QUIET_RATE = 1_000
 def compile_producer():
     PRODUCER.parent.mkdir(exist_ok=True)
     subprocess.run(
-        ["gcc", "-O2", "-std=gnu17", "-Wall", "-Wextra", "-Werror", "-o", PRODUCER, HERE / "producer.c", "-lrdkafka"],
+        ["gcc", "-O2", "-std=gnu17", "-Wall", "-Wextra", "-Werror", "-o", PRODUCER, BENCHMARKS / "Clients/producer.c", "-lrdkafka"],
         check=True)
 
 

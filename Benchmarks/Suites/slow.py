@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What slow consumers of cold data do to a broker's memory, and to the latency of another team's writes.
 
-    Benchmarks/slow [--node DIR] [--consumers N] [--seconds S] [--rounds N]
+    Benchmarks/run slow [--node DIR] [--consumers N] [--seconds S] [--rounds N]
 
 Each consumer fetches 50 partitions with the default sizes, and reads 200 kB a second. The topic is dropped from the page
 cache twice a second, so the temporary folder must be on a disk. The other team writes 1 KiB every 5 ms with acks=all.
@@ -26,7 +25,7 @@ from harness.protocol import wire
 from harness.records import create
 from harness.waiting import until
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 PARTITIONS = range(50)
 MEBIBYTES_MAX, FACTOR_MAX = 1_024, 2
 # Each consumer reads this much in each pass, twice a second.

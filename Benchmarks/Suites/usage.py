@@ -1,9 +1,8 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What a long history of usage costs a portal: the size of `__usage` and of its index, the time to build the index, and
 the time of a statement.
 
-    Benchmarks/usage [--node DIR] [--tenants N] [--topics N] [--days N] [--minutes N]
+    Benchmarks/run usage [--node DIR] [--tenants N] [--topics N] [--days N] [--minutes N]
 
 Every topic has three partitions, each written and read in every interval of --minutes. The defaults write about 45 GB.
 """
@@ -21,7 +20,7 @@ from Driver import company
 from harness import node as nodes
 from harness.portal.api import Portal
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 DAY_MILLISECONDS = 86_400_000
 
 

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What a lake worker costs, how far its table lags, and what SQL takes beside DuckDB alone.
 
-    Benchmarks/lake [--node DIR] [--records N] [--seconds N] [--rows N] [--commits N] [--sparse N] [--tables N] [PART...]
+    Benchmarks/run lake [--node DIR] [--records N] [--seconds N] [--rows N] [--commits N] [--sparse N] [--tables N] [PART...]
 
     backfill   processor time and peak memory of the worker and its DuckDB, for Avro records of 1 KiB
     plain      the processor time of a backfill of plain JSON beside one of Avro, for large and for small records

@@ -1,10 +1,9 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """How long a portal takes to search a large catalogue and to start, and how fast it searches records.
 
-    Benchmarks/portal [--node DIR] [--tenants N] [--topics N] [--searches N]
-    Benchmarks/portal --records [--node DIR] [--mebibytes N]
-    Benchmarks/portal --masks [--node DIR]
+    Benchmarks/run portal [--node DIR] [--tenants N] [--topics N] [--searches N]
+    Benchmarks/run portal --records [--node DIR] [--mebibytes N]
+    Benchmarks/run portal --masks [--node DIR]
 
 Needs confluent-kafka (.build/python has it).
 """
@@ -25,7 +24,7 @@ from Driver import company
 from harness import node as nodes
 from harness.portal import api
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 WORDS = (
     "orders payments refunds invoices customers shipments parcels clicks sessions prices stock returns reviews alerts "
     "events changes totals daily hourly raw clean europe asia north south mobile web store partner internal audit").split()

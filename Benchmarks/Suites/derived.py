@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What derived topics cost a lake worker that has one core, and how long their records take.
 
-    Benchmarks/derived [--node DIR] [--records N] [--keys N] [--seconds N] [--queries N] [PART...]
+    Benchmarks/run derived [--node DIR] [--records N] [--keys N] [--seconds N] [--queries N] [PART...]
 
     rate    a backlog of Avro records of 1 KiB, each joined with a lookup of --keys rows; for a few columns, and for all
     delay   from produce to a read_committed consumer at 10 records a second; alone, and beside another team's runaway queries

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What TLS costs a node: processor seconds per GiB of produce and fetch, with it and without, and what the ciphers alone take.
 
-    Benchmarks/tls [--node DIR] [--gib N] [--runs N]
+    Benchmarks/run tls [--node DIR] [--gib N] [--runs N]
 
 Needs confluent-kafka (.build/python has it) and the openssl command. Plaintext and TLS take turns, so that a machine that
 becomes slow becomes slow for both; the table shows medians.
@@ -20,7 +19,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 
 from harness import node as nodes
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 RECORD = os.urandom(512 << 10)
 SUITES = {"aes-128-gcm": "TLS_AES_128_GCM_SHA256", "aes-256-gcm": "TLS_AES_256_GCM_SHA384"}
 

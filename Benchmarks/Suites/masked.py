@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """The broker's processor time and peak memory for a reader with a masked grant, beside an ordinary reader's.
 
-    Benchmarks/masked [--node DIR] [--records N] [--codec NAME] [--keys] [--readers N] [--runs N]
+    Benchmarks/run masked [--node DIR] [--records N] [--codec NAME] [--keys] [--readers N] [--runs N]
 
 Needs confluent-kafka and fastavro (.build/python has them). The records are Avro of 1 KiB with 20 fields, of which two are
 masked, and come from the page cache. The last line compares a full reader of the masked topic, while a masked grant exists,

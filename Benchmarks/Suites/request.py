@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Counts what a single request costs the broker from socket to answer, and fails if a count exceeds its budget.
 
-    Benchmarks/request [--node DIR]
+    Benchmarks/run request [--node DIR]
 
 The node has two shards and its default settings. Each request is measured on a connection to either shard, and the
 higher count is shown: that of the request which has to cross to the shard of its partition.
@@ -21,7 +20,7 @@ from Driver import counts, programs
 from harness.protocol import cluster_wire, wire
 from harness.waiting import until
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 TOPIC, GROUP = programs.Target.topic, "bench"
 BATCH = wire.batch([wire.record(bytes(1024))])
 OFFSET_COMMIT, OFFSET_COMMIT_VERSION = 8, 2

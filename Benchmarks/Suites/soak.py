@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Whether a standalone node's memory levels off while a team keeps creating, using and deleting things.
 
-    Benchmarks/soak [--node DIR] [--minutes N]
+    Benchmarks/run soak [--node DIR] [--minutes N]
 
 A round has a topic with a schema, an application and a consumer group. Some rounds also have a table and a derived topic.
 Exit status 1 if memory, descriptors or threads grow by more than a tenth from the middle third of the run to the last.
@@ -23,7 +22,7 @@ from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team
 from lake.derived import Derived, Source
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 GROWTH_MAX = 1.1
 ROUND_SECONDS = 3
 ROUNDS_PER_TABLE = 12

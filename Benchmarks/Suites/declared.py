@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """The time from the fork of a standalone node until it is ready with a declaration.
 
-    Benchmarks/declared [--node DIR] [--repetitions N]
+    Benchmarks/run declared [--node DIR] [--repetitions N]
 
 The declaration has two teams with an application each, ten topics with an Avro schema each, and a masked grant.
 The exit status is 1 if a median is above 2 s.
@@ -20,7 +19,7 @@ from pathlib import Path
 
 from harness import node as nodes
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 SECONDS_MAX = 2
 TOPIC_COUNT = 10
 

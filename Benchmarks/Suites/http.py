@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """How many events of 1 KiB a node on one core takes over HTTP, singly and in batches, and with how much memory.
 
-    Benchmarks/http [--node DIR] [--seconds N] [--only TEXT]
+    Benchmarks/run http [--node DIR] [--seconds N] [--only TEXT]
 
 Each connection sends its next request when the last one is answered. The sender logs in with a password, has an ACL, and
 names a key. The topics have six partitions, and there is no TLS. The figure for a CPU second counts all threads of the node,

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """The broker's processor time for each record that a share group works through, beside a plain consumer's.
 
-    Benchmarks/queues [--node DIR] [--records N] [--bytes N] [--runs N]
+    Benchmarks/run queues [--node DIR] [--records N] [--bytes N] [--runs N]
 
 Needs confluent-kafka 2.15 or later (.build/python has it). All readers get the same records from the page cache.
 """

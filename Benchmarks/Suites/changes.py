@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Whether a change in the portal costs more for each one before it: myelin apply of many topics, and many requests.
 
-    Benchmarks/changes [--node DIR] [--topics N] [--requests N]
+    Benchmarks/run changes [--node DIR] [--topics N] [--requests N]
 
 Needs requests (.build/python has it). Exit status 1 if the last changes cost more than 1.5 times the first.
 """
@@ -23,7 +22,7 @@ from Driver import company
 from harness import node as nodes
 from harness.portal.api import Account, Portal
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 GROWTH_MAX = 1.5
 # The changes that are measured together; fewer in a small run.
 PART_COUNT_MAX = 1_000

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Whether one action in the portal costs more in a large company than in a small one, and what the idle node costs.
 
-    Benchmarks/teams [--node DIR] [--data DIR] [--small N] [--tenants N] [--topics N] [--applications N] [--actions N] [--seconds N]
+    Benchmarks/run teams [--node DIR] [--data DIR] [--small N] [--tenants N] [--topics N] [--applications N] [--actions N] [--seconds N]
 
 One node has --small teams, and another --tenants. On both, a newcomer founds teams, a team creates topics, and
 another team is granted access to them. The cost of an action is the node's CPU time during the actions and the
@@ -23,7 +22,7 @@ from Driver import company
 from harness import node as nodes
 from harness.portal.api import Portal
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 GROWTH_MAX = 1.5
 IDLE_PERCENT_MAX = 3
 # Longer than the pause of the portal's reconciliation, so that each action has its own round.

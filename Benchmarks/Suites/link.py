@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What a link costs and gives: its lag over a long way, the target's processor time, and the time of a takeover.
 
-    Benchmarks/link [lag] [cost] [takeover] [--node DIR] [--mebibytes N] [--seconds N] [--partitions N]
+    Benchmarks/run link [lag] [cost] [takeover] [--node DIR] [--mebibytes N] [--seconds N] [--partitions N]
 
 Source and target are standalone nodes on this machine. Needs kcat, and confluent-kafka (.build/python has it). The
 records are made up, and everything that is written is removed.

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What a tenant gets of its quota on one broker and on three, and what a noisy neighbour does to its latency.
 
-    Benchmarks/neighbour [--node DIR] [--quota BYTES] [--batch BYTES] [--seconds S] [--rounds N]
+    Benchmarks/run neighbour [--node DIR] [--quota BYTES] [--batch BYTES] [--seconds S] [--rounds N]
 
 Needs confluent-kafka (.build/python has it). The clusters are secure (TLS and SCRAM), because a tenant is known by its
 users. Both tenants have the same quota. The noisy one offers ten times that, and the quiet one half of it, with acks=all.
@@ -24,7 +23,7 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
 
 from harness import cluster as clusters
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 RECORD = b"x" * 1_000
 PARTITIONS = [0, 1, 2]
 # Long enough for the burst to be spent and the shares to follow the demand.

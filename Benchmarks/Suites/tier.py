@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What the tier costs and gives: uploading, reading through a slow store, many pieces, and adding a broker.
 
-    Benchmarks/tier [upload] [latency] [read] [pieces] [elastic] [--node DIR] [--mebibytes N] [--pieces N]
+    Benchmarks/run tier [upload] [latency] [read] [pieces] [elastic] [--node DIR] [--mebibytes N] [--pieces N]
 
 Needs MinIO (infra/ci/install-dependencies test) and confluent-kafka (.build/python has it). `elastic` needs free disk
 space of twice --topic-mebibytes. The records are made up, and everything that is written is removed.

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """What replication through the object store saves in traffic between racks, and what it costs in latency and requests.
 
-    KAFKA_HOME=/opt/kafka Benchmarks/zones [--node DIR] [--seconds N] [--pairs N] [--only TEXT]...
+    KAFKA_HOME=/opt/kafka Benchmarks/run zones [--node DIR] [--seconds N] [--pairs N] [--only TEXT]...
 
 Each of three racks has a broker, a controller, a producer and a consumer. The clients have the settings that the portal
 hands out. MinIO answers after a random delay with a slow tail. The exit status is 1 if a target is missed.
@@ -35,9 +34,9 @@ from harness.portal.api import Account
 from harness.portal.tenant_clients import Team, answered
 from harness.waiting import until
 
-HERE = Path(__file__).resolve().parent
+CLIENTS = Path(__file__).resolve().parents[1] / "Clients"
 RACKS = ["a", "b", "c"]
-LIBRDKAFKA = [sys.executable, str(HERE / "Clients" / "paced.py")]
+LIBRDKAFKA = [sys.executable, str(CLIENTS / "paced.py")]
 # With its headers, one record is a batch of 16 KiB. At this rate even six partitions get less than one in a `linger.ms`.
 RECORD_BYTES = 16_300
 RECORDS_PER_SECOND = 48
@@ -297,7 +296,7 @@ class Site:
 @contextmanager
 def started(binaries: Path) -> Iterator[Site]:
     with tempfile.TemporaryDirectory() as folder, closing(S3Server(aside=True)) as server, closing(Bucket(server)) as bucket:
-        java = compiled(HERE / "Clients" / "PacedProducer.java", Path(folder))
+        java = compiled(CLIENTS / "PacedProducer.java", Path(folder))
         bucket.inspect = delay_request
         # The product's default, in place of the tests' short lease.
         environment = bucket.environment | {"MYELIN_STORE_LEASE_MS": "12000"}

@@ -1,8 +1,7 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """Three brokers with many partitions of three replicas: their CPU time when idle, and a failover on a busy machine.
 
-    Benchmarks/storm [--node DIR] [--partitions N] [--busy-loops N] [--runs N] [--seconds N]
+    Benchmarks/run storm [--node DIR] [--partitions N] [--busy-loops N] [--runs N] [--seconds N]
 
 It starts a large cluster and a small one. Each run kills the broker of each that leads the most partitions, beside the
 same busy loops, and then starts it again. Exit status 1 if an idle broker uses more than 3 % of a CPU, another broker is
@@ -30,7 +29,7 @@ from harness.cluster import Cluster, cpu_seconds
 from harness.producer import Producer
 from harness.waiting import PATIENCE, PATIENCE_MS, until
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 BUDGET_PERCENT = 3
 # The small cluster has only this topic, and only this topic is written.
 TOPIC, WRITTEN_COUNT = "orders", 30

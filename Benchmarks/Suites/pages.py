@@ -1,10 +1,9 @@
-#!.build/python/bin/python
 # SPDX-License-Identifier: Apache-2.0
 """How long each page and each reading call of the portal takes in a large company.
 
-    Benchmarks/pages [--node DIR] [--data DIR] [--tenants N] [--topics N] [--products N] [--posts N] [--calls N]
+    Benchmarks/run pages [--node DIR] [--data DIR] [--tenants N] [--topics N] [--products N] [--posts N] [--calls N]
                      [--applications N] [--tables N] [--only PATTERN]
-    Benchmarks/pages --home [the same options]
+    Benchmarks/run pages --home [the same options]
 
 It finds the pages by following links, and the calls in the OpenAPI document. Exit status 1 if one is beyond the budget.
 With --home, every topic and application has traffic, and it measures the processor time of Home and of open pages.
@@ -25,7 +24,7 @@ from harness import node as nodes
 from harness.portal.api import Account, Pages, Portal
 from harness.waiting import until
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 BUDGET_MILLISECONDS = 100
 SEARCH_BUDGET_MILLISECONDS = 50
 # A word of everything, one of a third, the start of a word, two words, a name, and nothing.
