@@ -37,6 +37,9 @@ package enum OwnColumn: String, CaseIterable, Sendable {
     /// The `_type` of a row whose columns were inferred from a value without a schema id.
     static let plainType = "JSON"
 
+    /// Whether the table gives columns to plain JSON, which it may not have had yet.
+    package static func infersColumns(_ schema: IcebergSchema) -> Bool { ColumnRules(of: schema) == .inferring }
+
     package static func hasInferredColumns(_ schema: IcebergSchema) -> Bool {
         rest.field(in: schema)?.doc == inferredNote
     }

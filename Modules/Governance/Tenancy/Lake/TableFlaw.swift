@@ -13,8 +13,12 @@ public struct TableFlaw: Hashable, Sendable {
     public let problem, remedy: String
     /// False if only the current state has it.
     public var concernsHistory = false
+    /// The top-level columns that it concerns; nil for the whole table. A query of other columns is exact.
+    public let columns: Set<String>?
 
-    init(_ kind: String, on occasion: String? = nil, _ problem: String, remedy: String) {
+    init(_ kind: String, on occasion: String? = nil, in columns: Set<String>? = nil, _ problem: String, remedy: String)
+    {
+        self.columns = columns
         name = occasion.map { "\(kind):\(fingerprint(of: $0.utf8).prefix(8))" } ?? kind
         self.problem = problem
         self.remedy = remedy
