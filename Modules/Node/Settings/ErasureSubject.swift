@@ -27,11 +27,6 @@ public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
         }
     }
 
-    /// Whether the value of a setting names a field.
-    static func namesField(_ text: String) -> Bool {
-        if case .field? = read(text) { true } else { false }
-    }
-
     public var description: String {
         switch self {
         case .unnamed: ""

@@ -5,7 +5,6 @@ let topicHTTPSettings: [TopicSetting] = [.httpOrigins]
 extension TopicSetting {
     public static let httpOrigins = TopicKey<HTTPOrigins>(
         "myelin.http.origins", .list, default: "", .httpOrigins, link: .behaviour,
-        needs: [SettingGate(.httpProduce, blocksDowngrade: false)],
         meaning: "Sites whose pages may send events to the topic over HTTP (CORS), such as https://shop.example, and "
             + "the DNS names of CloudEvents senders that ask for consent. * allows all. A sender still has to log in.")
 }

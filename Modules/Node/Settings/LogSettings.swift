@@ -187,21 +187,19 @@ extension BrokerSetting {
         meaning: "Whether this broker compacts topics with cleanup.policy=compact, including __consumer_offsets.")
     public static let cleanerBackoffMilliseconds = BrokerKey<Int>(
         "log.cleaner.backoff.ms", .long, default: "15000", .atLeast(0), .milliseconds, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning: "Time before the next search for partitions to compact, if the last one found none.")
     public static let cleanerMapBytesMax = BrokerKey<Int>(
         "log.cleaner.dedupe.buffer.size", .long, default: "134217728", .between(1_048_576, 4_294_967_296), .bytes,
-        scope: .clusterWide, needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
+        scope: .clusterWide,
         meaning: "Maximum memory for the keys of one compaction pass, at 24 bytes per key. A pass allocates only what "
             + "it needs. \(smallMemoryNote)")
     public static let cleanerMapLoadFactor = BrokerKey<Double>(
         "log.cleaner.io.buffer.load.factor", .double, default: "0.9", .fraction, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning:
             "Share of log.cleaner.dedupe.buffer.size that a pass may fill. It then ends, and the next pass continues.")
     public static let cleanerBytesPerSecondMax = BrokerKey<Double>(
         "log.cleaner.io.max.bytes.per.second", .double, default: "1.7976931348623157E308", .any, .bytes,
-        scope: .clusterWide, needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
+        scope: .clusterWide,
         meaning: "Maximum bytes per second that compaction reads and writes.")
 }
 

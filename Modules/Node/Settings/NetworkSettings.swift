@@ -43,20 +43,16 @@ extension BrokerSetting {
             + "share, and then wait. \(smallMemoryNote)")
     public static let connectionsMax = BrokerKey<Int>(
         "max.connections", .int, default: "2147483647", .atLeast(0), .count, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning: "Maximum number of open Kafka connections. A further one is closed as soon as it is accepted.")
     public static let connectionsPerAddressMax = BrokerKey<Int>(
         "max.connections.per.ip", .int, default: "2147483647", .atLeast(0), .count, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning: "Maximum number of open Kafka connections from one address. A further one is closed as soon as it is "
             + "accepted.")
     public static let connectionsPerAddressOverrides = BrokerKey<AddressCounts>(
         "max.connections.per.ip.overrides", .list, default: "", .addressCounts, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning: "Connection limits for individual addresses, which override max.connections.per.ip.")
     public static let connectionRateMax = BrokerKey<Int>(
         "max.connection.creation.rate", .int, default: "2147483647", .atLeast(1), .count, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning: "New connections per second that are served without delay. Further ones wait unread. To limit one "
             + "address, use the quota connection_creation_rate.")
     public static let firstRequestMilliseconds = BrokerKey<Int>(

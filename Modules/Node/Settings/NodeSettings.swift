@@ -24,7 +24,6 @@ extension BrokerSetting {
         meaning: "Format of the log lines on stderr: text for people, json for machines.")
     public static let logLevel = BrokerKey<LogLevelChoice>(
         "log.level", .string, default: "info", LogLevelChoice.allowedValues, scope: .clusterWide,
-        needs: [SettingGate(.runTimeTuning, blocksDowngrade: false)],
         meaning: "Lowest level of log lines that are written.")
     public static let kafkaVariables = BrokerKey<String>(
         "myelin.kafka.variables", .string, default: "auto", .oneOf(["auto", "read", "ignore"]),

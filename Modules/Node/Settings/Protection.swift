@@ -93,7 +93,7 @@ public struct Protection: Hashable, Sendable {
     public var isAboutPeople: Bool { classification == .personal || subject != .unnamed }
 
     /// What a mirror must have before it gets records. The two lower classes restrict no reader, and an
-    /// erasure order brings its subject along, which an earlier release misreads only if it is a field.
+    /// erasure order brings a subject along that is a key or a header.
     public var binding: Protection {
         var binding = self
         if classification ?? .open < .confidential { binding.classification = nil }

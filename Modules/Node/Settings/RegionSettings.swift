@@ -31,20 +31,18 @@ let personalDataSettings: [TopicSetting] = [
 
 extension TopicSetting {
     public static let residency = TopicKey<Residency>(
-        Residency.settingName, .list, default: "", .residency, link: .binding, needs: [SettingGate(.residency)],
+        Residency.settingName, .list, default: "", .residency, link: .binding,
         meaning: "Regions allowed for the topic, its tiered storage and its mirrors, such as eu-*. Empty: anywhere.")
     public static let erasureSubject = TopicKey<ErasureSubject>(
         "myelin.erasure.subject", .string, default: "", .erasureSubject, link: .binding,
-        needs: [SettingGate(.erasure), SettingGate(.decodedErasure, when: ErasureSubject.namesField)],
         meaning: "Where a record names the person that it is about: key, header:NAME or field:PATH. Empty: records "
             + "cannot be erased.")
     public static let classification = TopicKey<String>(
         "myelin.classification", .string, default: "",
         .oneOfInAnyCase([""] + Protection.Classification.allCases.map(\.rawValue)), link: .binding,
-        needs: [SettingGate(.protection) { !$0.isEmpty }],
         meaning: "How sensitive the records are. Copies inherit it, and lowering it needs Alter on the cluster.")
     public static let maskedFields = TopicKey<[String]>(
-        "myelin.masked.fields", .list, default: "", link: .binding, needs: [SettingGate(.protection) { !$0.isEmpty }],
+        "myelin.masked.fields", .list, default: "", link: .binding,
         meaning: "Fields that readers with a masked grant do not get, such as card,customer.phone. Copies inherit "
             + "them, and removing one needs Alter on the cluster.")
     public static let knownColumns = TopicKey<[String]>(
@@ -64,10 +62,7 @@ extension TopicSetting {
             + "Links and restores set it, copies inherit it, and removing it needs Alter on the cluster.")
     public static let copyOrigins = TopicKey<[String]>(
         "myelin.copy.of", .list, default: "", .copyOrigins, link: .binding,
-        needs: [
-            SettingGate(.copyGraph, blocksDowngrade: false) { !$0.isEmpty },
-            SettingGate(.headerOrigins) { CopyOrigin.list($0).contains { $0.kind == .headers } },
-        ],
+        needs: [SettingGate(.headerOrigins) { CopyOrigin.list($0).contains { $0.kind == .headers } }],
         meaning: "Topics whose records this one holds, as KIND:TOPIC. It inherits their protection, and their "
             + "erasures reach it. Removing one needs Alter on the cluster.")
 }

@@ -28,7 +28,6 @@ let topicRelaySettings: [TopicSetting] = [.replicationPath]
 extension TopicSetting {
     public static let replicationPath = TopicKey<ReplicationPath>(
         "myelin.replication.via", .string, default: "network", ReplicationPath.allowedValues, link: .local,
-        needs: [SettingGate(.storeReplication)],
         meaning: "How records reach the followers in other racks. store avoids cross-zone traffic, but every "
             + "acknowledgement, also with acks=1, waits for the object store.")
 }

@@ -11,19 +11,17 @@ let schemaValidationSettings: [TopicSetting] = [
 extension TopicSetting {
     public static let keySchemaValidation = TopicKey<Bool>(
         "confluent.key.schema.validation", .boolean, default: "false", link: .validation,
-        needs: [SettingGate(.schemaValidation)],
         meaning: "Whether keys must name a schema that is registered under their subject.")
     public static let valueSchemaValidation = TopicKey<Bool>(
         "confluent.value.schema.validation", .boolean, default: "false", link: .validation,
-        needs: [SettingGate(.schemaValidation)],
         meaning: "Whether values must name a schema that is registered under their subject.")
     public static let keySubjectStrategy = TopicKey<SubjectStrategyChoice>(
         "confluent.key.subject.name.strategy", .string, default: SubjectStrategyChoice.topicName.className,
-        SubjectStrategyChoice.allowedValues, link: .validation, needs: [SettingGate(.schemaValidation)],
+        SubjectStrategyChoice.allowedValues, link: .validation,
         meaning: "How the subject of a key's schema is named.")
     public static let valueSubjectStrategy = TopicKey<SubjectStrategyChoice>(
         "confluent.value.subject.name.strategy", .string, default: SubjectStrategyChoice.topicName.className,
-        SubjectStrategyChoice.allowedValues, link: .validation, needs: [SettingGate(.schemaValidation)],
+        SubjectStrategyChoice.allowedValues, link: .validation,
         meaning: "How the subject of a value's schema is named.")
     public static let keyFormat = TopicKey<String>(
         KeyFormat.settingName, .string, default: KeyFormat.auto.rawValue,
@@ -33,17 +31,14 @@ extension TopicSetting {
             + "this topic.")
     public static let schemaContext = TopicKey<String>(
         "confluent.schema.validation.context.name", .string, default: "default", .topicName, link: .reference,
-        needs: [SettingGate(.schemaValidation)],
         meaning: "Context of the schema registry in which subjects and ids are looked up, such as .staging.")
     public static let schemaValidation = TopicKey<SchemaValidationChoice>(
         "myelin.schema.validation", .string, default: "none", SchemaValidationChoice.allowedValues, link: .validation,
-        needs: [SettingGate(.schemaValidation)],
         meaning:
             "With id, values must name a schema of their subject. With payload, their bytes must also match it, as must "
             + "those of keys that are checked. With none, the confluent settings decide.")
     public static let deadLetterTopic = TopicKey<String>(
         "myelin.schema.dead.letter.topic", .string, default: "", .applicationTopicName, link: .reference,
-        needs: [SettingGate(.schemaValidation)],
         meaning: "Topic that receives the records that fail validation. Empty: their whole batch is refused.")
 }
 

@@ -28,8 +28,10 @@ extension SettingDefinition {
             guard allowed != .fraction || (0...1).contains(number) else { throw notAllowed(value) }
             return plain
         case .string where allowed == .shareOffsetReset:
-            guard let stored = ShareOffsetReset.stored(text) else { throw notAllowed(value) }
-            return stored
+            guard ShareOffsetReset.read(text) != nil, ShareOffsetReset.ambiguity(of: text) == nil else {
+                throw notAllowed(value)
+            }
+            return text
         case .string, .password:
             try checkText(text, value)
             if case .oneOfInAnyCase = allowed { return text.lowercased() }

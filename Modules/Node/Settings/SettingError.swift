@@ -6,8 +6,8 @@ internal import Primitives
 public enum SettingError: Error, Hashable, Sendable, Codable {
     /// No setting has this name; `nearest` is one that looks like it.
     case unknown(name: String, nearest: String?)
-    /// The value is not of the setting's kind. A controller of an earlier release sends no unit.
-    case malformed(name: String, value: String, kind: SettingKind, unit: SettingUnit?)
+    /// The value is not of the setting's kind.
+    case malformed(name: String, value: String, kind: SettingKind, unit: SettingUnit)
     /// The value is of the kind, but not among the allowed ones.
     case notAllowed(name: String, value: String, allowed: AllowedValues)
     /// The setting is read at start only and cannot change while the broker runs.
@@ -62,13 +62,13 @@ extension SettingError: CustomStringConvertible {
 
 extension SettingError {
     /// The end of an error message, showing the unit suffixes that the setting accepts.
-    private static func fault(of value: String, _ kind: SettingKind, _ unit: SettingUnit?) -> String {
+    private static func fault(of value: String, _ kind: SettingKind, _ unit: SettingUnit) -> String {
         let fault = "is not \(kind.article) \(kind)"
         return switch unit {
         case .milliseconds, .seconds, .minutes, .hours:
             DurationText.ambiguity(of: value)?.description ?? "\(fault), nor a time such as 7d or 1h30m"
         case .bytes: "\(fault), nor a size such as 64MiB"
-        case .some(.none), .count, nil: fault
+        case .none, .count: fault
         }
     }
 }

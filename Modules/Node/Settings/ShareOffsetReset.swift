@@ -20,15 +20,6 @@ public enum ShareOffsetReset: Hashable, SettingReadable {
         return duration.flatMap(DurationText.parse).map { .byDuration(milliseconds: $0) }
     }
 
-    /// The text to store for a typed value; nil if it is refused. A duration that brokers of earlier releases cannot
-    /// read is stored in milliseconds.
-    static func stored(_ text: String) -> String? {
-        guard let reset = read(text), ambiguity(of: text) == nil else { return nil }
-        guard case .byDuration(let milliseconds) = reset else { return text }
-        let released = /by_duration:(p(\d+d)?(t(\d+h)?(\d+m)?([\d.]+s)?)?|(\d+(ms|[smhdw]))+)/
-        return text.lowercased().wholeMatch(of: released) == nil ? "\(prefix)\(milliseconds)ms" : text
-    }
-
     static func ambiguity(of text: String) -> DurationText.Refusal? {
         duration(in: text).flatMap(DurationText.ambiguity)
     }

@@ -20,7 +20,6 @@ extension BrokerSetting {
             + "a backup that lacks later erasures. If it has, consumers get erased records.")
     public static let lakeClusterIDs = BrokerKey<[String]>(
         "myelin.erasure.lake.cluster.ids", .list, default: "", scope: .clusterWide,
-        needs: [SettingGate(.lakeErasure, blocksDowngrade: false)],
         meaning: "The ids under which this cluster has had a lake, also before a restore. Lake workers set it for the "
             + "whole cluster, and no other value counts. Every erasure then waits until a worker has searched the "
             + "lake. Delete the setting only when the lake no longer exists.")

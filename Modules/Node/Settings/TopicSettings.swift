@@ -80,7 +80,6 @@ extension TopicSetting {
         meaning: uncleanElectionMeaning)
     public static let takesDeadLetters = TopicKey<Bool>(
         "errors.deadletterqueue.group.enable", .boolean, default: "false", link: .behaviour,
-        needs: [SettingGate(.groupProtocols, blocksDowngrade: false)],
         meaning: "Whether share groups may name the topic as their dead-letter topic.")
     public static let owner = TopicKey<String>(
         "myelin.owner", .string, default: "", .topicName, link: .tuning,

@@ -23,11 +23,11 @@ struct GroupSettingTests {
         #expect(ShareOffsetReset.read("by_duration:\(text)") == nil)
     }
 
-    @Test("an age is stored in a form that earlier releases read, and a stored 6M keeps its meaning")
+    @Test("an age is stored as it was typed, and a stored 6M keeps its meaning")
     func storedAge() throws {
         let setting = try #require(SettingsTable.group["share.auto.offset.reset"])
         #expect(try setting.checked("by_duration:PT6M") == "by_duration:PT6M")
-        #expect(try setting.checked("by_duration:1.5 hours") == "by_duration:5400000ms")
+        #expect(try setting.checked("by_duration:1.5 hours") == "by_duration:1.5 hours")
         let refusal = #expect(throws: SettingError.self) { try setting.checked("by_duration:6M") }
         #expect(refusal?.description.contains("'6 months' or '6 minutes'") == true)
         #expect(ShareOffsetReset.read("by_duration:6M") == .byDuration(milliseconds: 360_000))

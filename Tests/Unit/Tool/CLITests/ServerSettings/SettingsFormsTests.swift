@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Composition
-import Foundation
 import Settings
 import Testing
 
@@ -113,16 +112,5 @@ import Testing
             ])
         let current = earlier.mapValues { $0 + "\nkafka.variables=read" }
         #expect(kept(SettingsReading(stray, files: current)) == ["/kafka", "7", "1"])
-    }
-
-    @Test("every value that 0b8326e5 took is still taken, unchanged")
-    func released() throws {
-        let url = URL(filePath: #filePath).deletingLastPathComponent().appending(
-            path: "../../../../Vectors/settings/0b8326e5.txt")
-        let entries = PropertiesText.entries(of: try String(contentsOf: url.standardized, encoding: .utf8))
-        #expect(entries.count > 600)
-        for (name, value, _) in entries {
-            #expect(SettingsReading(config: "\(name): '\(value)'")[name.lowercased()] ?? "" == value, "\(name)")
-        }
     }
 }
