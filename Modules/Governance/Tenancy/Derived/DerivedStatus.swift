@@ -79,7 +79,7 @@ public struct DerivedStatus: Row, Hashable {
     }
 }
 
-/// The leases of the workers that run derived topics. A `LakeLease` does not do, since earlier releases take those too.
+/// The leases of the workers that run derived topics.
 public struct DerivedWorkers: Row, Hashable {
     public static let kind = "derived-workers"
 

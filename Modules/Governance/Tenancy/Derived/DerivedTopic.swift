@@ -107,8 +107,12 @@ public struct DerivedDefinition: Codable, Hashable, Sendable {
     public var input: DerivedSource
     public var lookups: [DerivedSource]
     public var columns: [Column]
-    /// The Avro schema of the output's values; empty if they are plain JSON.
+    /// The schema of the output's values; empty if they are plain JSON.
     public var schema: String
+    /// Nil if `schema` is Avro.
+    public var isJSONSchema: Bool?
+    /// The types that were declared for the columns of the input's table when the query was saved, by path.
+    public var columnTypes: [String: String]?
     /// Nil if the query meets no encrypted field.
     public var encryption: Encryption?
     /// Nil in a query that release 0.6.0 has saved, whose `*` has the metadata columns too.
