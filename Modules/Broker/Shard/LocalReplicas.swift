@@ -31,7 +31,6 @@ package struct ReplicaCounters: Sendable {
 
 /// Opens and deletes the replicas in a shard's table of partitions, as the metadata assigns them.
 package final class LocalReplicas {
-    private static let openingPauseMin: Int64 = 100
     /// The most names of deleted topics that a shard remembers.
     private static let deletedNameCountMax = 10_000
 
@@ -40,8 +39,8 @@ package final class LocalReplicas {
     private var markedDeleted: [String] = []
     /// The topics deleted since the start. Producers may mistake a new topic of the same name for the old one.
     private var deletedNames: Set<String> = []
-    /// The pause before the next attempt to open the partitions that failed to open.
-    private var openingPause = openingPauseMin
+    /// The pauses between attempts to open the partitions that failed to open.
+    private var openingBackoff = Backoff(firstMilliseconds: 100, atMost: .max)
     private var isOpeningSoon = false
     /// The end of metadata that may lack a replica merely because it has gone back in time. The folders of removed
     /// replicas are kept until the shard has followed that metadata as a registered broker.
@@ -107,11 +106,11 @@ package final class LocalReplicas {
     private func openLeftOutSoon() {
         guard !isOpeningSoon else { return }
         isOpeningSoon = true
-        shard.schedule(afterMilliseconds: openingPause) { [self] in
+        let pause = min(openingBackoff.nextMilliseconds(), shard.limits.retentionCheckMilliseconds)
+        shard.schedule(afterMilliseconds: pause) { [self] in
             isOpeningSoon = false
-            openingPause = min(openingPause * 2, shard.limits.retentionCheckMilliseconds)
             openLeftOut()
-            if shard.metrics.unopened.isEmpty { openingPause = Self.openingPauseMin }
+            if shard.metrics.unopened.isEmpty { openingBackoff.reset() }
         }
     }
 

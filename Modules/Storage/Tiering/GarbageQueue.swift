@@ -68,9 +68,10 @@ public struct GarbageQueue: Sendable {
 
     /// A PUT that has failed may land at any later time. So sweeps go on, at pauses that grow fourfold up to a day.
     public func isSweepDue(at now: Instant) -> Bool {
-        let first = min(max(graceMilliseconds, Self.sweepPauseMillisecondsMin), Self.sweepPauseMillisecondsMax)
-        let pause = min(first << (2 * min(sweepCount, 12)), Self.sweepPauseMillisecondsMax)
-        return sweepBase.advanced(byMilliseconds: pause) <= now
+        let backoff = Backoff(
+            firstMilliseconds: max(graceMilliseconds, Self.sweepPauseMillisecondsMin),
+            atMost: Self.sweepPauseMillisecondsMax)
+        return sweepBase.advanced(byMilliseconds: backoff.milliseconds(afterPauses: 2 * sweepCount)) <= now
     }
 
     public mutating func beginSweep(at now: Instant) { (sweepBase, sweepCount) = (now, sweepCount + 1) }

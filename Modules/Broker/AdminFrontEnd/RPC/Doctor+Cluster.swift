@@ -7,6 +7,7 @@ internal import Metadata
 internal import Primitives
 internal import Settings
 internal import Shard
+internal import Text
 internal import WireProtocol
 
 // The doctor's checks of the cluster as a whole.
@@ -101,9 +102,10 @@ extension Doctor {
             "Look at its log and its disk.", command: "myelin cluster controllers")
     }
 
-    /// The age of the metadata while no controller is active, as a phrase such as ` for 42 s`.
+    /// The age of the metadata while no controller is active, as a phrase such as ` for 42 seconds`.
     var memoryAge: String {
-        facts.acknowledgedAt.map { " for \(duration(facts.view.wallClock.rawValue - $0.rawValue))" } ?? ""
+        guard let since = facts.acknowledgedAt else { return "" }
+        return " for \(Wording.duration(milliseconds: facts.view.wallClock.rawValue - since.rawValue))"
     }
 
     /// Reports fenced brokers. With `countsByBroker` the severity follows the harm to partitions, otherwise it is a

@@ -8,6 +8,7 @@ internal import Primitives
 internal import Settings
 internal import Shard
 internal import StorageEngine
+internal import Text
 internal import Transactions
 internal import WireProtocol
 
@@ -281,7 +282,8 @@ extension Doctor {
             return finding(
                 .groupLag, .warning, "group \(group)",
                 "Group \(group) has \(recordCount) unread records that retention is about to delete: the oldest of"
-                    + " \(worst.topic) is \(duration(worst.age)) old, and retention.ms is \(duration(worst.retention)).",
+                    + " \(worst.topic) is \(Wording.duration(milliseconds: worst.age)) old, and retention.ms is"
+                    + " \(Wording.duration(milliseconds: worst.retention)).",
                 "Start its consumers or add some, lengthen retention.ms, or delete the group if nobody needs it.",
                 command: "myelin group lag \(group)")
         }
@@ -355,10 +357,6 @@ extension Doctor {
                 "Prepare the topic, or remove \(GroupSetting.deadLetterTopic.name) from the group's settings.",
                 command: "myelin topic \(exists ? "alter" : "create") \(topic) --set \(setting)")
         }
-    }
-
-    func duration(_ milliseconds: Int64) -> String {
-        milliseconds < 7_200_000 ? "\(milliseconds / 1_000) s" : "\(milliseconds / 3_600_000) h"
     }
 
     private func clock() -> [Admin.Finding] {

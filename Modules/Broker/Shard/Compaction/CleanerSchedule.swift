@@ -60,8 +60,7 @@ package struct CleanerSchedule {
     }
 
     /// The pause before a failed partition is retried. It doubles with each failure, up to the maximum.
-    package static let retryMillisecondsMin: Int64 = 15_000
-    package static let retryMillisecondsMax: Int64 = 600_000
+    package static let retryBackoff = Backoff(firstMilliseconds: 15_000, atMost: 600_000)
 
     private var failures: [PartitionID: Failure] = [:]
     /// The partitions whose last attempt found nothing to do, and when to try them again.
@@ -115,10 +114,10 @@ package struct CleanerSchedule {
             resting[candidate.partition] = now.advanced(byMilliseconds: 3 * restMilliseconds)
         case .failed(let reason):
             let attemptCount = (failures[candidate.partition]?.attemptCount ?? 0) + 1
-            let pause = Self.retryMillisecondsMin << Int64(min(attemptCount - 1, 10))
+            let pause = Self.retryBackoff.milliseconds(afterPauses: attemptCount - 1)
             failures[candidate.partition] = Failure(
                 topic: candidate.topic, reason: reason, attemptCount: attemptCount,
-                retry: now.advanced(byMilliseconds: min(pause, Self.retryMillisecondsMax)))
+                retry: now.advanced(byMilliseconds: pause))
         }
     }
 }

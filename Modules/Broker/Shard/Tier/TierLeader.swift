@@ -27,9 +27,6 @@ package final class TierLeader {
         case sweep
     }
 
-    private static let pauseMillisecondsMin: Int64 = 100
-    private static let pauseMillisecondsMax: Int64 = 10_000
-
     unowned let shard: BrokerShard
     let partition: Partition
     let folder: PartitionFolder
@@ -47,7 +44,7 @@ package final class TierLeader {
     private var turn: (work: Work, reservedByteCount: Int?)?
     private var lastWork = Work.review
     /// The latest failure, until that work succeeds or is no longer due.
-    private var failure: (work: Work, fault: TierFault, pause: Int64, retryAt: Instant)?
+    private var failure: (work: Work, fault: TierFault, backoff: Backoff, retryAt: Instant)?
     var proposal: Proposal?
     /// The highest sequence that a manifest of this leader has had, committed or not.
     var lastSequence: Int64
@@ -204,8 +201,9 @@ extension TierLeader {
 
     private func fail(_ work: Work, with fault: TierFault) {
         let isNew = failure?.fault != fault
-        let pause = min(failure.map { $0.pause * 2 } ?? Self.pauseMillisecondsMin, Self.pauseMillisecondsMax)
-        failure = (work, fault, pause, shard.now.advanced(byMilliseconds: pause))
+        var backoff = failure?.backoff ?? Backoff(firstMilliseconds: 100, atMost: 10_000)
+        let retryAt = shard.now.advanced(byMilliseconds: backoff.nextMilliseconds())
+        failure = (work, fault, backoff, retryAt)
         if work == .review { isOutlineCurrent = false }
         switch fault {
         case .missing, .overtaken: isVerified = false
