@@ -43,7 +43,7 @@ extension BrokerNode {
         let topic = image.topic(named: InternalTopic.encryptionKeys.name)?.id ?? .zero
         return (
             KeyStorage(registry: "\(identity.clusterID)/\(topic)", now: now, awaitsSnapshots: uploads),
-            image.supports(.keyRegistry), { CopyGraph(of: image).recordOrigins(of: $0, $1) }
+            true, { CopyGraph(of: image).recordOrigins(of: $0, $1) }
         )
     }
 

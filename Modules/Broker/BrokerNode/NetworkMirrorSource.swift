@@ -197,7 +197,7 @@ extension SourceFault {
         switch fault.kind {
         case .misconfigured, .otherCluster, .unsupported, .malformed: self = .misconfigured(fault.message)
         case .untrusted, .loginRefused: self = .loginRefused(fault.message)
-        case .unreachable, .timedOut, .refused, .callFailed, .closed: self = .unreachable(fault.message)
+        case .unreachable, .outdated, .timedOut, .refused, .callFailed, .closed: self = .unreachable(fault.message)
         }
     }
 }

@@ -29,6 +29,16 @@ package protocol LocalCluster: Sendable {
 extension LocalCluster {
     package func image() async -> MetadataImage { await metadata().image }
 
+    /// The metadata for an answer that the caller takes for complete. A starting broker has little or none of it. This
+    /// does not ask the controller, so it also works while none is active.
+    package func imageOfMember() async throws(RPCError) -> MetadataImage {
+        let image = await image()
+        guard broker.isRegistered(in: image) else {
+            throw RPCError(.unavailable, "broker \(broker.id) is starting, and has not joined its cluster yet")
+        }
+        return image
+    }
+
     /// The metadata with all that the controller had decided before this call, which `image` may lack.
     package func currentImage() async throws(RPCError) -> MetadataImage {
         // This command writes nothing, and returns when this broker has caught up.

@@ -15,7 +15,7 @@ extension ErasureService {
         let known = LakeSetting.clusterIDs(in: image)
         let own: Set = [cluster.broker.clusterID, ClusterLife.clusterID(in: image.life.restoredFrom)]
         let added = own.subtracting(known + [""]).sorted()
-        if image.supports(.lakeErasure), !image.isRestoring, !added.isEmpty { try await noteLake(of: added) }
+        if !image.isRestoring, !added.isEmpty { try await noteLake(of: added) }
         return .with {
             $0.lakeClusterIDs = known + added
             $0.awaitingIDs = image.openErasures().filter {

@@ -32,22 +32,19 @@ extension ErasureService {
             order.scopes = try erasure.scopes(awaiting: request.link, of: request.clusterID, in: image, caller)
             guard !order.scopes.isEmpty else { continue }
             response.awaitingIDs.append(order.id)
-            order.subjects = erasure.subjects(forTargetThatDecodes: request.decodes, of: order.scopes)
             guard !request.knownIDs.contains(order.id), !erasure.collectsKeys(of: order.scopes, in: image) else {
                 continue
             }
             offered.append(order)
         }
-        if image.supports(.erasureHistory) {
-            let archive = ErasureArchive(of: cluster)
-            let asker = Asker(request: request, caller: caller, image: image)
-            let wanted = request.wantedIDs.filter { !$0.isEmpty }.prefix(Self.orderCountMax)
-            response.hasHistory = true
-            if wanted.isEmpty {
-                response.history = asker.history(of: request.readsArchive ? try await archive.all() : image.erasures())
-            }
-            if !request.wantedIDs.isEmpty { offered = try await archive.orders(Array(wanted)).compactMap(asker.share) }
+        let archive = ErasureArchive(of: cluster)
+        let asker = Asker(request: request, caller: caller, image: image)
+        let wanted = request.wantedIDs.filter { !$0.isEmpty }.prefix(Self.orderCountMax)
+        response.hasHistory = true
+        if wanted.isEmpty {
+            response.history = asker.history(of: request.readsArchive ? try await archive.all() : image.erasures())
         }
+        if !request.wantedIDs.isEmpty { offered = try await archive.orders(Array(wanted)).compactMap(asker.share) }
         var room = Self.subjectCountMax
         for var order in offered where response.orders.count < Self.orderCountMax {
             let size =
@@ -74,7 +71,7 @@ extension ErasureService {
                 ? erasure.awaitsLakeSearch(in: image)
                 : !erasure.scopes(awaiting: request.link, of: request.clusterID, in: image, caller).isEmpty
         else { throw RPCError(.notFound, "no erasure '\(request.id)' waits for link '\(request.link)'") }
-        var fact = try request.fact(expectsUntaggedRecords: image.supports(.untaggedErasure))
+        var fact = try request.fact()
         guard !request.validateOnly else { return Admin.ErasureConfirmResponse() }
         if request.isLakeSearch, case .confirmed(let search, let places, let limits, var evidence) = fact {
             // The worker is asked again when the follow-up has its certificate.

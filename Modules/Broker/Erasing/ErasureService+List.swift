@@ -15,8 +15,7 @@ extension ErasureService {
     ) async throws -> Admin.ErasureListResponse {
         let (image, ids, topics) = (await cluster.image(), Set(request.ids), Set(request.topics))
         var response = Admin.ErasureListResponse()
-        // Below that level the archive has only the orders of the metadata.
-        if !request.lettersTopic.isEmpty, image.supports(.erasureHistory) {
+        if !request.lettersTopic.isEmpty {
             response.erasures = try await sparing(request, caller).map { $0.description(in: image, for: caller) }
             response.isForLetters = true
             return response
@@ -25,20 +24,7 @@ extension ErasureService {
             (ids.isEmpty || ids.contains($0.order.id)) && (topics.isEmpty || topics.contains($0.order.topic))
                 && caller.may(.describe, topic: $0.order.topic)
         }
-        // An earlier tool would wait for the order forever. An earlier link asks for the topics that have taken over,
-        // and would believe that an order without a stage is on its way to it.
-        let isAwaited = !ids.isEmpty && listed.allSatisfy(\.hasFailed)
-        let misleading = listed.first {
-            $0.hasFailed && (isAwaited || !topics.isEmpty && image.mirror($0.order.scopes[0].id) != nil)
-        }
-        if !request.knowsVerdicts, let id = misleading?.order.id {
-            throw RPCError(
-                .refused, "erasure \(id) has FAILED: data remains",
-                remedy: "See where: myelin erase certificate \(id)")
-        }
-        response.erasures = listed.map {
-            $0.description(in: image, for: caller).shown(toCallerThatKnowsVerdicts: request.knowsVerdicts)
-        }
+        response.erasures = listed.map { $0.description(in: image, for: caller) }
         return response
     }
 
@@ -81,16 +67,5 @@ extension Erasure {
             let theirs = other.order.scopes.first(where: { $0.name == topic })
         else { return false }
         return own.ends.count >= theirs.ends.count && zip(own.ends, theirs.ends).allSatisfy { $0 >= $1 }
-    }
-}
-
-extension Admin.ErasureDescription {
-    /// A caller that knows no verdict takes the stage `certified` for success, and shows what an order waits for.
-    package func shown(toCallerThatKnowsVerdicts knowsVerdicts: Bool) -> Self {
-        guard !knowsVerdicts, stage == .certified, verdict.result == .failed else { return self }
-        var shown = self
-        (shown.stage, shown.certifiedAt) = (.unspecified, nil)
-        shown.awaited = ["FAILED: data remains. See where: myelin erase certificate \(id)"]
-        return shown
     }
 }

@@ -11,7 +11,7 @@ package import WireProtocol
 
 /// Places orders, and answers questions about them. The `Eraser` of each broker does the work.
 package struct ErasureService: Sendable {
-    let cluster: any LocalCluster
+    package let cluster: any LocalCluster
     let runtime: any TaskRuntime
 
     package init(in cluster: any LocalCluster, _ runtime: any TaskRuntime) {
@@ -25,7 +25,7 @@ package struct ErasureService: Sendable {
         let metadata = await cluster.metadata()
         let image = metadata.image
         if let known = image.erasure(request.id), known.order.topic == request.topic {
-            return known.description(in: image, for: caller).shown(toCallerThatKnowsVerdicts: request.knowsVerdicts)
+            return known.description(in: image, for: caller)
         }
         let topic = try Self.erasableTopic(request.topic, in: image)
         let field = metadata.configs[.erasureSubject, of: topic.name]
@@ -41,7 +41,7 @@ package struct ErasureService: Sendable {
             id: request.id.isEmpty ? newID() : request.id,
             scopes: try await scopes(from: [ErasureScope(name: topic.name, id: topic.id, ends: [])]),
             subjectField: "\(field)",
-            subjects: request.hashedSubjects(under: key, decodes: image.supports(.decodedErasure)))
+            subjects: request.hashedSubjects(under: key))
         // A topic that calls itself a copy has agreed to the order. Of the others, only the name says so.
         let (graph, names) = (CopyGraph(of: image), Set(order.scopes.map(\.name)))
         let unrecorded = order.scopes.filter {
@@ -107,10 +107,7 @@ package struct ErasureService: Sendable {
     @discardableResult
     package func place(_ order: ErasureOrder, validateOnly: Bool = false) async throws(RPCError) -> Erasure {
         var order = order
-        let image = await cluster.image()
         order.orderedAt = runtime.wallClock
-        // A controller of an older release knows neither command.
-        if let refusal = OrderErasure.refusal(ofLevelIn: image) { throw RPCError(refusal) }
         if !validateOnly, case .failure(let refusal) = try await cluster.command(EnsureInternalTopic(.erasures)) {
             throw RPCError(.unavailable, "\(InternalTopic.erasures.name) cannot be created: \(refusal)")
         }

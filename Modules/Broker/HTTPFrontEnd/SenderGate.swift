@@ -173,9 +173,6 @@ final class SenderGate: Sendable {
     private static func obstacle(on shard: BrokerShard) -> String? {
         if shard.image.isRestoring { return "The cluster is being restored." }
         // Its access rules may be out of date.
-        if shard.isIsolated { return "This broker is cut off from its cluster." }
-        // An earlier release ends the connection at a method that it does not know.
-        return shard.node.isStandalone || shard.image.supports(.httpProduce)
-            ? nil : "HTTP produce needs metadata level 13. Finish the upgrade of the cluster."
+        return shard.isIsolated ? "This broker is cut off from its cluster." : nil
     }
 }

@@ -23,12 +23,6 @@ struct GroupHeartbeatHandler {
         _ heartbeat: ModernHeartbeat, _ context: RequestContext,
         then reply: @escaping (Result<HeartbeatAnswer, HeartbeatRefusal>) -> Void
     ) {
-        guard shard.image.supports(.groupProtocols) else {
-            let message =
-                "\(heartbeat.type.rawValue) groups need level \(MetadataFeature.groupProtocols.level) of \(Features.metadata.name): "
-                + "finish the cluster's upgrade"
-            return reply(.failure(HeartbeatRefusal(code: .unsupportedVersion, message: message)))
-        }
         if let topics = heartbeat.topics, let gate = context.gate(on: shard) {
             let refused = topics.filter { gate.refusal(.describe, .topic, $0) != nil }
             gate.tell()

@@ -20,7 +20,6 @@ package struct LinkService: Sendable {
 
     package func create(_ request: Admin.LinkCreateRequest) async throws -> Admin.LinkChangeResponse {
         var link = try Link(request)
-        try await checkLevel(for: request.mirrorSettings)
         // A mistake in the request is reported before the wait for the source.
         link = try await alter(link.name, [.create(link)], validateOnly: true)
         try link.checkPortal()
@@ -34,7 +33,6 @@ package struct LinkService: Sendable {
         let old = try Link.known(request.name, in: before)
         let changes = try request.changes(to: old)
         let acceptance = try AcceptMirrorGaps(request.accepted, of: old, in: before)
-        try await checkLevel(for: request.addedMirrorSettings)
         var link = try await alter(request.name, changes, validateOnly: true)
         try link.checkPortal()
         if !request.source.isEmpty || request.propertiesPath != nil { _ = try await sourceClusterID(of: link) }
@@ -62,13 +60,6 @@ package struct LinkService: Sendable {
         }
         response.findings += request.notes(on: link, after: old, in: before, of: TopicsDuty.name)
         return response
-    }
-
-    /// An older controller would drop a link's settings without a word, so the broker has to refuse them.
-    private func checkLevel(for settings: [String]) async throws(RPCError) {
-        let image = await host.cluster.image()
-        guard !settings.isEmpty, !image.supports(.mirrorSettings) else { return }
-        throw RPCError(LinkRefusal.levelTooLow(level: image.metadataLevel))
     }
 
     private func alter(_ name: String, _ changes: [AlterLink.Change], validateOnly: Bool) async throws -> Link {

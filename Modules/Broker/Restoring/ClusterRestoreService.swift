@@ -77,12 +77,7 @@ package struct ClusterRestoreService {
     ///
     /// - Returns: The number of accounts in the portal.
     private func checkEmptiness() async throws -> Int {
-        let image = await host.cluster.image()
-        guard image.supports(.clusterSnapshots) else {
-            throw RPCError(
-                .refused, "a restore needs level \(MetadataFeature.clusterSnapshots.level) of myelin.metadata",
-                remedy: "Run: myelin cluster upgrade --finalize")
-        }
+        let image = try await host.cluster.imageOfMember()
         guard !image.isRestoring else { return 0 }
         guard image.restore == nil else { throw RPCError.notEmpty("been restored") }
         guard !image.hasWorkload else {
@@ -128,14 +123,10 @@ package struct ClusterRestoreService {
                 .refused, "cluster \(id) had no topic, and the object store has topics of cluster \(other)",
                 remedy: StoredLives.wayToChoose)
         }
-        // Leaving those rules out would drop denies and ends, and a node of an earlier release cannot read them.
-        let needs: [(what: String, isUsed: Bool, feature: MetadataFeature)] = [
-            ("ACLs that expire", lost.image.security.hasEndingEntries, .accessExpiry),
-            ("the ACLs and roles of groups", lost.image.security.hasGroups, .groupPrincipals),
-        ]
-        if let need = needs.first(where: { $0.isUsed && !here.supports($0.feature) }) {
+        // Leaving those rules out would drop denies and ends, and a node of 0.6.0 cannot read them.
+        if lost.image.security.hasEndingEntries, !here.supports(.accessExpiry) {
             throw RPCError(
-                .refused, "\(need.what) need level \(need.feature.level) of myelin.metadata",
+                .refused, "ACLs that expire need level \(MetadataFeature.accessExpiry.level) of myelin.metadata",
                 remedy: "Run 'myelin cluster upgrade --finalize' first.")
         }
         let queries = topics.queries(of: lost)

@@ -77,7 +77,7 @@ extension RestoreHost {
         let refused = Set(response.refused.map(\.topicID))
         // A mirror that exists names its source's topic.
         let planned = request.copies.filter { $0.sourceTopic.isEmpty && !refused.contains($0.topicID) }
-        guard !request.validateOnly, !planned.isEmpty, before.supports(.clusterSnapshots),
+        guard !request.validateOnly, !planned.isEmpty,
             before.hasTiers || before.storeOwnership != nil, [.owner, .waiting].contains(await store.storeRole())
         else { return response }
         let keys = Set(planned.map { SavedCopies.Key($0, of: request) })

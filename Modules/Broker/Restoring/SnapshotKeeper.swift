@@ -101,7 +101,7 @@ package final class SnapshotKeeper: Sendable {
             let hasBegun = image.hasTiers || image.storeOwnership != nil
             let isChosen = image.storeKeeper == host.cluster.broker.id && host.cluster.broker.isRegistered(in: image)
             let isKeeper = isChosen && hasBegun && !image.isRestoring
-            let obstacle = role == .reader ? "the cluster may only read its store" : Self.obstacle(in: image, role)
+            let obstacle = role == .reader ? "the cluster may only read its store" : Self.obstacle(for: role)
             let now = host.runtime.wallClock
             state.withLock { state in
                 state.status = isKeeper ? state.status ?? Status(time: now) : nil
@@ -115,9 +115,7 @@ package final class SnapshotKeeper: Sendable {
                 keyCheckAt = host.runtime.now.advanced(byMilliseconds: Self.keyCheckMilliseconds)
             }
             // A fault of the store is reported by the next snapshot, which has to look first too.
-            if isKeeper, image.supports(.erasureHistory) {
-                _ = try? await placeForgottenErasures(in: metadata, on: host)
-            }
+            if isKeeper { _ = try? await placeForgottenErasures(in: metadata, on: host) }
             if isKeeper, role == .owner, obstacle == nil {
                 let (meaning, start) = (await Self.meaning(of: image, on: host), host.runtime.now)
                 let isDue = taken.map {
@@ -179,10 +177,8 @@ package final class SnapshotKeeper: Sendable {
     }
 
     /// Why the cluster never takes snapshots as it is set up.
-    private static func obstacle(in image: MetadataImage, _ role: StoreRole) -> String? {
-        if role == .unshared { return "it has no object store outside its data folder" }
-        return image.supports(.clusterSnapshots)
-            ? nil : "the metadata level is below \(MetadataFeature.clusterSnapshots.level)"
+    private static func obstacle(for role: StoreRole) -> String? {
+        role == .unshared ? "it has no object store outside its data folder" : nil
     }
 
     /// Returns a snapshot that has begun after this call.
@@ -235,7 +231,7 @@ package final class SnapshotKeeper: Sendable {
         _ request: Admin.ClusterSnapshotRequest, on host: RestoreHost
     ) async throws -> Admin.ClusterSnapshotResponse {
         let image = await host.cluster.image()
-        if let obstacle = Self.obstacle(in: image, await host.store.storeRole()) {
+        if let obstacle = Self.obstacle(for: await host.store.storeRole()) {
             return .with { $0.offBecause = obstacle }
         }
         guard !image.isRestoring else { throw RPCError.unfinishedRestore }

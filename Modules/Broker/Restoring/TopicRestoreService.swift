@@ -30,7 +30,6 @@ package struct TopicRestoreService {
         guard !metadata.image.isRestoring else { throw RPCError.unfinishedRestore }
         var inventory = TopicRestorePlan.Inventory(topic: topic, now: host.runtime.wallClock)
         (inventory.defaults, inventory.orderRoom) = (metadata.configs.defaults, OrderErasure.room(in: metadata.image))
-        inventory.allowsProtection = metadata.image.supports(.protection)
         let archive = ErasureArchive(of: host.cluster)
         let own = try await archive.all()
         let missed: [ErasureOrder]
@@ -39,7 +38,7 @@ package struct TopicRestoreService {
             let configs = retirement.remains?.configs ?? [:]
             let returning = ReturningTopic(name, configs: configs, in: metadata.image, deletedAt: retirement.time)
             missed = returning.missed(among: own)
-            if metadata.image.supports(.copyGraph) { inventory.topic.noteFormerName(name) }
+            inventory.topic.noteFormerName(name)
         case .lost(let cluster):
             let folder = try await SnapshotFolder(of: cluster, on: host)
             let lost = try await folder.lostCluster([.metadata, .credentials, .ends, .schemas, .keys])
@@ -66,19 +65,10 @@ package struct TopicRestoreService {
             inventory.lost = lost
         }
         inventory.orders += try await archive.restoringSubjects(of: missed)
-        for place in inventory.orders.indices {
-            // An older controller would drop the orders.
-            if !metadata.image.supports(.erasureHistory) { inventory.orders[place].subjects = nil }
-            guard inventory.orders[place].subjects != nil else { continue }
+        for place in inventory.orders.indices where inventory.orders[place].subjects != nil {
             inventory.orders[place] = inventory.orders[place].repeated(by: "a restore", host.runtime)
         }
-        let plan = TopicRestorePlan(inventory, request)
-        guard plan.keys.isEmpty || metadata.image.supports(.keyRegistry) else {
-            throw RPCError(
-                .refused, "the topic's keys need level \(MetadataFeature.keyRegistry.level) of myelin.metadata",
-                remedy: "Run: myelin cluster upgrade --finalize")
-        }
-        return plan
+        return TopicRestorePlan(inventory, request)
     }
 
     /// Does all that must precede the topic's creation.

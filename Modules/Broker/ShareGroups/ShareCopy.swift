@@ -25,7 +25,7 @@ public struct ShareStanding: Equatable, Sendable {
     }
 }
 
-/// A `ShareCopy` in `__consumer_offsets`. It has a key of its own, which older versions skip.
+/// A `ShareCopy` in `__consumer_offsets`. It has a key of its own.
 ///
 /// - SeeAlso: docs/contributing/formats/share-state.md
 public struct ShareCopyRecord: Equatable, Sendable {

@@ -85,7 +85,7 @@ public final class RemoteCluster: Sendable {
         }
     }
 
-    /// Whether the cluster serves `call`. A Myelin from before links does not, and so counts as Kafka.
+    /// Whether the cluster serves `call`.
     public func isMyelin(withinMilliseconds milliseconds: Int64 = millisecondsDefault) async throws(RemoteFault) -> Bool
     {
         try await withConnection(until: client.time(after: milliseconds)) { $1(.success($0.isMyelin)) }
@@ -106,7 +106,7 @@ public final class RemoteCluster: Sendable {
         let deadline = client.time(after: milliseconds)
         let answer: CarriedCall.Answer = try await withConnection(to: broker, until: deadline) { connection, reply in
             guard connection.isMyelin else {
-                let message = "\(connection.address) is not a Myelin broker with links, so it does not serve \(name)"
+                let message = "\(connection.address) is not a Myelin broker, so it does not serve \(name)"
                 return reply(.failure(RemoteFault(.unsupported, message)))
             }
             connection.exchange(

@@ -21,6 +21,8 @@ public struct RemoteFault: Error, Equatable, Sendable, CustomStringConvertible {
         case timedOut
         /// The broker does not serve the request in a version that the caller can use.
         case unsupported
+        /// The cluster is Myelin, at a metadata level that is too low for this release.
+        case outdated
         /// The answer is not in the Kafka protocol.
         case malformed
         /// The broker answered with an error code.

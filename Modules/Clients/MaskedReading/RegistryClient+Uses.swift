@@ -9,13 +9,10 @@ extension RegistryClient {
     ///
     /// Each registry and each context counts its own ids. The wrong schema would show a masked value under another
     /// name, or hide a person from a search.
-    /// - Parameters:
-    ///   - context: Where brokers of earlier releases look.
-    ///   - isLenient: Whether to trust the ids of an earlier release's link that no longer runs.
+    /// - Parameter isLenient: Whether to trust the ids of an earlier release's link that no longer runs.
     package func uses(
-        of id: SchemaID, in part: RecordPart, ofTopic topic: String, context: ContextName = .default,
-        isLenient: Bool = false
+        of id: SchemaID, in part: RecordPart, ofTopic topic: String, isLenient: Bool = false
     ) async throws -> [VersionKey] {
-        try await uses(of: id, in: context, asking: [("\(part)-of", topic), ("lenient", "\(isLenient)")])
+        try await uses(of: id, in: .default, asking: [("\(part)-of", topic), ("lenient", "\(isLenient)")])
     }
 }

@@ -28,12 +28,10 @@ public struct ReadMeter: Sendable {
 
     /// Notes records that were put into a fetch response.
     public mutating func sent(
-        _ offsets: Range<Offset>, byteCount: Int, of partition: PartitionID, topic: String, to principal: String,
-        isCrossRack: Bool
+        _ offsets: Range<Offset>, byteCount: Int, of partition: PartitionID, topic: String, to principal: String
     ) {
         func count(in fact: inout ReadFact) {
             fact.traffic += Traffic(byteCount: Int64(byteCount), recordCount: offsets.offsetCount, requestCount: 1)
-            if isCrossRack { fact.crossRackByteCount += Int64(byteCount) }
             fact.offsets.insert(offsets)
             fact.offsets.limit(toRangeCount: Self.rangeCountMax)
         }

@@ -105,8 +105,7 @@ extension Manifest {
     public func encoded(as name: ObjectName) -> SharedBytes {
         Envelope.write(name) { writer in
             write(to: &writer)
-            // An old release refuses further bytes, and may have to read any manifest without a nonce.
-            if isListIncomplete, name.nonce != 0 { writer.writeBool(true) }
+            if isListIncomplete { writer.writeBool(true) }
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import BrokerPorts
 internal import ClusterSecurity
 internal import Erasing
 internal import KafkaFrontEnd
@@ -16,13 +17,17 @@ extension ErasureService: RPCSubject {
         methods.on(Admin.erasureRepeat, .cluster(.alter)) { request, access in
             try await Self.respond { try await self.repeat(request, access) }
         }
-        methods.on(Admin.erasureList, .each(.describe, .topic, \.topics)) { try await list($0, $1) }
-        methods.on(Admin.erasureCertificate, .nothing) { request, access in
-            try await Self.respond {
-                try await certificate(request.id, access).shown(toCallerThatKnowsVerdicts: request.knowsVerdicts)
-            }
+        methods.on(Admin.erasureList, .each(.describe, .topic, \.topics)) { request, access in
+            _ = try await cluster.imageOfMember()
+            return try await list(request, access)
         }
-        methods.on(Admin.erasureOrders, .nothing) { try await orders($0, $1) }
+        methods.on(Admin.erasureCertificate, .nothing) { request, access in
+            try await Self.respond { try await certificate(request.id, access) }
+        }
+        methods.on(Admin.erasureOrders, .nothing) { request, access in
+            _ = try await cluster.imageOfMember()
+            return try await orders(request, access)
+        }
         methods.on(Admin.erasureConfirm, .nothing) { try await confirm($0, $1) }
     }
 

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminProtocol
 internal import ClusterControl
-internal import ClusterSecurity
 internal import ControllerNode
 internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives
 internal import Shard
-internal import Transport
-internal import WireProtocol
 
 struct UpdateFeaturesHandler {
     let shard: BrokerShard
@@ -28,33 +24,10 @@ struct UpdateFeaturesHandler {
         }
         // The command applies each update separately, so validate first to apply all or none.
         shard.command(UpdateFeatures(updates, validateOnly: true)) { validated in
-            guard case .success(let outcomes) = validated, outcomes.allSatisfy({ $0.refusal == nil }) else {
-                return respond(request, context, validated)
-            }
-            check(updates) { refusal in
-                if let refusal {
-                    return respond(request, context, refusal.kafkaCode, refusal.description, outcomes: [])
-                }
-                guard !request.validateOnly else { return respond(request, context, validated) }
-                shard.command(UpdateFeatures(updates)) { respond(request, context, $0) }
-            }
-        }
-    }
-
-    /// Lists the groups through this broker's RPC service, which asks the other brokers too.
-    private func check(_ updates: [FeatureUpdate], then reply: @escaping (AdminRefusal?) -> Void) {
-        if let refusal = FeatureDowngrade.refusalForTeamRoles(of: updates, in: shard.image) { return reply(refusal) }
-        guard let downgrade = FeatureDowngrade(updates, in: shard.image) else { return reply(nil) }
-        let unknown = AdminRefusal(.coordinatorNotAvailable, "the groups that a downgrade would stop cannot be listed")
-        guard let server = KafkaService.of(shard).rpcServer else { return reply(unknown) }
-        var broker = ClientIdentity(host: "", listener: "")
-        broker.node = .broker
-        server.answer(
-            Admin.groupList.id, Payload(downgrade.question), from: broker,
-            withinMilliseconds: PeerBrokers.workMilliseconds, onLoop: shard.index
-        ) { result in
-            guard let groups: Admin.GroupListResponse = try? result.get().decoded() else { return reply(unknown) }
-            reply(downgrade.refusal(given: groups))
+            guard case .success(let outcomes) = validated, outcomes.allSatisfy({ $0.refusal == nil }),
+                !request.validateOnly
+            else { return respond(request, context, validated) }
+            shard.command(UpdateFeatures(updates)) { respond(request, context, $0) }
         }
     }
 

@@ -116,7 +116,7 @@ struct LagSurvey: Sendable {
     private func add(_ finding: Finding, _ read: Read?, to report: inout LagReport, at wall: Timestamp) {
         let position = finding.position
         let bounds = read?.answer ?? finding.bounds
-        let unread = read?.answer?.unread(after: finding.place.offset) ?? finding.cached
+        let unread = read?.answer?.unread ?? finding.cached
         if finding.place.offset > bounds.logEndOffset { report.stranded.append((position, bounds.logEndOffset)) }
         let lag = bounds.lag(after: finding.place.offset, unread)
             .withoutFinished(in: position.progress?.share, below: bounds.highWatermark)

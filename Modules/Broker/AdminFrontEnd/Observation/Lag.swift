@@ -47,10 +47,10 @@ extension PartitionAnswer {
     /// The number of offsets in the log, which is the lag of a group that starts at the beginning.
     var recordCount: Int64 { highWatermark.distance(from: logStartOffset) }
 
-    /// The first unread record, given that this answers a lookup of `committed`.
-    func unread(after committed: Offset) -> UnreadRecord {
-        // A leader running an older version reports only the timestamp.
-        timestamp.map { .first(offset ?? committed, $0) } ?? .nothing(below: highWatermark)
+    /// The first unread record, given that this answers a lookup of the committed offset.
+    var unread: UnreadRecord {
+        guard let offset, let timestamp else { return .nothing(below: highWatermark) }
+        return .first(offset, timestamp)
     }
 
     /// - Parameter unread: Nil if the log was not read. Every offset then counts as a record.

@@ -26,7 +26,6 @@ enum PartitionMutation: Sendable {
         case .delete(let reference):
             let topic = shard.image.topic(reference)
             if case .name(let given) = reference { name = given } else { name = topic?.name ?? "" }
-            // A controller of an earlier release refuses only the audit topic.
             guard !InternalTopic.isInternal(name) else { return AdminRefusal(DeleteTopicRefusal.isInternal) }
             // An unknown topic is not passed on either, because the controller may know it already.
             guard shard.configs.settings[.deletesTopics] || topic.map(shard.image.isWithdrawnMirror) == true else {

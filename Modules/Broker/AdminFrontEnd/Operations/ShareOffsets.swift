@@ -29,7 +29,6 @@ struct ShareOffsets {
 
     /// The same with whole states.
     func set(_ states: [PartitionID: ShareState], of group: GroupID, reply: @escaping (ErrorCode?) -> Void) {
-        guard shard.image.supports(.groupProtocols) else { return reply(.unsupportedVersion) }
         shard.groups.ask(group, .createShareGroup(group)) { answer in
             guard case .createShareGroup(let refusal) = answer else {
                 preconditionFailure("the creation of a share group was answered with \(answer)")

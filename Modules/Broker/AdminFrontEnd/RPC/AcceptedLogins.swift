@@ -9,7 +9,6 @@ internal import Transport
 internal import WireProtocol
 
 extension Admin.AcceptedLogins {
-    /// Leaves `bindsIdentities` false, which depends on the metadata.
     init(_ settings: BrokerSettings) {
         self.init()
         var offered: Set<SaslMechanism> = []
@@ -26,6 +25,6 @@ extension Admin.AcceptedLogins {
         certificateAuthorities = Set(authorities.map(\.subject)).sorted()
         issuers = settings.tokenIssuers.map(Admin.AcceptedIssuer.init)
         if offered.contains(.gssapi) { kerberosServiceName = settings[.kerberosServiceName] }
-        reservesApplicationNames = true
+        (bindsIdentities, reservesApplicationNames) = (true, true)
     }
 }

@@ -74,10 +74,6 @@ struct GuardedMethods {
             !method.descriptor.isMutating || Request.self is any AuditedCall.Type,
             "\(Request.self) is not an AuditedCall")
         service.on(method) { [node] request, context in
-            // See `Hello.portal`.
-            if context.client.node == .portal, context.peer.software.isEmpty {
-                node.portals.withLock { $0.noteOlder(at: context.client.host, at: .now) }
-            }
             let access = try await node.access(of: context.client)
             let needs = needs.of(request)
             do throws(RPCError) {

@@ -31,8 +31,7 @@ struct AccessService: RPCSubject {
             let entries = security.entries(selection, after: try next.after.map { try AccessControlEntry($0) })
             return .with {
                 $0.fill(from: entries.lazy.map { Admin.AccessRule($0, in: security) })
-                ($0.isEnforced, $0.bindsRules) = (isEnforced, image.supports(.boundAccessEntries))
-                $0.usesTeamRoles = image.supports(.teamRoles)
+                ($0.isEnforced, $0.bindsRules, $0.usesTeamRoles) = (isEnforced, true, true)
                 $0.expiryTime = image.supports(.accessExpiry) ? now : nil
             }
         }

@@ -26,16 +26,6 @@ struct FeatureService: RPCSubject {
         // The command applies each update separately, so validate first to apply all or none.
         let validated = try await node.command(UpdateFeatures(updates, validateOnly: true))
         try check(validated, updates)
-        if !request.awaitsTeamRoles,
-            let refusal = FeatureDowngrade.refusalForTeamRoles(of: updates, in: await node.image())
-        {
-            throw RPCError(refusal)
-        }
-        if let downgrade = FeatureDowngrade(updates, in: await node.image()),
-            let refusal = downgrade.refusal(given: try await GroupService(node: node).groupList(downgrade.question))
-        {
-            throw RPCError(refusal)
-        }
         if !request.validateOnly { try check(try await node.command(UpdateFeatures(updates)), updates) }
         let image = await node.image()
         return .with { $0.features = Features.supported.map { Admin.FeatureInfo($0, in: image) } }

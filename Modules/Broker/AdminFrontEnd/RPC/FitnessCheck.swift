@@ -20,13 +20,11 @@ struct FitnessCheck {
     }
 
     private var unmonitored: Admin.Finding? {
-        let isMonitored = image.supports(.fitness) && doctor.facts.view.configs.settings[.fitnessEnabled]
-        guard !isMonitored, image.brokers().count > 1 else { return nil }
+        guard !doctor.facts.view.configs.settings[.fitnessEnabled], image.brokers().count > 1 else { return nil }
         return doctor.finding(
             .brokerFitness, .info, "cluster",
             "The fitness of brokers is not monitored, so a broker with a full disk would keep its partitions.",
-            image.supports(.fitness)
-                ? "Set myelin.fitness.enable to true." : "Finish the upgrade with 'myelin cluster upgrade --finalize'.")
+            "Set myelin.fitness.enable to true.")
     }
 
     private func finding(for id: NodeID, _ unfitness: Unfitness) -> Admin.Finding {

@@ -29,9 +29,7 @@ struct IdentityService: RPCSubject {
         }
         if !change.added.isEmpty { try await checkPrivileges(of: change, by: access) }
         let command = AlterIdentities([change], validateOnly: request.validateOnly)
-        // A controller of an earlier release does not know the command, so the level is checked here.
-        let isKnown = await node.image().supports(.identityBindings)
-        let outcome = isKnown ? try await node.command(command) : await node.validate(command)
+        let outcome = try await node.command(command)
         for case .failure(let refusal) in outcome { throw RPCError(.refused, refusal.description) }
         return Admin.IdentityAlterResponse()
     }

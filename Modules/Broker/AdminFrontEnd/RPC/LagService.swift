@@ -147,7 +147,7 @@ struct LagService: RPCSubject {
                 $0.logStartOffset = found.logStartOffset
                 $0.highWatermark = found.highWatermark
                 guard let committed = asked.progress?.offset else { return }
-                let lag = found.lag(after: committed, found.unread(after: committed))
+                let lag = found.lag(after: committed, found.unread)
                     .withoutFinished(in: asked.progress?.share, below: found.highWatermark)
                 $0.recordLag = lag.recordCount
                 $0.timeLagMilliseconds = lag.time.milliseconds(at: now)

@@ -102,7 +102,7 @@ struct NodeListService: RPCSubject {
         else {
             throw RPCError(.invalidRequest, "the request has no report of a portal with host and port")
         }
-        node.portals.withLock { $0.note(report, from: client.host, at: .now) }
+        node.portals.withLock { $0.note(report, at: .now) }
         let endpoints = await node.image().brokers().compactMap(\.rpc)
         return .with {
             $0.brokers = endpoints.map { endpoint in
@@ -139,7 +139,7 @@ struct NodeListService: RPCSubject {
         var reports = await ask(.controller, question, at: places).flatMap(\.self)
         // A controller that was removed and stopped stays an observer for a while, but is no part of the cluster.
         reports.removeAll { report in
-            report.error != nil && !report.isOfOlderVersion && !voters.contains { $0.nodeID == report.nodeID }
+            report.error != nil && !voters.contains { $0.nodeID == report.nodeID }
         }
         if quorum.voters.isEmpty, node.identity.settings[.quorumBootstrapServers] != nil {
             let error = RPCError(.unavailable, "broker \(node.identity.id) has not reached the controllers yet")
@@ -148,7 +148,7 @@ struct NodeListService: RPCSubject {
         return reports.sorted { $0.nodeID < $1.nodeID }
     }
 
-    /// Each question has a connection of its own, because an older node ends a connection at an unknown method.
+    /// Asks by address, because the broker keeps no connections to fenced brokers or to standby controllers.
     private func ask(
         _ role: NodeRole, _ question: Admin.NodeListRequest, at places: [(id: NodeID, address: NetworkAddress)]
     ) async -> [[Admin.NodeReport]] {

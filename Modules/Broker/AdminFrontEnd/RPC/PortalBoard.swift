@@ -7,7 +7,7 @@ internal import WireProtocol
 /// The portals that one broker has heard from. Portals are not in the metadata, so each one reports to every broker.
 /// Lake workers report in the same way.
 package struct PortalBoard: Sendable {
-    /// A portal reports every two seconds, and one of an older version calls about as often.
+    /// A portal reports every two seconds.
     private static let silenceMilliseconds: Int64 = 15_000
     /// Nothing unregisters a portal that was lost, so the broker forgets it after this time.
     private static let memoryMilliseconds: Int64 = 3_600_000
@@ -40,18 +40,16 @@ package struct PortalBoard: Sendable {
         jobs.filter { now - $0.heardAt < .milliseconds(4 * Self.silenceMilliseconds) }.map(\.job)
     }
 
-    /// - Parameter address: Where the call came from.
-    package mutating func note(_ report: Admin.NodeReport, from address: String, at now: ContinuousClock.Instant) {
-        // An older portal there has usually become this one. If it still runs, its next call enters it again.
-        if !report.isLakeWorker { entries[Self.older(at: address).name] = nil }
+    package mutating func note(_ report: Admin.NodeReport, at now: ContinuousClock.Instant) {
         // The last report of a process can overtake the one before it.
         if let last = entries[report.name]?.report, last.isLeaving, last.startedAt == report.startedAt { return }
-        enter(report, at: now)
-    }
-
-    /// Notes the call of a portal that is too old to report.
-    package mutating func noteOlder(at address: String, at now: ContinuousClock.Instant) {
-        enter(Self.older(at: address), at: now)
+        var report = report
+        report.knownMilliseconds =
+            entries[report.name].map { $0.report.knownMilliseconds + Int64((now - $0.heardAt) / .milliseconds(1)) } ?? 0
+        entries[report.name] = (report, now)
+        if entries.count > Self.countMax, let oldest = entries.min(by: { $0.value.heardAt < $1.value.heardAt }) {
+            entries[oldest.key] = nil
+        }
     }
 
     /// The last report of each portal, with its age.
@@ -60,8 +58,7 @@ package struct PortalBoard: Sendable {
             var report = entry.report
             report.ageMilliseconds = Int64((now - entry.heardAt) / .milliseconds(1))
             report.knownMilliseconds += report.ageMilliseconds
-            let limit = report.isOfOlderVersion ? Self.silenceMilliseconds : Self.memoryMilliseconds
-            return report.ageMilliseconds < limit ? report : nil
+            return report.ageMilliseconds < Self.memoryMilliseconds ? report : nil
         }
     }
 
@@ -88,7 +85,7 @@ package struct PortalBoard: Sendable {
 
     /// The names of the silent portals that have a successor. Each new name replaces one that fell silent before it.
     private static func replaced(among reports: [Admin.NodeReport]) -> Set<String> {
-        var successors = reports.filter { !$0.isOfOlderVersion }.sorted { $0.knownMilliseconds > $1.knownMilliseconds }
+        var successors = reports.sorted { $0.knownMilliseconds > $1.knownMilliseconds }
         let silent = reports.filter { !$0.isLeaving && $0.ageMilliseconds >= silenceMilliseconds }
         var names: Set<String> = []
         for lost in silent.sorted(by: { $0.ageMilliseconds > $1.ageMilliseconds }) {
@@ -101,21 +98,5 @@ package struct PortalBoard: Sendable {
             names.insert(lost.name)
         }
         return names
-    }
-
-    private mutating func enter(_ report: Admin.NodeReport, at now: ContinuousClock.Instant) {
-        var report = report
-        report.knownMilliseconds =
-            entries[report.name].map { $0.report.knownMilliseconds + Int64((now - $0.heardAt) / .milliseconds(1)) } ?? 0
-        entries[report.name] = (report, now)
-        if entries.count > Self.countMax, let oldest = entries.min(by: { $0.value.heardAt < $1.value.heardAt }) {
-            entries[oldest.key] = nil
-        }
-    }
-
-    private static func older(at address: String) -> Admin.NodeReport {
-        var report = Admin.NodeReport(missing: .portal, .none, because: .olderNode)
-        report.host = address
-        return report
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import BrokerPorts
 internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
@@ -12,6 +13,7 @@ internal import WireProtocol
 /// The safeguards that the cluster remembers, and its revoked certificates.
 struct SecurityService: RPCSubject {
     let node: NodeHandle
+    let cluster: any LocalCluster
 
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.securityDescribe, .cluster(.describe)) { request, _ in try await describe(request) }
@@ -21,16 +23,15 @@ struct SecurityService: RPCSubject {
 
     private func describe(_ request: Admin.SecurityDescribeRequest) async throws -> Admin.SecurityDescribeResponse {
         // A portal takes the answer for the cluster's present floor.
-        let image = try await imageOfMember()
+        let image = try await cluster.imageOfMember()
         var response = Admin.SecurityDescribeResponse()
-        response.isRemembered = image.supports(.securityFloor)
+        response.isRemembered = true
         for role in [ClientIdentity.NodeRole.broker, .controller] {
             response.safeguards += Safeguard.allCases.filter { $0.applies(to: role) }.map {
                 Admin.SafeguardInfo($0, of: role, in: image)
             }
         }
         var logins = Admin.AcceptedLogins(node.identity.settings)
-        logins.bindsIdentities = image.supports(.identityBindings)
         let foreign = GroupProviders(node.identity.settings).foreignPrefixes(in: image.security)
         for place in logins.issuers.indices { logins.issuers[place].foreignPrefixes = foreign }
         response.logins = logins
@@ -63,22 +64,9 @@ struct SecurityService: RPCSubject {
         return Admin.CertificateRevokeResponse()
     }
 
-    /// Refuses while the metadata lacks this process's registration, and thus perhaps earlier changes. It needs no
-    /// controller, so that portals learn of revocations without one.
-    private func imageOfMember() async throws(RPCError) -> MetadataImage {
-        let image = await node.image()
-        guard image.broker(node.identity.id)?.incarnation == node.identity.incarnation else {
-            throw RPCError(.unavailable, "broker \(node.identity.id) is starting, and has not joined its cluster yet")
-        }
-        return image
-    }
-
-    /// Validates here first, because a controller of an earlier release does not know the command.
     private func run(_ command: some ControllerCommand<Result<Done, SecurityRefusal>>) async throws(RPCError) {
-        _ = try await imageOfMember()
-        var outcome = await node.validate(command)
-        if case .success = outcome { outcome = try await node.command(command) }
-        guard case .failure(let refusal) = outcome else { return }
+        _ = try await cluster.imageOfMember()
+        guard case .failure(let refusal) = try await node.command(command) else { return }
         throw RPCError(refusal == .invalidCertificate ? .invalidRequest : .refused, "\(refusal)")
     }
 }

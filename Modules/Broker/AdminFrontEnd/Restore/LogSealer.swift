@@ -55,7 +55,7 @@ struct LogSealer {
         }
         let manifest = ObjectName.manifest(
             epoch: remains.lastEpoch, sequence: remains.lastSequence + 1,
-            nonce: image.supports(.manifestNonces) ? ObjectName.nonce(claim: image.storeClaim, random: nonce) : 0)
+            nonce: ObjectName.nonce(claim: image.storeClaim, random: nonce))
         let bytes = draft.manifest.encoded(as: manifest)
         try await objects.store.put(folder.path(of: manifest), [bytes])
         return TierPointer(to: draft.manifest, named: manifest, storedAs: bytes)

@@ -25,8 +25,6 @@ extension Erasure {
             ($0.subjectCount, $0.stage, $0.topics) = (Int32(clamping: order.subjectCount), stage, topics)
             $0.places = places(besides: hidden).map(Admin.ErasedPlace.init)
             ($0.awaited, $0.limits) = (awaited(in: image), limits(in: image))
-            // A tool, a portal or a link's source of an earlier release knows no verdict, but passes the limits on.
-            if hasFailed { $0.limits.insert("FAILED: data remains, so this erasure is not complete.", at: 0) }
             ($0.verdict, $0.findings, $0.tracksSubjects) = (
                 verdict(of: gaps(in: image), besides: hidden), findings, decodes
             )

@@ -25,7 +25,7 @@ package struct ErasureDocument: Codable {
         var erasedKeys: String?
     }
 
-    /// An earlier release refuses an order that decodes, because it would compare raw bytes and certify the result.
+    /// An order of version 1 compares raw bytes, and one of version 2 decodes the records.
     private static let (rawVersion, decodingVersion) = (1, 2)
     private static let digitCount = 32
     /// Every dead-letter topic of an order lists the topics that its letters come from: a few in a real order.

@@ -27,18 +27,17 @@ extension Admin.ErasureStartRequest {
     package var subjectCount: Int { subjects.count + hashes.count / 16 }
 
     /// - Parameter key: Used unless the caller has hashed the subjects.
-    func hashedSubjects(under key: UInt128, decodes: Bool) -> HashedSubjects {
+    func hashedSubjects(under key: UInt128) -> HashedSubjects {
         let key = SubjectHash.numbers(in: hashKey)?.first ?? key
         let all = (SubjectHash.numbers(in: hashes) ?? []) + subjects.map { SubjectHash.hash(of: $0, under: key) }
         let digests =
             (SubjectHash.numbers(in: digestHashes) ?? [])
             + subjects.map { SubjectHash.hash(ofDigestOf: $0, under: key) }
-        var hashed = HashedSubjects(
-            key: key, hashes: decodes ? all : Set(all).sorted(), decodes: decodes, digestHashes: digests)
+        var hashed = HashedSubjects(key: key, hashes: all, decodes: true, digestHashes: digests)
         let lowercase =
             (SubjectHash.numbers(in: lowercaseHashes) ?? [])
             + subjects.map { SubjectHash.hash(ignoringCaseOf: $0, under: key) }
-        if decodes, lowercase.count == all.count, lowercase != all { hashed.lowercaseHashes = lowercase }
+        if lowercase.count == all.count, lowercase != all { hashed.lowercaseHashes = lowercase }
         return hashed
     }
 
@@ -116,9 +115,12 @@ extension Admin.ErasureConfirmRequest {
     private static let confirmedTextCountMax = 600
 
     /// The confirmation, within the bounds of the metadata.
-    ///
-    /// - Parameter expectsUntaggedRecords: Whether this cluster reads them. If not, its own verdict names such records.
-    package func fact(expectsUntaggedRecords: Bool = false) throws(RPCError) -> ReportErasure.Fact {
+    package func fact() throws(RPCError) -> ReportErasure.Fact {
+        guard readsUntaggedRecords else {
+            throw RPCError(
+                .refused, "cluster \(clusterID) may have missed records, because its metadata level is too low",
+                remedy: "Upgrade it, and run 'myelin cluster upgrade --finalize' there.")
+        }
         guard erasure.stage == .certified, erasure.places.count <= Self.confirmedPlaceCountMax else {
             throw RPCError(
                 .invalidRequest, "a link confirms a certified order of at most \(Self.confirmedPlaceCountMax) places")
@@ -129,7 +131,6 @@ extension Admin.ErasureConfirmRequest {
         let places = erasure.places.compactMap { Self.place($0, in: clusterID) }
         var limits = erasure.limits.prefix(Self.confirmedLimitCountMax).map(Self.bounded)
         if erasure.limits.count > limits.count { limits.append("Further places, which its own certificate names.") }
-        let gaps = gaps(missesUntaggedRecords: expectsUntaggedRecords && !readsUntaggedRecords)
         return .confirmed(
             confirmation, places: places, limits: limits, evidence: ErasureEvidence(findings: findings, gaps: gaps))
     }
@@ -142,18 +143,9 @@ extension Admin.ErasureConfirmRequest {
         }
     }
 
-    /// The checks of the other cluster's verdict that have not passed. An earlier release sends none, and does not
-    /// pass.
-    private func gaps(missesUntaggedRecords: Bool) -> [ErasureGap] {
+    /// The checks of the other cluster's verdict that have not passed.
+    private var gaps: [ErasureGap] {
         var theirs = erasure.verdict.checks.compactMap(ErasureGap.init)
-        if erasure.verdict.checks.isEmpty {
-            let problem = "keys with a schema and old versions of objects, at which its earlier release does not look"
-            theirs = [ErasureGap(.notLookedAt, "release", problem, remedy: "Upgrade it, and repeat the order.")]
-        } else if missesUntaggedRecords {
-            let problem = "Protobuf keys without a schema id and Connect's decimals, which an earlier release may miss"
-            let remedy = "Finish the upgrade of that cluster or lake worker, and repeat the order."
-            theirs.append(ErasureGap(.notLookedAt, "release", problem, remedy: remedy))
-        }
         theirs = theirs.filter { $0.kind == .remains } + theirs.filter { $0.kind != .remains }
         if theirs.count > Self.confirmedLimitCountMax {
             let rest = ErasureGap(

@@ -124,7 +124,7 @@ private struct Reach {
 
     private func subject(of name: String) -> String? {
         let own = image.protection(of: name).subject
-        return image.supports(.decodedErasure) && own != .unnamed ? "\(own)" : nil
+        return own != .unnamed ? "\(own)" : nil
     }
 
     private func takesAnyLetters(_ copy: String) -> Bool {
@@ -151,20 +151,6 @@ private struct Reach {
 }
 
 extension Erasure {
-    /// The subjects for a link's target; nil while it is not yet known whether that can run the order.
-    ///
-    /// A target that cannot decode gets a raw order if raw bytes have matched all records here. Else it gets the order
-    /// as it is, and refuses it. It would also read a derived topic among `mirrored` by the order's field.
-    func subjects(forTargetThatDecodes decodes: Bool, of mirrored: [ErasureScope]) -> HashedSubjects? {
-        guard let subjects = order.subjects, subjects.decodes, !decodes, !progress.hasDecodedMatch else {
-            return order.subjects
-        }
-        if case .field = ErasureSubject.read(order.subjectField) { return subjects }
-        guard mirrored.allSatisfy({ order.subjectFields(of: $0).contains(order.subjectField) }) else { return subjects }
-        return progress.stage == .running
-            ? nil : HashedSubjects(key: subjects.key, hashes: Set(subjects.hashes).sorted())
-    }
-
     /// Whether the order may yet find keys whose earlier records have to go. A mirror that lags never gets the erased
     /// record, and so has to wait for these keys.
     func collectsKeys(of mirrored: [ErasureScope], in image: MetadataImage) -> Bool {

@@ -18,9 +18,7 @@ package struct ErasureArchive: Sendable {
     /// The oldest first. An order that the metadata has dropped counts as finished when its certificate was written.
     package func all() async throws -> [Erasure] {
         let before = await cluster.image()
-        guard ReportErasure.mayHaveDroppedOrders(from: before), before.supports(.erasureHistory) else {
-            return before.erasures()
-        }
+        guard ReportErasure.mayHaveDroppedOrders(from: before) else { return before.erasures() }
         var dropped = [Erasure]()
         try await cluster.forEachArchivedErasure { document, time in
             guard ErasureDocument.id(in: document).flatMap(before.erasure) == nil,

@@ -28,7 +28,7 @@ struct FetchAccess {
     let context: RequestContext
     /// The cluster that the request names.
     let clusterID: String?
-    /// The encryption rules that a link has copied; nil if it copies no schemas, or is of an earlier release.
+    /// The encryption rules that a link has copied; nil if it copies no schemas.
     let copiedKeyNeeds: [Int32]?
 
     private var kafka: KafkaService { context.connection.kafka }
@@ -69,8 +69,7 @@ struct FetchAccess {
             guard let topic = one.address.id?.topic else { return one }
             if barred.contains(topic) { return (.refused(destination.refusalCode), false) }
             guard let code = unprotected.contains(topic) ? .invalidConfig : keyless[topic] else { return one }
-            // An earlier release would take another code for a lost source.
-            return (.refused(clusterID == nil ? destination.refusalCode : code), false)
+            return (.refused(code), false)
         }
     }
 

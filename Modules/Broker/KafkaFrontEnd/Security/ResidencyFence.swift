@@ -108,16 +108,15 @@ extension ResidencyFence.Destination {
 
     /// Those of the topics whose mirrors, as the link has announced them, would protect the records less.
     ///
-    /// - Parameter cluster: The id of the link's cluster; nil from an earlier release, which knows no masks.
+    /// - Parameter cluster: The id of the link's cluster.
     func unprotected(_ topics: some Sequence<TopicID>, in cluster: String?, on shard: BrokerShard) -> Set<TopicID> {
         guard let link else { return [] }
-        // A link that can confirm a residency has to. Its mirror may be tiered abroad, for all that this cluster knows.
-        let unannounced = cluster != nil && shard.image.supports(.copyReports) ? Protection() : nil
         return Set(topics).filter { id in
             let protection = KafkaService.of(shard).fence.protection(of: id, in: shard.image)
             guard !protection.isEmpty else { return false }
             let copy = shard.image.copies(of: id).first { $0.cluster == cluster && $0.link == link }
-            return !protection.shortfall(ofMirrorWith: copy?.protection ?? unannounced).isEmpty
+            // A mirror that has announced nothing may be tiered abroad, for all that this cluster knows.
+            return !protection.shortfall(ofMirrorWith: copy?.protection ?? Protection()).isEmpty
         }
     }
 

@@ -30,7 +30,7 @@ extension Admin.LinkStatusResponse {
         }
         copies = Admin.TopicCopyInfo.list(image.copies(), in: image).filter(isListed)
         formerCopies = image.formerCopies().compactMap { Admin.FormerCopy($0, in: image) }.filter { isListed($0.copy) }
-        knowsFormerCopies = image.supports(.copyReports) || !image.supports(.clusterLinks)
+        knowsFormerCopies = true
     }
 
     /// Gives each link that copies its verdict, from the keeper's reports and these partitions.

@@ -93,13 +93,6 @@ struct ErasuresDuty: LinkDuty {
                 round.fails(with: error)
             }
         }
-        for order in taken.map(\.order) where !round.image.supports(.takeoverHistory) {
-            guard let mirror = round.image.mirror(order.scopes[0].id), mirror.state == .writable else { continue }
-            let id = order.origin?.id ?? order.id
-            round.notes(
-                "erasure:\(id)", "below metadata level 12, erasure \(id) spares what was written after the takeover",
-                remedy: "If the order is the later of the two, place it again in this cluster.")
-        }
         for erasure in taken {
             guard let id = erasure.order.origin?.id, response.awaitingIDs.contains(id) else { continue }
             guard erasure.progress.stage == .certified else {
@@ -111,7 +104,7 @@ struct ErasuresDuty: LinkDuty {
         let gaps = ErasureGaps(own: await host.cluster.image().erasures(), theirs: response.history, mirrors: mirrors)
         let isKnown = compared.map {
             ($0.gaps, $0.mirrors) == (gaps, mirrors)
-                && ($0.findings.isEmpty && response.hasHistory || roundCount < $0.round + Self.retryRoundCount)
+                && ($0.findings.isEmpty || roundCount < $0.round + Self.retryRoundCount)
         }
         if isKnown != true || round.isOnDemand {
             let findings = try await exchange.run(with: peer, for: mirrors, in: &round)

@@ -77,16 +77,14 @@ struct UsersDuty: LinkDuty {
         var users = copies ? export.users.filter { !$0.identities.isEmpty }.map { ($0.name, $0.identities) } : []
         if copies, users.isEmpty, host.broker.settings.hasOnlyPasswords { return [] }
         do throws(RemoteFault) {
-            // An earlier release tells nothing, and has no bindings.
             guard
                 let logins = try await source.call(Admin.securityDescribe, .with { $0.omitsRevocations = true }).logins
             else { return [] }
-            if !copies, logins.bindsIdentities { users = try await Self.identities(of: source) }
+            if !copies { users = try await Self.identities(of: source) }
             let bindings = users.flatMap { name, list in list.compactMap(ExternalIdentity.init).map { ($0, name) } }
             IdentityCheck(source: logins, own: host.process.acceptedLogins)
                 .report(Dictionary(bindings) { $1 }, areCopied: copies, in: &round)
         } catch {
-            if case .callFailed(let refusal) = error.kind, refusal.code == .notSupported { return [] }
             if copies {
                 round.fails(error, needing: "Describe", for: .users)
             } else {
@@ -213,12 +211,6 @@ struct UsersDuty: LinkDuty {
     private static func bind(
         _ changes: [AlterIdentities.Change], in round: inout LinkRound, on host: LinkHost
     ) async throws {
-        // A controller of an earlier release does not know the command.
-        guard round.image.supports(.identityBindings) else {
-            return round.lacks(
-                "identities", "this cluster's metadata level is too low for the source's external identities",
-                remedy: "Run 'myelin cluster upgrade --finalize' here.")
-        }
         var done: [LinkChange] = []
         for (change, result) in zip(changes, try await host.cluster.command(AlterIdentities(changes))) {
             switch result {

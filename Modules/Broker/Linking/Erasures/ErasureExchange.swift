@@ -54,9 +54,6 @@ struct ErasureExchange: Sendable {
         guard !mirrors.isEmpty else { return [] }
         let theirs = try await peer.history()
         let own = try await ErasureArchive(of: peer.host.cluster).all()
-        guard theirs.hasHistory, round.image.supports(.erasureHistory) else {
-            return try await compareByList(own, with: peer, for: mirrors, in: round)
-        }
         let gaps = ErasureGaps(own: own, theirs: theirs.history, mirrors: mirrors)
         var findings = round.isFailback ? Self.running(among: own, theirs.history, on: mirrors) : []
         let lacking = Set(gaps.here)
@@ -221,33 +218,5 @@ struct ErasureExchange: Sendable {
             ? "Save 'myelin erase export' here, and run on the source: myelin erase repeat \(order.id) --from FILE"
             : "The link of the other cluster fetches it, and a failback waits for that."
         return Finding(kind: isAtMirror ? .lack : .note, id: order.id, problem: problem, remedy: remedy)
-    }
-
-    // MARK: Earlier releases
-
-    /// A cluster below metadata level 12 knows only its latest orders, and neither sends nor takes a certified one.
-    private func compareByList(
-        _ own: [Erasure], with peer: ErasurePeer, for all: [Mirror], in round: LinkRound
-    ) async throws -> [Finding] {
-        let mirrors = all.filter { $0.generation > 0 }
-        guard !mirrors.isEmpty else { return [] }
-        let listed = try await peer.source.call(
-            Admin.erasureList, .with { ($0.topics, $0.knowsVerdicts) = (mirrors.map(\.sourceTopic), true) }
-        )
-        .erasures
-        let pair = MirroredErasures(link: peer.link, image: round.image, mirrors: mirrors)
-        let placedHere = own.filter { erasure in
-            erasure.order.origin == nil
-                && !erasure.progress.confirmations.contains { $0.cluster == peer.link.sourceCluster }
-        }
-        let there = Set(ErasureGaps(own: placedHere, theirs: pair.traces(of: listed), mirrors: mirrors).there.map(\.id))
-        // A repetition at the source reaches only a mirror.
-        let isMirror = mirrors.contains { $0.state == .mirroring }
-        return MirroredErasures.missed(among: listed, by: peer.host.broker.clusterID).map {
-            Finding(
-                kind: isMirror ? .lack : .note, id: $0.id,
-                problem: "erasure \($0.id) of the source's \($0.topic) has not reached this cluster",
-                remedy: "Run on the source\(isMirror ? "" : ", after the failback"): myelin erase repeat \($0.id)")
-        } + placedHere.filter { there.contains($0.order.id) }.map { Self.lack(of: $0.order, isAtMirror: true) }
     }
 }

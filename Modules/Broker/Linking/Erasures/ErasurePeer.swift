@@ -25,7 +25,7 @@ struct ErasurePeer {
     func ask(_ fill: (inout Admin.ErasureOrdersRequest) -> Void) async throws -> Admin.ErasureOrdersResponse {
         var request = Admin.ErasureOrdersRequest()
         (request.clusterID, request.link) = (host.broker.clusterID, link.name)
-        request.decodes = await host.cluster.image().supports(.decodedErasure)
+        request.decodes = true
         fill(&request)
         return try await source.call(Admin.erasureOrders, request)
     }
@@ -57,10 +57,10 @@ struct ErasurePeer {
     }
 
     func confirm(_ id: String, by description: Admin.ErasureDescription) async throws {
-        var confirmation = Admin.ErasureConfirmRequest.with {
+        let confirmation = Admin.ErasureConfirmRequest.with {
             ($0.id, $0.clusterID, $0.link, $0.erasure) = (id, host.broker.clusterID, link.name, description)
+            $0.readsUntaggedRecords = true
         }
-        confirmation.readsUntaggedRecords = await host.cluster.image().supports(.untaggedErasure)
         _ = try await source.call(Admin.erasureConfirm, confirmation)
     }
 
@@ -98,7 +98,7 @@ struct ErasurePeer {
         let (archive, image) = (ErasureArchive(of: host.cluster), await host.cluster.image())
         var namesakes = NamesakeOrders(
             among: try await archive.all().map(\.order), of: Set(mirrors.map(\.topic.name)), link: link.name, in: image)
-        guard !namesakes.orders.isEmpty, image.supports(.erasureHistory) else { return mirrors }
+        guard !namesakes.orders.isEmpty else { return mirrors }
         try await dropKnown(from: &namesakes)
         let known = mirrors.flatMap { namesakes.orders(for: $0.topic.name, mirroring: $0.sourceID).withoutRepetitions }
         let whole = try await archive.restoringSubjects(of: known).filter { $0.subjects != nil }

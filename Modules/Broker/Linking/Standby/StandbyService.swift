@@ -32,14 +32,12 @@ package struct StandbyService: Sendable {
             if let topic = image.topic(copy.topicID), mayRead(topic.id) {
                 var new = AnnounceCopies.Copy(
                     of: topic.id, named: copy.name, storeRegions: copy.isTiered ? storeRegions : [])
-                if image.supports(.copyReports) {
-                    new.protection = copy.reportedProtection(beside: image.protection(of: topic.name))
-                    new.places = copy.places.isEmpty ? nil : copy.places.map(ReportedPlace.init)
-                }
+                new.protection = copy.reportedProtection(beside: image.protection(of: topic.name))
+                new.places = copy.places.isEmpty ? nil : copy.places.map(ReportedPlace.init)
                 copies.append(new)
             } else {
                 response.refused.append(.with { $0.topicID = copy.topicID })
-                guard image.supports(.copyReports), image.topic(copy.topicID) == nil,
+                guard image.topic(copy.topicID) == nil,
                     let heir = image.topic(named: copy.sourceTopic), mayRead(heir.id)
                 else { continue }
                 var former = AnnounceCopies.Copy(of: heir.id, named: copy.name)
@@ -48,7 +46,7 @@ package struct StandbyService: Sendable {
             }
         }
         let known = image.copies().filter { $0.cluster == request.clusterID && $0.link == request.link }
-        guard !copies.isEmpty || !known.isEmpty, image.supports(.clusterLinks) else { return response }
+        guard !copies.isEmpty || !known.isEmpty else { return response }
         let announcement = AnnounceCopies(
             cluster: request.clusterID, link: request.link,
             region: request.region.isEmpty ? nil : request.region.lowercased(), copies,

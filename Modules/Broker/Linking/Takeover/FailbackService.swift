@@ -84,10 +84,11 @@ package struct FailbackService: Sendable {
             of: plan.successors, await progress(of: plan.successors.compactMap { image.topic($0.topic) }, in: image),
             in: image, metadata.configs)
         try FailbackPlan.checkRoom(for: response.topics, in: image)
-        var histories: [HistoryService] = []
+        var plans: [LinkPlan] = []
         if !plan.successors.isEmpty {
             let pairs = plan.pairs(known, response.topics, of: link, in: image)
-            histories.append(HistoryService(pairs, isFormerSource: true, of: link, source, on: host))
+            let history = HistoryService(pairs, isFormerSource: true, of: link, source, on: host)
+            plans.append(LinkPlan(await history.inventory()))
         }
         if !plan.predecessors.isEmpty {
             var inquiry = request
@@ -99,14 +100,7 @@ package struct FailbackService: Sendable {
             )
             (response.verdict, response.unaccepted) = (there.verdict, there.unaccepted)
             response.warnings += there.warnings
-            // An older version makes no plan.
-            if there.verdict.checks.isEmpty {
-                let pairs = try FailbackPlan.pairs(ofPredecessors: there.topics, known, of: link, in: image)
-                histories.append(HistoryService(pairs, isFormerSource: false, of: link, source, on: host))
-            }
         }
-        var plans: [LinkPlan] = []
-        for history in histories { plans.append(LinkPlan(await history.inventory())) }
         if let erasures = try await FailbackErasures(plan.successors, of: link, at: source, on: host).plan() {
             plans.append(erasures)
         }
@@ -177,17 +171,12 @@ package struct FailbackService: Sendable {
         var response = Admin.LinkSwitchResponse.with {
             $0.topics = topics.map { FailbackPlan.result(of: $0, in: after) }
         }
-        var caughtUp: [Successor] = []
         do {
             try await catchUp(names, with: successors, at: source, patience)
-            if !after.supports(.mirrorContinuity) { caughtUp = try await withStarts(successors, at: source) }
         } catch let error as RPCError where error.code == .deadlineExceeded {
             response.warnings.append("the mirrors are still catching up: \(error.message)")
         }
-        response.warnings +=
-            after.supports(.mirrorContinuity)
-            ? MirrorGaps.warnings(aboutSkipsOf: topics, in: await host.cluster.image())
-            : MirrorGaps.warnings(aboutCopiesOf: started, after: caughtUp, in: after)
+        response.warnings += MirrorGaps.warnings(aboutSkipsOf: topics, in: await host.cluster.image())
         return response
     }
 

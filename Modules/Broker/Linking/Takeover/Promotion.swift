@@ -35,9 +35,9 @@ struct Promotion {
         let source = try host.source(of: link)
         let gate = try await gate(of: plan, at: source)
         let progress = try await checkedProgress(of: plan)
-        let (abilities, image) = (try await gate.check(), await host.cluster.image())
-        var stock = PromotionInventory(
-            plan: plan, source: source, start: progress, keepsSettings: abilities.keepsOwnSettings, host: host)
+        try await gate.check()
+        let image = await host.cluster.image()
+        var stock = PromotionInventory(plan: plan, source: source, start: progress, host: host)
         guard !request.validateOnly else {
             var inventory = try await stock.inventory { await $0.compare(milliseconds: recordsMilliseconds) }
             inventory.drains = true
@@ -69,10 +69,11 @@ struct Promotion {
         let takeover = plan.takeover.command(sourceGenerations: gate.sourceGenerations)
         try await TakeoverService(host).takeOver(
             takeover, plan.takeover.topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
-        // An operator may have opened the source since an earlier promotion. One that tracks no attempts may have been
-        // opened by another promotion a moment ago, and no access rule stops a super user of Kafka.
-        let unguarded = abilities.tracksAttempts ? plan.promoted : plan.takeover.topics
-        if !unguarded.isEmpty { try await closeAgain(source, isMyelin: gate is MyelinWriteGate, after: plan) }
+        // An operator may have opened the source since an earlier promotion. A Kafka source may have been opened by
+        // another promotion a moment ago, and no access rule stops its super users.
+        let isMyelin = gate is MyelinWriteGate
+        let unguarded = isMyelin ? plan.promoted : plan.takeover.topics
+        if !unguarded.isEmpty { try await closeAgain(source, isMyelin: isMyelin, after: plan) }
         let after = await host.cluster.image()
         // A mirror may have started at the last moment.
         if case let open = unguarded + plan.newcomers(in: after), !open.isEmpty {

@@ -17,8 +17,6 @@ struct PromotionInventory: Sendable {
     let source: any SourceCluster
     /// The mirrors' partitions when the promotion began.
     let start: [Admin.MirrorPartition]
-    /// Whether no setting of the mirrors would replace one of the source in a reversal.
-    let keepsSettings: Bool
     let host: LinkHost
     /// The source's groups as of the last inventory.
     var earlierGroups: SourceGroups?
@@ -80,11 +78,7 @@ struct PromotionInventory: Sendable {
     }
 
     private func history() async -> LinkInventory {
-        let pairs = plan.mirrors.map { linked in
-            var pair = HistoryCheck.Pair(linked.name, linked.mirror.sourceTopic)
-            if keepsSettings { pair.travelling = [] }
-            return pair
-        }
+        let pairs = plan.mirrors.map { HistoryCheck.Pair($0.name, $0.mirror.sourceTopic) }
         return await HistoryService(pairs, isFormerSource: false, of: link, source, on: host).inventory()
     }
 

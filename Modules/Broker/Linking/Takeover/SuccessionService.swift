@@ -83,7 +83,7 @@ package struct SuccessionService: Sendable {
         command.attempt = request.attempt
         try await host.linkCommand(command)
         let response = Admin.LinkSupersedeResponse.with {
-            ($0.link, $0.keepsOwnSettings, $0.tracksAttempts) = (link.name, true, image.supports(.takeoverHistory))
+            ($0.link, $0.keepsOwnSettings, $0.tracksAttempts) = (link.name, true, true)
         }
         guard !request.validateOnly, !request.resumesWrites else { return response }
         try await storeWayBack(of: link)

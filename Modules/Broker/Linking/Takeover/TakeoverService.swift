@@ -95,10 +95,6 @@ package struct TakeoverService: Sendable {
                 "the last records may use a schema that the link has not copied. When the source is back, get such "
                     + "schemas and their keys with 'myelin schema import SOURCE_REGISTRY_URL'")
         }
-        // Older tools show only the warnings.
-        response.warnings += look.duties.flatMap(\.findings).filter { $0.kind == .lack }.map {
-            "the standby lacks something: \($0.problem)"
-        }
         return response
     }
 

@@ -13,9 +13,7 @@ protocol WriteGate: Sendable {
     var sourceGenerations: [TopicID: Int32] { get }
 
     /// Changes nothing, and throws if it can tell that `close` would fail.
-    ///
-    /// - Returns: What the source is able to do.
-    func check() async throws -> Admin.LinkSupersedeResponse
+    func check() async throws
     func close(_ patience: Patience) async throws
     /// Whether the source's ends are final, given those of the look before.
     func isShut(_ ends: [TopicPartition: Offset], after earlier: [TopicPartition: Offset]) async throws -> Bool
@@ -51,8 +49,8 @@ struct MyelinWriteGate: WriteGate {
         self.request = request
     }
 
-    func check() async throws -> Admin.LinkSupersedeResponse {
-        try await send { ($0.validateOnly, $0.triesWayBack) = (true, reverses) } ?? .init()
+    func check() async throws {
+        try await send { ($0.validateOnly, $0.triesWayBack) = (true, reverses) }
     }
 
     func close(_ patience: Patience) async throws {
@@ -67,7 +65,7 @@ struct MyelinWriteGate: WriteGate {
     }
 
     func reopen() async throws {
-        guard let response = try await send({ $0.resumesWrites = true }), response.tracksAttempts else { return }
+        guard let response = try await send({ $0.resumesWrites = true }) else { return }
         let known = try await source.successions(of: sourceNames)
         if let name = sourceNames.first(where: { known[$0]?.state == Mirror.State.superseded.rawValue }) {
             throw RPCError(
@@ -117,7 +115,7 @@ struct KafkaWriteGate: WriteGate {
     }
 
     /// The source has just listed its rules, and tells nothing else in advance.
-    func check() -> Admin.LinkSupersedeResponse { .init() }
+    func check() {}
 
     func close(_ patience: Patience) async throws {
         // The access duty would otherwise take the rules for an operator's, which the standby lacks.

@@ -92,7 +92,7 @@ extension ErasureOrder {
         rule.decoder = RecordSubjects(
             fields.compactMap(ErasureSubject.read), in: SchemaScope(scope.name, in: image), registry,
             stamps: SubjectStamps(secrets: index.hasDigests ? stampSecrets ?? [] : []),
-            isCurrent: isCurrent, hasEarlierPeers: !image.supports(.untaggedErasure))
+            isCurrent: isCurrent)
         return rule
     }
 }

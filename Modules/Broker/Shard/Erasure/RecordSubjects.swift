@@ -20,14 +20,14 @@ final class RecordSubjects: SubjectDecoder {
     private let scope: SchemaScope
     private let registry: SchemaRegistrySlot
     private let stamps: SubjectStamps
-    private let isCurrent, hasEarlierPeers: Bool
+    private let isCurrent: Bool
     private let cached = Mutex<Readers?>(nil)
 
     init(
         _ fields: [ErasureSubject], in scope: SchemaScope, _ registry: SchemaRegistrySlot, stamps: SubjectStamps,
-        isCurrent: Bool, hasEarlierPeers: Bool
+        isCurrent: Bool
     ) {
-        (self.stamps, self.hasEarlierPeers) = (stamps, hasEarlierPeers)
+        self.stamps = stamps
         sources = fields.compactMap {
             switch $0 {
             case .unnamed: nil
@@ -78,8 +78,7 @@ final class RecordSubjects: SubjectDecoder {
             generation: image == nil ? nil : generation,
             bySource: sources.map {
                 SubjectReader(
-                    $0, in: scope, registry: image ?? RegistryImage(), isLatest: isCurrent && image != nil,
-                    hasEarlierPeers: hasEarlierPeers)
+                    $0, in: scope, registry: image ?? RegistryImage(), isLatest: isCurrent && image != nil)
             })
         cached.withLock { $0 = readers }
         return readers

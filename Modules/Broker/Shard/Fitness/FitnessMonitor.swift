@@ -59,8 +59,7 @@ final class FitnessMonitor {
     }
 
     private var isEnabled: Bool {
-        isStarted && shard.image.supports(.fitness) && shard.configs.settings[.fitnessEnabled]
-            && shard.image.brokers().count > 1
+        isStarted && shard.configs.settings[.fitnessEnabled] && shard.image.brokers().count > 1
     }
 
     private var lacksController: Bool {

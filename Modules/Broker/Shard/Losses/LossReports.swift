@@ -126,14 +126,12 @@ final class LossReports {
 // MARK: Before leading
 
 extension LossReports {
-    /// Records that the outcomes of the transactions that are open at `end` are lost. Below metadata level 12 only the
-    /// broker's log can say that.
+    /// Records that the outcomes of the transactions that are open at `end` are lost.
     ///
     /// - Parameter reply: Told whether the replica may continue without them.
     func reportLostOutcomes(
         of id: PartitionID, at end: Offset, in epoch: LeaderEpoch, reply: @escaping (Bool) -> Void
     ) {
-        guard shard.image.supports(.lostOutcomes) else { return reply(true) }
         shard.command(ReportLoss(partition: id, leaderEpoch: epoch, fact: .lacksOutcomes(end: end))) { result in
             if case .success(.success) = result { reply(true) } else { reply(false) }
         }

@@ -73,7 +73,7 @@ final class Withdrawals {
     private func proposal(for id: PartitionID) -> InSyncProposal? {
         guard lacking[id] != nil, let known = shard.image.partition(id),
             (known.inSyncReplicas + known.eligibleLeaderReplicas).contains(shard.node.id),
-            shard.image.supports(known.leader == shard.node.id ? .severalBrokers : .replicaWithdrawal)
+            known.leader == shard.node.id || shard.image.supports(.replicaWithdrawal)
         else { return nil }
         return InSyncProposal(
             partition: id, leaderEpoch: known.leaderEpoch, partitionEpoch: known.partitionEpoch, inSyncReplicas: [])

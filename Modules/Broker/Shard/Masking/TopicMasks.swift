@@ -73,9 +73,7 @@ struct TopicMasks {
         mask.hasStandIns = image.supports(.standIns)
         mask.keepsRowDeletions = keys(of: topic) != .bestEffort
         mask.keepsDeletions = mask.keepsRowDeletions && PartitionSettings(configs, topic: topic).compacts
-        if image.supports(.knownColumns) {
-            mask.knownColumns = image.configValue(Protection.knownColumnsName, of: .topic(topic)) ?? ""
-        }
+        mask.knownColumns = image.configValue(Protection.knownColumnsName, of: .topic(topic)) ?? ""
         return mask
     }
 }

@@ -78,9 +78,7 @@ package final class ShardMeter {
         // A portal or a lake worker is not one of the topic's consumers, but reads on the owner's behalf.
         guard consumer.node == nil else { return transfers.sent(byteCount, of: partition.topic, to: "", crossing) }
         transfers.sent(byteCount, of: partition.topic, to: consumer.principal.name, crossing)
-        reads.sent(
-            offsets, byteCount: byteCount, of: partition, topic: topic, to: consumer.principal.name,
-            isCrossRack: crossing == .across && !transfers.isCounting)
+        reads.sent(offsets, byteCount: byteCount, of: partition, topic: topic, to: consumer.principal.name)
     }
 
     private func meteredName(of id: TopicID) -> String? {

@@ -16,13 +16,8 @@ package enum BilledRequest: Sendable { case write, read }
 package final class ShardTransfers {
     private unowned let shard: BrokerShard
     private var meter = TransferMeter()
-    /// False until an upgrade is finalized, because a portal of an earlier release cannot read the counts.
-    private(set) var isCounting: Bool
 
-    init(shard: BrokerShard) {
-        self.shard = shard
-        isCounting = shard.image.supports(.rackTransfers)
-    }
+    init(shard: BrokerShard) { self.shard = shard }
 
     // MARK: Bytes
 
@@ -91,12 +86,10 @@ package final class ShardTransfers {
     // Swift 6.3's optimizer crashes where it inlines this into a loop.
     @inline(never)
     private func count(for topic: TopicID, _ principal: String = "", _ change: (inout Transfers) -> Void) {
-        guard isCounting else { return }
         meter.count(for: topic, principal: principal, name: { shard.image.catalog.topic(topic)?.name }, change)
     }
 
     func drain(into facts: inout FactSheet) {
         meter.drain(into: &facts, hasSeveralRacks: Set(shard.image.brokers().compactMap(\.rack)).count > 1)
-        isCounting = shard.image.supports(.rackTransfers)
     }
 }

@@ -6,8 +6,6 @@ internal import Primitives
 internal import Settings
 
 /// The continuity of one mirror partition as its leader knows it: the stored one, and the changes on their way there.
-///
-/// Below metadata level 12 nothing is stored, and the changes last as long as the leadership.
 final class ContinuityNotes {
     private unowned let shard: BrokerShard
     private let id: PartitionID
@@ -22,7 +20,7 @@ final class ContinuityNotes {
     func note(_ change: Continuity.Change) {
         let before = known
         known.apply(change)
-        guard known != before, shard.image.supports(.mirrorContinuity) else { return }
+        guard known != before else { return }
         unsent = unsent.filter { $0.kind != change.kind } + [change]
         shard.mirrors.sendNotesSoon(of: id)
     }
@@ -32,7 +30,6 @@ final class ContinuityNotes {
     /// - Parameter changes: Those that the controller has answered.
     func refresh(after changes: [Continuity.Change] = []) {
         unsent.removeAll(where: changes.contains)
-        guard shard.image.supports(.mirrorContinuity) else { return }
         known = unsent.reduce(into: shard.image.continuity(of: id)) { $0.apply($1) }
     }
 
@@ -47,7 +44,7 @@ final class ContinuityNotes {
     /// Whether every later leader will know that the mirror has skipped these offsets.
     func hasStoredSkip(of offsets: Range<Offset>) -> Bool {
         refresh()
-        return (shard.image.supports(.mirrorContinuity) ? shard.image.continuity(of: id) : known).hasSkipped(offsets)
+        return shard.image.continuity(of: id).hasSkipped(offsets)
     }
 }
 

@@ -61,7 +61,7 @@ final class MirrorSwitch {
             Handover.Transaction(producer: $0.producerID, firstOffset: $0.firstOffset)
         }
         var handover = Handover(end: partition.log.logEndOffset, aborted: open)
-        if shard.image.supports(.takeoverHistory) { handover.time = shard.wallClock }
+        handover.time = shard.wallClock
         return .stopped(handover)
     }
 

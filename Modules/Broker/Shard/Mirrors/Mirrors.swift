@@ -54,7 +54,7 @@ package final class Mirrors {
     /// the metadata identifies it, and this call makes the leader store that. A superseded topic keeps all records.
     func mayRemove(below start: Offset, from partition: Partition) -> Bool {
         guard !partition.mirror.awaitsFailback else { return false }
-        guard partition.mirror.readOnlyState == .mirroring, shard.image.supports(.mirrorContinuity) else { return true }
+        guard partition.mirror.readOnlyState == .mirroring else { return true }
         let end = partition.log.logEndOffset
         guard start >= end, partition.startOffset < end,
             shard.image.continuity(of: partition.id).lastBatch?.offsets.upperBound != end

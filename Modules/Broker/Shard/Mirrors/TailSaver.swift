@@ -42,7 +42,7 @@ final class TailSaver {
         (self.leader, self.handover, self.shard) = (leader, handover, shard)
         (next, end) = (.zero, leader.partition.highWatermark)
         let compacts = leader.mirror.wasCompacted ?? leader.partition.settings.compacts
-        let savesHistory = compacts && end > handover.stableEnd && shard.image.supports(.failbackCuts)
+        let savesHistory = compacts && end > handover.stableEnd
         historyEnd = savesHistory ? min(handover.start ?? .zero, handover.stableEnd) : .zero
     }
 

@@ -249,9 +249,7 @@ final class SharePartitionDriver {
 
     private func open() {
         // A search by time may need the object store, which a group that has a state must not wait for.
-        guard case .byDuration = settings.offsetReset, shard.image.supports(.shareStateLookup) else {
-            return openOrCreate()
-        }
+        guard case .byDuration = settings.offsetReset else { return openOrCreate() }
         shard.queues.keep(.init(key, nil, in: core.leaderEpoch)) { [self] reply in
             if case .success(nil) = reply, !isStopped { openOrCreate() } else { opened(reply) }
         }

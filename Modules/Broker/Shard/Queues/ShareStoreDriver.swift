@@ -50,7 +50,6 @@ extension ShareStore: DrivenCoordinator {
         switch effect {
         case .reply(let token, let reply): driver.deliver(reply, to: token)
         case .append(let records, let copies, let ticket):
-            // An older version stops reading a batch at its first copy.
             let encoded = records.map { $0.encoded() } + copies.map { $0.encoded() }
             driver.shard.appendInternal(encoded, in: driver.partition) { [weak driver] failure in
                 driver?.step(.appended(ticket, isDurable: failure == nil))

@@ -126,7 +126,6 @@ final class RelayShipper {
     /// Why nothing can be uploaded now.
     private var obstacle: String? {
         guard let store = shard.store else { return "this broker has no myelin.store.url" }
-        guard shard.relay.isAvailable else { return "the cluster's metadata level is too low" }
         if let refusal = store.refusal { return refusal.description }
         return uploadingByteCount < bufferByteCount / 2
             ? nil : "unfinished uploads have filled their half of myelin.replication.store.buffer.bytes"

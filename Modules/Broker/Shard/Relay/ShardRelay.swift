@@ -55,7 +55,7 @@ package final class ShardRelay {
     /// Only the controller's shard knows it.
     package var detour: RelayDetour? { shipper?.detours.current }
 
-    var isAvailable: Bool { shard.node.store != nil && shard.image.supports(.storeReplication) }
+    var isAvailable: Bool { shard.node.store != nil }
 
     /// Whether a topic replicates through the store while that is healthy.
     package func carries(_ topic: String) -> Bool {

@@ -108,12 +108,6 @@ package struct DeadLetterWriter {
         guard let origin = image.topic(source.topic)?.name else {
             return done(DeadLetterFailure(reason: "takes no records of a deleted topic", isRetriable: true))
         }
-        guard image.supports(.copyGraph) else {
-            let residency = image.residency(of: origin)
-            let isWithin = image.residency(of: topic).isWithin(residency)
-            return done(
-                isWithin ? nil : DeadLetterFailure(reason: "needs a \(Residency.settingName) within \(residency)"))
-        }
         let edge = CopyOrigin(kind, of: origin)
         let isRecorded = CopyGraph(of: image).isRecorded(edge, in: topic)
         if isRecorded, image.protection(of: topic).isAtLeast(image.protection(of: origin)) { return done(nil) }

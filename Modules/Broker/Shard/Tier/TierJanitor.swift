@@ -45,11 +45,7 @@ final class TierJanitor {
     }
 
     private func round() {
-        // Brokers of earlier releases leave the work to the lowest id.
-        let image = shard.image
-        let responsible =
-            image.supports(.storeOwnership) ? image.storeKeeper : image.brokers().first(where: \.isActive)?.id
-        guard responsible == shard.node.id, shard.knowsTime, let store = shard.store, store.mayDelete else {
+        guard shard.image.storeKeeper == shard.node.id, shard.knowsTime, let store = shard.store, store.mayDelete else {
             return rest()
         }
         let (settings, now) = (shard.configs.settings, shard.wallClock)

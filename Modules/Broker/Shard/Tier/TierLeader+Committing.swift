@@ -63,8 +63,7 @@ extension TierLeader {
         (draft.manifest.topic, draft.manifest.writtenAt) = (outline, shard.wallClock)
         let pages = draft.seal(pieceCountMax: shard.tierWriter.pagePieceCountMax) { newName(.page, at: $0) }
         lastSequence += 1
-        let nonce =
-            shard.image.supports(.manifestNonces) ? ObjectName.nonce(claim: claim, random: shard.entropy.next()) : 0
+        let nonce = ObjectName.nonce(claim: claim, random: shard.entropy.next())
         let name = ObjectName.manifest(epoch: epoch, sequence: lastSequence, nonce: nonce)
         if let pointer { draft.inheritDoubt(from: pointer.manifestName, markersEnd: markersEnd) }
         let bytes = draft.manifest.encoded(as: name)

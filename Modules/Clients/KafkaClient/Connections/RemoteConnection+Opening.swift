@@ -28,10 +28,12 @@ extension RemoteConnection {
                 for api in response.apiKeys where api.minVersion <= api.maxVersion {
                     versions[api.apiKey] = api.minVersion...api.maxVersion
                 }
-                isMyelin = response.supportedFeatures.contains {
-                    $0.name == MetadataFeature.levelName && $0.maxVersion >= MetadataFeature.clusterLinks.level
-                }
+                let level = response.metadataLevel
+                isMyelin = level != nil
                 if terms.probedName != nil { return becomeReady() }
+                if let refusal = level.flatMap({ MetadataFeature.refusal(ofClusterAt: $0) }) {
+                    return fail(RemoteFault(.outdated, "\(address) is too old: \(refusal)"))
+                }
                 if let tokens = terms.tokens { return logIn(with: tokens) }
                 if let login = terms.kerberos { return logIn(with: login) }
                 if let login = terms.login { logIn(with: login) } else { checkCluster() }
@@ -156,4 +158,13 @@ extension FetchRequest {
     /// From the first version with record batches and transactions, to the last that names topics. A link uses no fetch
     /// sessions.
     public static let linkVersions: ClosedRange<Int16> = 4...12
+}
+
+extension ApiVersionsResponse {
+    /// The metadata level of a Myelin cluster; nil for Kafka. A broker without metadata tells only what it supports.
+    fileprivate var metadataLevel: Int16? {
+        let name = MetadataFeature.levelName
+        return finalizedFeatures.first { $0.name == name }?.maxVersionLevel
+            ?? supportedFeatures.first { $0.name == name }?.maxVersion
+    }
 }

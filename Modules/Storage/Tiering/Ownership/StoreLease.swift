@@ -11,8 +11,6 @@ public import Primitives
 public struct StoreLease: Sendable {
     /// What the cluster's metadata says at the time of a step.
     public struct Facts: Equatable, Sendable {
-        /// Whether the metadata level allows an owner record.
-        public var hasOwners = true
         public var isKeeper = false
         /// Whether the broker may do the keeper's work if nobody does.
         public var mayStandIn = false
@@ -104,10 +102,6 @@ public struct StoreLease: Sendable {
     }
 
     public mutating func step(_ event: Event, given facts: Facts, at now: Instant, into effects: inout [Effect]) {
-        // Any copy has a lease below the level, so that lease must not let the cluster write a record.
-        if facts.hasOwners, access.withLease == .unguarded {
-            (leaseEnd, nextRead, stillSince) = (Self.past, Self.past, now)
-        }
         switch event {
         case .ticked: break
         case .read(let sighting?, let sentAt) where sentAt >= lookedAt:
@@ -153,7 +147,6 @@ public struct StoreLease: Sendable {
         guard let sighting = access.sighting else { return }
         let isOwn = isOwn(sighting, facts)
         access.withoutLease = !isOwn ? .reader : isPrivate ? .owner : .waiting
-        access.withLease = facts.hasOwners || isPrivate ? .owner : .unguarded
         access.leaseEnd = leaseEnd
         // A full store stops the record of a running owner too, so the watch alone proves nothing there.
         let isOurs = facts.trusted.contains(sighting.token) || facts.original.contains(sighting.token) && hasStoodStill
@@ -168,9 +161,6 @@ extension StoreLease {
     private mutating func note(_ sighting: Sighting, sentAt: Instant, _ facts: Facts, at now: Instant) {
         let (before, previousRead) = (access.sighting, lookedAt)
         (access.sighting, lookedAt) = (sighting, sentAt)
-        if !facts.hasOwners {
-            leaseEnd = sighting == .vacant ? Self.end(of: leaseMilliseconds, from: sentAt) : Self.past
-        }
         if sighting.record?.isHeld == true, !facts.trusted.contains(sighting.token) {
             if leaseEnd <= now {
                 lateWritesEnd = now.advanced(byMilliseconds: Self.lateWriteLeaseCount * watchMilliseconds)
@@ -207,7 +197,6 @@ extension StoreLease {
     /// The keeper alone may be unable to reach the store. Another broker stands in, until it sees a record that
     /// is not its own. Without a lease it first leaves the keeper time for a takeover.
     private func keeps(_ facts: Facts, at now: Instant) -> Bool {
-        guard facts.hasOwners else { return false }
         guard !facts.isKeeper else { return true }
         guard facts.mayStandIn, let sighting = access.sighting else { return false }
         if sighting.record?.broker == broker, facts.trusted.contains(sighting.token) { return true }

@@ -207,6 +207,8 @@ struct RequestGateTests {
         let needs = Request.needs.filter { $0.versions.contains(version) }
         switch Request.apiKey {
         case .offsetFetch, .describeShareGroupOffsets: return needs + [topics]
+        // In later versions the sample is refused earlier, because it has no member id.
+        case .consumerGroupHeartbeat where version == 0: return needs + [topics]
         // It looks at topics only in an open session, and then as ShareFetch does.
         case .shareAcknowledge: return needs.filter { $0.kind == .group }
         default: return needs

@@ -109,26 +109,11 @@ struct CertificateTests {
         #expect(bucket.versions.withLock { $0 } == [repeated])
     }
 
-    @Test("a caller that knows no verdict learns of a failure from the first limit, and so does the audit log")
+    @Test("the verdict and the audit log tell of a failure")
     func failure() async throws {
         let store = try Store(bucket: VersionedBucket(.locks))
-        #expect(try await store.erase("ann").limits.first?.hasPrefix("FAILED: ") == true)
+        #expect(try await store.erase("ann").verdict.result == .failed)
         #expect(store.cluster.state.withLock { $0.audit.last?.detail }?.hasSuffix("FAILED: data remains") == true)
-    }
-
-    @Test(
-        "an earlier release never sees a failed order as certified, and still sees the others",
-        arguments: [true, false])
-    func earlierCaller(fails: Bool) async throws {
-        let store = try Store(bucket: VersionedBucket(fails ? .locks : .deletes))
-        _ = try await store.erase("ann")
-        let service = ErasureService(in: store.cluster, store.cluster)
-        let listed = try await service.list(Admin.ErasureListRequest(), store).erasures
-        #expect(listed.map(\.stage) == [fails ? .unspecified : .certified] && (listed[0].certifiedAt == nil) == fails)
-        let awaited = try? await service.list(.with { $0.ids = ["e"] }, store)
-        #expect((awaited == nil) == fails)
-        let known = try await service.list(.with { ($0.ids, $0.knowsVerdicts) = (["e"], true) }, store)
-        #expect(known.erasures.map(\.stage) == [.certified])
     }
 
     @Test("it names each folder of the topic's name that the cluster does not know")
@@ -138,25 +123,17 @@ struct CertificateTests {
         #expect(gaps(try await Store(bucket: bucket).erase("ann")) == ["folder:orders/a", "folder:orders/b"])
     }
 
-    @Test("a mirror's gaps become the source's, and an earlier release's confirmation is one")
+    @Test("a mirror's gaps become the source's, and a cluster below the lowest level cannot confirm")
     func confirmations() async throws {
         var request = Admin.ErasureConfirmRequest.with { ($0.clusterID, $0.link) = ("there", "dr") }
         request.erasure = try await Store(bucket: VersionedBucket(.locks)).erase("ann")
+        #expect(throws: RPCError.self) { try request.fact() }
+        request.readsUntaggedRecords = true
         guard case .confirmed(_, _, _, let evidence?) = try request.fact() else {
             throw RPCError(.notFound, "no evidence")
         }
         #expect(evidence.gaps.map(\.kind) == [.remains] && evidence.gaps[0].name == "link:there/dr/versions:orders")
         #expect(evidence.findings == [ErasureFinding(SubjectSet([0]), in: "orders", of: "there")])
-        for isUpgraded in [false, true] {
-            request.readsUntaggedRecords = isUpgraded
-            guard case .confirmed(_, _, _, let strict?) = try request.fact(expectsUntaggedRecords: true) else {
-                throw RPCError(.notFound, "no evidence")
-            }
-            #expect(strict.gaps.dropFirst().map(\.name) == (isUpgraded ? [] : ["link:there/dr/release"]))
-        }
-        request.erasure.verdict = Admin.Verdict()
-        guard case .confirmed(_, _, _, let old?) = try request.fact() else { throw RPCError(.notFound, "no evidence") }
-        #expect(old.gaps.map(\.kind) == [.notLookedAt])
     }
 
     @Test(
@@ -185,30 +162,5 @@ struct CertificateTests {
         let text = try #require(ErasureDocument(hashed)).text
         #expect(try ErasureDocument.order(in: text) == hashed)
         #expect(try ErasureDocument.order(in: text).subjects?.digestHashes == [.max, 3])
-    }
-
-    @Test(
-        "a target that cannot decode gets a raw order only if raw bytes have matched everything",
-        arguments: [false, true])
-    func olderTarget(isDecoded: Bool) async throws {
-        let store = try Store()
-        let (cluster, service) = (store.cluster, ErasureService(in: store.cluster, store.cluster))
-        let topic = try #require(cluster.snapshot.image.topic(named: "orders")).id
-        _ = try cluster.run(AnnounceCopies(cluster: "there", link: "dr", region: nil, [.init(of: topic, named: "m")]))
-            .get()
-        func offers() async throws -> [Bool?] {
-            try await service.orders(.with { ($0.clusterID, $0.link) = ("there", "dr") }, store).orders
-                .map { try ErasureDocument.order(in: $0).subjects?.decodes }
-        }
-        _ = try await service.start(
-            .with { ($0.id, $0.topic, $0.subjects) = ("e", "orders", [SharedBytes("ann")]) }, store)
-        #expect(try await offers() == [])
-
-        _ = store.report(.found(SubjectSet([0]), in: topic, isDecoded: isDecoded), about: "e")
-        let eraser = Eraser()
-        eraser.start(on: store, cluster)
-        try await cluster.until { $0.erasure("e")?.progress.stage == .awaitingMirrors }
-        await eraser.stop()
-        #expect(try await offers() == [isDecoded])
     }
 }

@@ -59,12 +59,12 @@ struct GroupInventoryTests {
     func news() {
         var (copied, round) = (CopiedOffsets(), pair.round)
         let all = source.messages
-        let taken = Admin.MirroredGroupOutcome.with { $0.knowsShares = true }
+        let taken = Admin.MirroredGroupOutcome()
         _ = copied.settle(all.map { ($0, taken) }, of: all, in: &round)
         #expect(copied.news(among: all).isEmpty && copied.news(among: LinkedPair.groups(at: 5).messages).count == 1)
         #expect(names { copied.report(in: &$0) } == [])
-        // An older coordinator answers for a share group as if there were nothing to do.
-        _ = copied.settle([(all[0], .with { $0.conflictCount = 1 }), (all[1], .init())], of: all, in: &round)
+        let refused = Admin.MirroredGroupOutcome.with { $0.error = RPCError(.unavailable, "no coordinator") }
+        _ = copied.settle([(all[0], .with { $0.conflictCount = 1 }), (all[1], refused)], of: all, in: &round)
         #expect(copied.news(among: all) == all)
         #expect(names { copied.report(in: &$0) } == ["failure queue:workers", "lack group:billing"])
     }

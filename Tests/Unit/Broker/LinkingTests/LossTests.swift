@@ -268,6 +268,7 @@ struct LossTests {
     @Test("history is lost by a new copy from a shorter successor, or by a setting that travels back and keeps less")
     func lostHistory() {
         var topic = HistoryCheck.Pair("orders", "orders")
+        topic.travelling = ["cleanup.policy", "retention.bytes", "retention.ms"]
         #expect(history(topic, successorStart: 60).isEmpty && history(topic, ["retention.bytes": "-1"]).isEmpty)
         for change in [["retention.ms": "5"], ["retention.bytes": "999"], ["cleanup.policy": "compact,delete"]] {
             #expect(history(topic, change) == ["history:orders"])

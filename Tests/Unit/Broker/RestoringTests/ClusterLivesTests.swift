@@ -89,8 +89,6 @@ struct ClusterLivesTests {
         claim.hasSameID = true
         #expect(site.memory.run(claim))
         #expect(try await site.restore().sourceLife == "lost")
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 12, direction: .safeDowngrade)])
-        #expect(throws: UpdateFeatureRefusal.self) { try site.memory.run(lowering)[0].get() }
 
         let backup = try Site("lost", in: site.bucket)
         #expect(backup.memory.run(RotateStoreToken(seen: nil)))

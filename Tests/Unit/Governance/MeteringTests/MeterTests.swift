@@ -66,14 +66,12 @@ struct MeterTests {
         let partition = PartitionID(topic: TopicID(high: 1, low: 2), index: PartitionIndex(0))
         for start: Int64 in [0, 5, 20] {
             meter.sent(
-                Offset(start)..<Offset(start + 5), byteCount: 70, of: partition, topic: orders.name, to: "ann",
-                isCrossRack: start == 0)
+                Offset(start)..<Offset(start + 5), byteCount: 70, of: partition, topic: orders.name, to: "ann")
             meter.committed(to: orders, group: "daily", by: "ann")
         }
         meter.drain(into: &sheet)
         meter.drain(into: &sheet)
         #expect(sheet[orders].reads.map(\.traffic) == [Traffic(byteCount: 210, recordCount: 15, requestCount: 3)])
-        #expect(sheet[orders].reads.map(\.crossRackByteCount) == [70])
         #expect(sheet[orders].reads.first?.offsets.ranges == [Offset(0)..<Offset(10), Offset(20)..<Offset(25)])
         #expect(sheet[orders].commits == [CommitFact(group: "daily", principal: "ann")])
     }

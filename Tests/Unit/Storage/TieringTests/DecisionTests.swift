@@ -183,7 +183,6 @@ struct DecisionTests {
         let third = try commit(after: second, named: new, markersEnd: nil) { $0.append([entry(20..<30)], epochs: []) }
         let fourth = try commit(after: third, named: new, markersEnd: 40) { $0.append([entry(30..<40)], epochs: []) }
         #expect([second, third, fourth].map { $0.mayOmitTransactions(named: new) } == [true, true, false])
-        #expect(try !Manifest(decoding: second.encoded(as: old), named: old).isListIncomplete)
 
         let cuts = try [30, 31].map { end in
             try commit(after: fourth, named: new, markersEnd: end) { $0.cut(at: Offset(30), keeping: nil) }

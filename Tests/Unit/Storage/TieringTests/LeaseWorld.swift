@@ -15,7 +15,6 @@ final class LeaseWorld {
         var isCutOff = false
         /// Writes are answered with "full".
         var findsStoreFull = false
-        var hasOwners = true
         /// What the brokers know of their folders; with neither, those may be clones.
         var (isCopy, isOriginal) = (false, false)
         /// What a read finds without a record, if the metadata level has owners.
@@ -82,7 +81,6 @@ final class LeaseWorld {
     private func turn(_ broker: Broker, of cluster: Cluster) {
         guard !broker.inbox.isEmpty || broker.core.deadline <= now else { return }
         var facts = StoreLease.Facts()
-        facts.hasOwners = cluster.hasOwners
         facts.isKeeper = cluster.brokers.first === broker
         facts.mayStandIn = true
         facts.known = cluster.tokens.map(\.value)
@@ -106,7 +104,7 @@ final class LeaseWorld {
             let isCutOff = cluster.isCutOff || broker.isCutOff
             switch effect {
             case .read:
-                let sighting = record.map(Sighting.record) ?? (cluster.hasOwners ? cluster.survey : .vacant)
+                let sighting = record.map(Sighting.record) ?? cluster.survey
                 answer(.read(isCutOff ? nil : sighting, sentAt: sentAt))
             case .write where isCutOff || cluster.findsStoreFull:
                 answer(.writeFailed(isFull: cluster.findsStoreFull))

@@ -97,13 +97,10 @@ struct StoreLeaseTests {
         #expect(rivals.flatMap(world.standings).count { $0 == .owner } == 1 && !world.hasHadTwoOwners)
     }
 
-    @Test("a cluster that finalizes its upgrade owns the store only after a watch", arguments: [true, false])
-    func finalizing(isOwn: Bool) {
+    @Test("a store without a record is owned only after a watch", arguments: [true, false])
+    func unrecorded(isOwn: Bool) {
         let cluster = world.start(brokerCount: 2)
-        (cluster.hasOwners, cluster.survey) = (false, .unrecorded(digest: 1, isOwn: isOwn))
-        world.run(leases: 1.05)
-        #expect(world.standings(of: cluster) == [.unguarded, .unguarded])
-        cluster.hasOwners = true
+        cluster.survey = .unrecorded(digest: 1, isOwn: isOwn)
         world.run(leases: 1)
         #expect(world.record == nil)
         world.run(leases: 2)

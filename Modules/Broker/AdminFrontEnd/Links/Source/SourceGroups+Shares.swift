@@ -37,7 +37,6 @@ extension SourceGroups {
         do throws(RemoteFault) {
             response = try await source.call(Admin.shareExport, .with { $0.groupIDs = ids.map(\.rawValue) }, to: broker)
         } catch {
-            if case .callFailed(let refusal) = error.kind, refusal.code == .notSupported { return false }
             guard error.kind == .unsupported else { throw error }
             return false
         }

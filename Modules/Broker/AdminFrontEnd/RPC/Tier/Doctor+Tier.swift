@@ -67,9 +67,7 @@ extension Doctor {
                 command: "myelin tier check")
         }
         let brokers = facts.view.image.brokers().filter { !$0.isFenced }
-        // While a cluster is being upgraded, the older brokers register no store.
-        let isUpgraded = facts.view.image.supports(.tieredStorage)
-        guard isUpgraded, Set(brokers.map(\.store)).count > 1 else { return hazards }
+        guard Set(brokers.map(\.store)).count > 1 else { return hazards }
         let stores = brokers.map { "broker \($0.id) has \($0.store ?? "none")" }.joined(separator: ", ")
         return hazards + [
             finding(

@@ -117,7 +117,7 @@ struct RestoreService: RPCSubject {
         let plan = try await service.plan(topic, from: origin ?? .lost(cluster: source.clusterID), request)
         var created = try await submit(plan, plan.topic, of: source, request, validateOnly: true)
         try checkRetention(of: plan.topic, as: created, request)
-        warnings += Self.warnings(of: source, among: namesakes.count, created, plan.verdict)
+        warnings += Self.warnings(of: source, among: namesakes.count, created)
         if !request.validateOnly {
             if let refusal = RPCError(refusing: plan.unaccepted, of: plan.verdict) { throw refusal }
             if !request.isReadOnly {
@@ -145,10 +145,10 @@ struct RestoreService: RPCSubject {
         let owner = try await service.pursue(.look)
         guard !request.isReadOnly else {
             // In a store without an owner record, the topic would make this cluster take the store for its own.
-            guard owner.standing == .reader, !owner.clusterID.isEmpty, image.supports(.storeOwnership) else {
+            guard owner.standing == .reader, !owner.clusterID.isEmpty else {
                 throw RPCError(
                     .refused, "--read-only needs a store whose owner record names another cluster",
-                    remedy: "Leave it out, or finalize the upgrade of both clusters.")
+                    remedy: "Leave it out.")
             }
             return ["The objects stay those of cluster \(owner.clusterID). New records are not uploaded."]
         }
@@ -249,9 +249,8 @@ struct RestoreService: RPCSubject {
         }
     }
 
-    /// An older tool shows no verdict, so these also have the flaws that it has always shown.
     private static func warnings(
-        of source: Restorable, among namesakeCount: Int, _ created: CreatedTopic, _ verdict: Admin.Verdict
+        of source: Restorable, among namesakeCount: Int, _ created: CreatedTopic
     ) -> [String] {
         var warnings: [String] = []
         if namesakeCount > 1 {
@@ -262,8 +261,7 @@ struct RestoreService: RPCSubject {
             warnings.append(
                 "Its replication factor is \(created.replicationFactor), and was \(source.topic.replicationFactor).")
         }
-        let checks = verdict.checks.filter { $0.name == "pieces" || $0.name == "retention" }
-        return warnings + checks.flatMap(\.flaws).map { "\($0.problem)." }
+        return warnings
     }
 
     /// The loss of most records needs the consent of a `retention.ms` in the request.

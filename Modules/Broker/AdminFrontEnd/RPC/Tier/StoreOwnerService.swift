@@ -135,7 +135,6 @@ extension Admin.StoreOwner {
             case .unknown: .unknown
             case .waiting: .waiting
             case .owner: .owner
-            case .unguarded: .unguarded
             case .reader: .reader
             }
     }
@@ -160,7 +159,6 @@ extension RPCError {
             self.init(
                 .storageFault, "\(refusal)", remedy: "After a restart that takes a little over myelin.store.lease.ms.",
                 isRetryable: true)
-        case .levelTooLow: self.init(.refused, "\(refusal)", remedy: "Run: myelin cluster upgrade --finalize")
         case .inGracePeriod:
             self.init(
                 .refused, "\(refusal)",

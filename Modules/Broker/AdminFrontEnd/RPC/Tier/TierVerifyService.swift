@@ -45,11 +45,6 @@ struct TierVerifyService: RPCSubject {
     }
 
     private static func check(of owner: Admin.StoreOwner) -> Admin.Check {
-        guard owner.standing != .unguarded else {
-            return Admin.Check(
-                "ownership", unknownBecause: "below metadata level 12 the store has no owner record",
-                remedy: "Run: myelin cluster upgrade --finalize")
-        }
         let flaws = owner.refusal.map { [Admin.Flaw("store:owner", $0.message, remedy: $0.remedy)] } ?? []
         var check = Admin.Check("ownership", compared: 1, of: 1, "", flaws: flaws)
         check.evidence = flaws.isEmpty ? "this cluster owns the store" : "this cluster may only read the store"

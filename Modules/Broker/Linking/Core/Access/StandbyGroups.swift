@@ -21,9 +21,6 @@ package struct StandbyGroups {
 
     /// A clause that says why the group has other members here, or none; nil if it has the same.
     package func obstacle(to group: Principal) -> String? {
-        guard image.supports(.groupPrincipals) else {
-            return "groups need metadata level \(MetadataFeature.groupPrincipals.level)"
-        }
         func names(_ issuer: Admin.AcceptedIssuer) -> Bool { group.isGroup(of: issuer.name, isFirst: issuer.isFirst) }
         guard let here = own.first(where: names) else {
             return group.issuerOfGroup.map { "no issuer of tokens has the name '\($0)'" }

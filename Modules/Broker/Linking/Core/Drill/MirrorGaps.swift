@@ -9,22 +9,10 @@ internal import WireProtocol
 
 /// What the metadata says that a link's mirrors have missed. It needs no source, so a failover can name it too.
 enum MirrorGaps {
-    /// - Parameter progress: Below metadata level 12, only a leader knows what it has skipped or not verified.
+    /// - Parameter progress: A leader knows of a skip a moment before the metadata does.
     static func check(_ topics: [TopicImage], _ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
         let skipping = Dictionary(grouping: progress.filter { $0.skippedOffsetCount > 0 }, by: \.topic)
-        let doubting = Dictionary(grouping: progress.filter { $0.unverifiedEndOffset != nil }, by: \.topic)
         for topic in topics {
-            if !round.image.supports(.mirrorContinuity), let row = doubting[topic.name]?.first,
-                let end = row.unverifiedEndOffset
-            {
-                round.fails(
-                    "history:\(topic.name)",
-                    "the source deleted or compacted the records of \(topic.name)-\(row.partition) before offset \(end) "
-                        + "while the link was disconnected, so they could not be compared",
-                    remedy:
-                        "If the source has lost no data, finalize the upgrade. Otherwise delete the mirror, and the "
-                        + "link copies the topic again.")
-            }
             let known = topic.partitionIDs.map {
                 (name: "\(topic.name)-\($0.index)", continuity: round.image.continuity(of: $0))
             }
@@ -63,10 +51,10 @@ enum MirrorGaps {
         let unseen = topics.filter { $0.partitionIDs.contains { round.image.continuity(of: $0).sourceStart == nil } }
         if let first = unseen.first {
             let others = unseen.count > 1 ? " and \(unseen.count - 1) more" : ""
-            let cause =
-                round.image.supports(.mirrorContinuity) ? "no leader has seen" : "metadata levels below 12 do not store"
             round.fails(
-                "", "'\(first.name)'\(others) may lack the oldest records, because \(cause) where the source begins")
+                "",
+                "'\(first.name)'\(others) may lack the oldest records, because no leader has seen where the source begins"
+            )
         }
         for topic in topics {
             for id in topic.partitionIDs {
@@ -101,27 +89,6 @@ enum MirrorGaps {
                 }
             }
             return phrase(skips).map { "history:\(topic.name): the new primary deleted \($0) before they were copied" }
-        }
-    }
-
-    /// What a failback says instead below metadata level 12, where no leader knows what a new copy should have.
-    ///
-    /// - Parameters:
-    ///   - before: The successors with their starts from before the cut.
-    ///   - after: The same from when the copies had caught up. Empty if they have not.
-    static func warnings(aboutCopiesOf before: [Successor], after: [Successor], in image: MetadataImage) -> [String] {
-        let later = Dictionary(after.map { ($0.topic, $0.handovers) }) { $1 }
-        return before.compactMap { successor in
-            guard let topic = image.topic(successor.topic) else { return nil }
-            for (id, handover) in zip(topic.partitionIDs, successor.handovers) {
-                guard let cut = image.mirrorPartition(id).cut, cut.offset < handover.stableEnd else { continue }
-                let start = handover.start ?? .zero
-                let moved = later[topic.id]?[Int(id.index.rawValue)].start ?? handover.stableEnd
-                guard start < min(moved, handover.stableEnd) else { continue }
-                return "history:\(topic.name): below metadata level 12 nothing shows that \(topic.name)-\(id.index) is "
-                    + "copied again from offset \(start) on before the new primary deletes those records"
-            }
-            return nil
         }
     }
 
@@ -176,9 +143,7 @@ extension AcceptMirrorGaps {
             } else {
                 throw RPCError(
                     .invalidRequest, "link '\(link.name)' has no loss '\(name)' that it could continue with",
-                    remedy: image.supports(.mirrorContinuity)
-                        ? "'myelin link status \(link.name)' names the missed deletes and the skipped offsets."
-                        : "Run 'myelin cluster upgrade --finalize' first.")
+                    remedy: "'myelin link status \(link.name)' names the missed deletes and the skipped offsets.")
             }
         }
     }

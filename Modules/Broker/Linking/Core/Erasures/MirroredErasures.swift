@@ -62,8 +62,6 @@ struct MirroredErasures {
             if mirror.state == .writable {
                 let handovers = Successor(Admin.Succession(of: topic, in: image)).handovers
                 scope = scope.across(handovers, cutoff: theirs.cutoff)
-                // Below metadata level 12 an order compares no timestamps.
-                if !image.supports(.takeoverHistory) { scope.ends = handovers.map(\.end) }
             } else if mirror.state == .superseded, let handovers = successorHandovers(of: mirror) {
                 scope = scope.across(handovers, cutoff: theirs.cutoff, partitionCount: topic.partitions.count)
             }
@@ -91,31 +89,5 @@ struct MirroredErasures {
             return scope
         }
         return order.scopes.isEmpty ? nil : order
-    }
-
-    // MARK: Sources that tell no history
-
-    /// The orders that such a source lists, as far as they show which of this cluster's it has had.
-    func traces(of listed: [Admin.ErasureDescription]) -> [Admin.ErasureTrace] {
-        let sourceIDs = Dictionary(mirrors.map { ($0.sourceTopic, $0.sourceID) }) { $1 }
-        return listed.flatMap { order in
-            let repeated = order.orderedBy.split(separator: ErasureOrder.repetition(of: "")).dropFirst().map(
-                String.init)
-            return ([order.id] + repeated).flatMap { id in
-                order.topics.compactMap { sourceIDs[$0] }.map { topic in
-                    Admin.ErasureTrace.with { ($0.id, $0.topicID) = (id, topic) }
-                }
-            }
-        }
-    }
-
-    /// The source's own orders that were certified without this cluster, and not repeated since.
-    static func missed(among listed: [Admin.ErasureDescription], by cluster: String) -> [Admin.ErasureDescription] {
-        let reached = listed.filter { $0.stage != .certified || $0.places.contains { $0.clusterID == cluster } }
-        return listed.filter { order in
-            let repetition = ErasureOrder.repetition(of: order.id)
-            return !order.orderedBy.hasPrefix(ordererPrefix)
-                && !reached.contains { $0.id == order.id || $0.orderedBy.hasSuffix(repetition) }
-        }
     }
 }

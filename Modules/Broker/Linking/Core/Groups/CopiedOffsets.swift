@@ -34,7 +34,6 @@ package struct CopiedOffsets: Sendable {
         groups.filter { group in
             guard let (known, outcome) = answers[group.id], known == group else { return true }
             return outcome.error != nil || outcome.conflictCount > 0 || !outcome.otherType.isEmpty
-                || !group.shares.isEmpty && !outcome.knowsShares
         }
     }
 

@@ -72,10 +72,6 @@ package enum GroupInventory {
         let deletion = "'myelin group delete \(group.groupID)' here lets the link copy it again."
         if let error = outcome.error {
             round.fails(resource, "\(title) cannot take its offsets: \(error.message)", remedy: error.remedy)
-        } else if !group.shares.isEmpty, !outcome.knowsShares {
-            round.fails(
-                resource, "\(title) cannot follow, because its coordinator here runs an older version",
-                remedy: "Finish the upgrade of this cluster.")
         } else if !outcome.otherType.isEmpty {
             round.lacks(
                 resource, "\(title) cannot follow, because a \(outcome.otherType) group has its name here",

@@ -18,10 +18,8 @@ package enum HistoryCheck {
         /// By partition, where the former source's log is cut. Empty if it ends where its successor has taken over.
         package var cuts: [Offset] = []
         package var isCopiedAnew = false
-        /// Whether a new copy first saves the records that the successor cannot send again.
-        var savesHistory = false
-        /// The successor's settings that replace those of the former source; nil for all.
-        package var travelling: Set<String>?
+        /// The successor's settings that replace those of the former source.
+        package var travelling: Set<String> = []
         /// What the link back sets on the former source's topic, whatever the successor has.
         package var imposed: [String: String] = [:]
 
@@ -55,14 +53,12 @@ package enum HistoryCheck {
             return count.clampedPlus(max(0, min(start, own.value.upperBound).distance(from: own.value.lowerBound)))
         }
         if count > 0, pair.isCopiedAnew {
-            let fate = pair.savesHistory ? "move to '\(Mirror.unmirroredName(of: pair.name))'" : "are gone"
             round.lacks(
                 resource,
                 "the former source copies '\(pair.name)' again, and the records at \(count) older offsets, which its "
-                    + "successor lacks, \(fate)",
-                remedy: pair.savesHistory ? "" : "Copy those records to another topic first.")
+                    + "successor lacks, move to '\(Mirror.unmirroredName(of: pair.name))'")
         }
-        for name in settings where pair.travelling?.contains(name) != false || pair.imposed[name] != nil {
+        for name in settings where pair.travelling.contains(name) || pair.imposed[name] != nil {
             guard let old = former.settings[name], let new = pair.imposed[name] ?? successor.settings[name],
                 keepsLess(new, than: old, name, policy: former.settings["cleanup.policy"] ?? "")
             else { continue }

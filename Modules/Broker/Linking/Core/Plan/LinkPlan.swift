@@ -135,7 +135,6 @@ extension Admin.LinkDutyReport {
         if let now, time < now.advanced(byMilliseconds: -Self.ageMillisecondsMax) {
             return gap("", "the \(duty) were last compared \((now.rawValue - time.rawValue) / 60_000) minutes ago")
         }
-        guard omittedCount > 0, lossSet.isEmpty, findings.last?.isLoss == true else { return [] }
-        return gap("\(omittedCount)-more", "the link's keeper runs an older version, and has omitted findings")
+        return []
     }
 }

@@ -69,7 +69,7 @@ package struct PlannedCommand: Sendable {
                 "\(remedy)To continue in spite of them\(words.isEmpty ? ", add" : ""): \(line(accepting: unaccepted))")
     }
 
-    /// Adds the plan to a response. Older tools show only its warnings.
+    /// Adds the plan to a response. A promotion that also reverses the link passes on only the warnings.
     package func state(_ plan: LinkPlan, in response: inout Admin.LinkSwitchResponse) {
         response.verdict.checks += plan.verdict.checks
         response.verdict.leftOut += plan.verdict.leftOut

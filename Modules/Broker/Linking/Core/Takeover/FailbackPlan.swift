@@ -129,7 +129,7 @@ package struct FailbackPlan {
             }
             let ends = Dictionary(rows.map { ($0.partition, $0.endOffset ?? .zero) }) { $1 }
             let cuts = FailbackCut.cuts(
-                of: topic, after: successor.handovers, in: image, configs, shortensTiers: image.supports(.failbackCuts)
+                of: topic, after: successor.handovers, in: image, configs, shortensTiers: true
             ) { ends[$0.index] ?? .zero }
             result.isCopiedAnew = !rows.isEmpty && cuts.contains { $0.copiesAnew != nil }
             if result.unmirroredCount > 0 { result.savedIn = Mirror.unmirroredName(of: topic.name) }
@@ -164,7 +164,7 @@ package struct FailbackPlan {
             else { return nil }
             var pair = HistoryCheck.Pair(topic.name, successor.name, results[topic.name], after: successor)
             // If the successor cannot tell what was changed, the link takes no setting that keeps less.
-            (pair.travelling, pair.savesHistory) = (Set(there.changedSettings), image.supports(.failbackCuts))
+            pair.travelling = Set(there.changedSettings)
             // A value that an operator has set on the topic stays.
             pair.imposed = (link.mirrorSettings ?? [:]).filter { name, _ in
                 image.configValue(name, of: .topic(topic.name)).map {
@@ -172,20 +172,6 @@ package struct FailbackPlan {
                 } ?? true
             }
             return pair
-        }
-    }
-
-    /// The topics that a former source of an older version has yet to cut. It takes all settings of their successors.
-    static func pairs(
-        ofPredecessors rehearsed: [Admin.SwitchedTopic], _ known: [String: Admin.Succession], of link: Link,
-        in image: MetadataImage
-    ) throws(RPCError) -> [HistoryCheck.Pair] {
-        let results = Dictionary(rehearsed.map { ($0.name, $0) }) { $1 }
-        let begun = [Mirror.State.mirroring, .savingTail].map(\.rawValue)
-        return try LinkedTopic.all(of: link, in: image).compactMap { linked in
-            let name = linked.mirror.sourceTopic
-            guard let result = results[name], !begun.contains(known[name]?.state ?? "") else { return nil }
-            return HistoryCheck.Pair(linked.name, name, result, after: Successor(.init(of: linked.topic, in: image)))
         }
     }
 

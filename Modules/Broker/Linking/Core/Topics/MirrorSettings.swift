@@ -27,18 +27,16 @@ package struct MirrorSettings: Sendable {
         let defaults: [String: String]
         /// Of each broker that has an object store.
         let storeRegions: [String?]
-        /// Whether this cluster's metadata level has classifications, masks and edges.
-        let allowsProtection: Bool
         /// Nil counts as a link that has not compared the registries yet.
         let schemaIDs: LinkedSchemaIDs?
         /// Whether the link has copied any schema.
         let hasSchemas: Bool
 
         package init(
-            of link: Link, defaults: [String: String], storeRegions: [String?] = [], allowsProtection: Bool = true,
+            of link: Link, defaults: [String: String], storeRegions: [String?] = [],
             schemaIDs: LinkedSchemaIDs? = nil, hasSchemas: Bool = false
         ) {
-            (self.allowsProtection, self.schemaIDs, self.hasSchemas) = (allowsProtection, schemaIDs, hasSchemas)
+            (self.schemaIDs, self.hasSchemas) = (schemaIDs, hasSchemas)
             (self.link, self.defaults, self.storeRegions) = (link, defaults, storeRegions)
         }
 
@@ -171,7 +169,7 @@ package struct MirrorSettings: Sendable {
     /// has found that the ids mean the same here.
     private mutating func markForeignIDs() {
         let mark = Self.foreignIDsName
-        guard context.allowsProtection, InternalTopic(rawValue: name) == nil else { return }
+        guard InternalTopic(rawValue: name) == nil else { return }
         if context.schemaIDs?.areDoubted == true || Bool.read(source?[mark]?.text) == true {
             if Bool.read(present[mark]) != true { give(mark, "true") }
         } else if context.schemaIDs?.areSame == true, source != nil, copied.contains(mark) {
@@ -230,7 +228,6 @@ package struct MirrorSettings: Sendable {
 
     /// Adds the source's edges under the names that their origins have here. The link removes none.
     private mutating func addEdges() {
-        guard context.allowsProtection else { return }
         let own = CopyOrigin.list(present[CopyOrigin.settingName])
         let theirs = CopyOrigin.list(source?[CopyOrigin.settingName]?.text).compactMap { edge in
             edge == .anyDeadLetters
@@ -244,8 +241,7 @@ package struct MirrorSettings: Sendable {
     /// Takes the source's class or masks. What the mirror has from an operator or from an origin here stays as well.
     private mutating func protect(by name: String) {
         guard let told = source?[name] else { return }
-        var theirs = Protection(settings: [name: told.text])
-        if !context.allowsProtection { theirs = theirs.binding }
+        let theirs = Protection(settings: [name: told.text])
         let own = Protection(settings: present.filter { $0.key == name })
         var isSourcesAlone = !isOperators(name) || theirs.isAtLeast(own)
         if case .back(let changed?) = direction, changed.contains(name) { isSourcesAlone = true }

@@ -20,7 +20,6 @@ package struct TopicsPlan {
         context = MirrorSettings.Context(
             of: round.link, defaults: Dictionary(uniqueKeysWithValues: inherited),
             storeRegions: round.image.brokers().filter { $0.store != nil }.map(\.storeRegion),
-            allowsProtection: round.image.supports(.protection),
             schemaIDs: LinkedSchemaIDs(of: round.link.name, in: round.image),
             hasSchemas: round.hasCopiedSchemas)
         round.checkedCount = followed.count + unmirrored.count

@@ -101,12 +101,6 @@ extension ClusterPlan {
     /// A binding of this cluster stays, because the caller of the restore may have logged in with it.
     private mutating func planIdentities() -> [Admin.Flaw] {
         let bindings = lost.image.security.identities.all()
-        guard bindings.isEmpty || inventory.here.supports(.identityBindings) else {
-            let flaw = Admin.Flaw(
-                "identities", "this cluster's metadata level is too low for the lost cluster's external identities",
-                remedy: "Run 'myelin cluster upgrade --finalize' first.")
-            return [consent.require(flaw)]
-        }
         var flaws: [Admin.Flaw] = []
         for (identity, user) in bindings {
             if let holder = inventory.here.security.identities.user(of: identity), holder != user {

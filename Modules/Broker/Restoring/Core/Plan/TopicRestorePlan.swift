@@ -15,7 +15,6 @@ package struct TopicRestorePlan: Sendable {
         var schemas = SchemaIDs()
         var keys = KeyImage()
         var defaults: [String: String] = [:]
-        var allowsProtection = false
         /// The orders that may not have reached the topic's objects, each with that one scope. One without subjects
         /// cannot run again.
         var orders: [ErasureOrder] = []
@@ -42,10 +41,9 @@ package struct TopicRestorePlan: Sendable {
     /// What the key registry lacks, as long as its topic ends at `keysEnd`.
     private(set) var keys: [KeyRecord] = []
     let keysEnd: Offset
-    private let allowsProtection: Bool
 
     init(_ inventory: Inventory, _ request: Admin.TopicRestoreRequest) {
-        (topic, schemaCount, allowsProtection) = (inventory.topic, inventory.schemas.count, inventory.allowsProtection)
+        (topic, schemaCount) = (inventory.topic, inventory.schemas.count)
         formerCopies = inventory.formerCopies
         keysEnd = inventory.keys.position
         topic.isSealed = !request.isReadOnly
@@ -95,7 +93,7 @@ package struct TopicRestorePlan: Sendable {
                 + "of '\(topic.name)', which consumers would then misread"
             let remedy = "Restore into a cluster without schemas, unless the records use none."
             flaws = [consent.require(Admin.Flaw(name, problem, remedy: remedy))]
-            if allowsProtection { topic.configs[TopicSetting.hasForeignSchemaIDs.name] = "true" }
+            topic.configs[TopicSetting.hasForeignSchemaIDs.name] = "true"
         } else if !isFree, lackedCount > 0 {
             let problem = "this registry has schemas of its own, and does not get \(lackedCount) of the lost cluster's"
             flaws = [Admin.Flaw(name, problem, remedy: "Import them under their ids, which stay reserved.")]

@@ -12,8 +12,8 @@ package struct SnapshotIndex: Equatable, Sendable {
         case portal
         case portalUsage = "portal-usage"
         case groups, ends, schemas
-        /// Only a cluster that has keys has this part, which earlier releases cannot read. The keys are wrapped, so
-        /// they are saved also without `myelin.snapshot.key.file`.
+        /// Only a cluster that has keys has this part. The keys are wrapped, so they are saved also without
+        /// `myelin.snapshot.key.file`.
         case keys
         case erasures, metadata, uploads, credentials
 

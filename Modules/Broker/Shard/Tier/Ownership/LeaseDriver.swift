@@ -90,7 +90,6 @@ final class LeaseDriver {
     private var facts: StoreLease.Facts {
         let image = shard.image
         var facts = StoreLease.Facts()
-        facts.hasOwners = image.supports(.storeOwnership)
         let tokens = image.storeOwnership?.tokens ?? []
         facts.known = tokens.map(\.value)
         guard shard.isRegistered else { return facts }
@@ -248,11 +247,6 @@ extension LeaseDriver {
             return request.intent == .rehearseClaim && isFree ? .success(()) : nil
         }
         guard request.intent != .use else { return .failure(.owned(by: owner)) }
-        // The claim gives such a cluster a token, without which it would replace the owner's snapshots.
-        let needsToken = owner == .twin && shard.image.mayShareLifeName
-        guard needsToken ? shard.image.supports(.clusterLife) : shard.image.supports(.storeOwnership) else {
-            return .failure(.levelTooLow)
-        }
         guard sighting == first else { return .failure(.ownerIsAlive(owner)) }
         return request.intent == .rehearseClaim && lease.hasStoodStill ? .success(()) : nil
     }

@@ -64,7 +64,7 @@ final class OwnerReader {
 
     private func findNoRecord(in store: ShardStore, isRecent: (ClosedRange<Instant>) -> Bool, _ reply: @escaping Reply)
     {
-        guard shard.image.supports(.storeOwnership), !store.node.isPrivate else { return reply(.success(.vacant)) }
+        guard !store.node.isPrivate else { return reply(.success(.vacant)) }
         if let survey, isRecent(survey.span) { return reply(.success(survey.sighting)) }
         guard !isSurveying else { return reply(.failure(.noLease)) }
         isSurveying = true

@@ -26,8 +26,6 @@ package enum StoreRefusal: Error, Equatable, Sendable, CustomStringConvertible {
     case owned(by: Owner)
     /// The owner has written during the claim.
     case ownerIsAlive(Owner)
-    /// The metadata level has no owner record, or cannot tell the cluster from an earlier life with its id.
-    case levelTooLow
     case noLease
     /// Refuses only deletions.
     case inGracePeriod
@@ -37,7 +35,6 @@ package enum StoreRefusal: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .owned(let owner): "this cluster may only read the object store, which belongs to \(owner)"
         case .ownerIsAlive(let owner): "the object store belongs to \(owner), which is running"
-        case .levelTooLow: "the object store has an owner, and this cluster's metadata level is too low to claim it"
         case .noLease: "this broker is waiting for the lease of the object store"
         case .inGracePeriod:
             "this cluster deletes nothing in the object store for now, because it has restarted on machines or volumes "

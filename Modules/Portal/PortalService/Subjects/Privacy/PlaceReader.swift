@@ -111,7 +111,7 @@ struct PlaceReader {
         guard try await cluster.schemas.hasRegistry() else { return nil }
         let registry = cluster.schemas.registry
         if case .id(let id) = missing.tag {
-            let keys = try await registry.uses(of: id, in: missing.part, ofTopic: place.topic, context: place.context)
+            let keys = try await registry.uses(of: id, in: missing.part, ofTopic: place.topic)
             guard let key = keys.first else { return nil }
             let version = try await registry.version(key, includingDeleted: true)
             // An alias has led to another subject's version.

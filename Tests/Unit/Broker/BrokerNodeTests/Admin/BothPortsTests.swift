@@ -122,33 +122,6 @@ struct BothPortsTests {
         #expect(difference == nil)
     }
 
-    @Test("neither port lowers the metadata level below what a running group needs")
-    func downgrade() async throws {
-        try await AdminNode.with { node in
-            let kafka = try KafkaTestClient(port: node.node.kafkaAddress.port)
-            try await kafka.findCoordinator(of: "billing")
-            var join = ConsumerGroupHeartbeatRequest()
-            (join.groupID, join.memberID, join.rebalanceTimeoutMs) = ("billing", "member", 60_000)
-            (join.subscribedTopicNames, join.topicPartitions) = (["orders"], [])
-            try await until { try await kafka.call(join, version: 1).errorCode == 0 }
-            try await until { (try? await node.client.groups()) != nil }
-
-            let level = MetadataFeature.groupProtocols.level - 1
-            let twin = TwinRequests(UpdateFeaturesRequest.self, Admin.featureUpdate) {
-                ($0.featureUpdates[0].feature, $0.featureUpdates[0].maxVersionLevel) = (Features.metadata.name, level)
-                $0.featureUpdates[0].upgradeType = 2
-            } rpc: { request, _ in
-                request.updates = [.with { ($0.name, $0.level) = (Features.metadata.name, Int32(level)) }]
-                request.allowsDowngrade = true
-            }
-            #expect(try await twin.askKafka("", kafka) == "INVALID_UPDATE_VERSION")
-            #expect(await twin.askRPC("", node.client) == "INVALID_UPDATE_VERSION")
-            join.memberEpoch = -1
-            #expect(try await kafka.call(join, version: 1).errorCode == 0)
-            #expect(try await twin.askKafka("", kafka) == "NONE")
-        }
-    }
-
     @Test("neither port describes more groups at once than the limit")
     func limit() async throws {
         try await AdminNode.with { node in

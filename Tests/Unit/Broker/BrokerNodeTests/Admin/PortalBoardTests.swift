@@ -24,8 +24,8 @@ struct PortalBoardTests {
     @Test("a silent portal is unknown unless another broker hears it, and is forgotten after an hour")
     func silence() {
         var (one, other) = (PortalBoard(), PortalBoard())
-        one.note(report(), from: "10.0.0.1", at: start)
-        other.note(report(), from: "10.0.0.1", at: start + .seconds(19))
+        one.note(report(), at: start)
+        other.note(report(), at: start + .seconds(19))
         #expect(portals(one, after: 2).map(\.error) == [nil])
         #expect(portals(one, after: 20).map(\.error?.message) == ["it has not reported for 20 s"])
         #expect(portals(one, other, after: 20).map(\.error) == [nil])
@@ -39,7 +39,7 @@ struct PortalBoardTests {
             var heard = report(startedAt: second)
             heard.host = host
             heard.isLakeWorker = host == "worker"
-            board.note(heard, from: host, at: start + .seconds(second))
+            board.note(heard, at: start + .seconds(second))
         }
         for host in ["kept", "lost1", "lost2"] { hear(host, at: 0) }
         hear("lost1", at: 1)
@@ -54,21 +54,11 @@ struct PortalBoardTests {
     @Test("a portal that has left is not listed, whichever broker has missed that, until it starts again")
     func leaving() {
         var (one, other) = (PortalBoard(), PortalBoard())
-        one.note(report(isLeaving: true), from: "10.0.0.1", at: start)
-        one.note(report(), from: "10.0.0.1", at: start + .seconds(1))
-        other.note(report(), from: "10.0.0.1", at: start + .seconds(1))
+        one.note(report(isLeaving: true), at: start)
+        one.note(report(), at: start + .seconds(1))
+        other.note(report(), at: start + .seconds(1))
         #expect(portals(one, other, after: 2).isEmpty)
-        other.note(report(startedAt: 2), from: "10.0.0.1", at: start + .seconds(3))
+        other.note(report(startedAt: 2), at: start + .seconds(3))
         #expect(portals(one, other, after: 4).map(\.startedAt) == [Timestamp(2)])
-    }
-
-    @Test("a portal that calls without reporting is of an older version, until it reports or is silent")
-    func older() {
-        var board = PortalBoard()
-        board.noteOlder(at: "10.0.0.1", at: start)
-        #expect(portals(board, after: 1).map { [$0.name: $0.isOfOlderVersion] } == [["portal 10.0.0.1": true]])
-        #expect(portals(board, after: 20).isEmpty)
-        board.note(report(), from: "10.0.0.1", at: start + .seconds(2))
-        #expect(portals(board, after: 3).map(\.name) == ["portal p1:8080"])
     }
 }

@@ -11,8 +11,7 @@ final class HandDrivenStore {
 
     /// The metadata of a cluster that may write to its store.
     static let ownership: [MetadataRecord] = [
-        .featureLevelSet(name: "myelin.metadata", level: 13),
-        .storeOwnershipSet(StoreOwnership(tokens: [StoreOwnership.Token(1, at: Offset(1_000))])),
+        .storeOwnershipSet(StoreOwnership(tokens: [StoreOwnership.Token(1, at: Offset(1_000))]))
     ]
 
     var fault: Fault?

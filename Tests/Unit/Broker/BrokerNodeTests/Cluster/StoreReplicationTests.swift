@@ -69,12 +69,18 @@ struct StoreReplicationTests {
     @Test("a recovery is logged when an object has arrived, and not when the producers pause")
     func recovery() throws {
         let notice = "replication no longer bypasses the object store"
-        cluster.publish([.featureLevelSet(name: "myelin.metadata", level: 12)])
-        try cluster.produce(1, to: "clicks")
+        store.fault = .putFails
+        for _ in 1...4 { try cluster.produce(1, to: "clicks") }
+        store.fault = nil
+        cluster.run(milliseconds: 5_000)
+        for _ in 1...3 {
+            try cluster.produce(1, to: "clicks")
+            cluster.run(milliseconds: 100)
+        }
+        #expect(relay.detour != nil)
         cluster.run(milliseconds: 10_100)
         #expect(relay.detour == nil)
         #expect(cluster.brokers[0].logCount(of: notice) == 0)
-        cluster.publish([.featureLevelSet(name: "myelin.metadata", level: 13)])
         try cluster.produce(1, to: "clicks")
         #expect(cluster.brokers[0].logCount(of: notice) == 1)
     }
@@ -112,13 +118,6 @@ struct StoreReplicationTests {
         }
         cluster.run(milliseconds: 1_000)
         #expect(cluster.brokers[1].shard.relay.counters.missCount > 0 && logEnds == [6, 6, 6])
-    }
-
-    @Test("below its metadata level, no follower is sent a reference")
-    func level() throws {
-        cluster.publish([.featureLevelSet(name: "myelin.metadata", level: 12)])
-        try cluster.produce(1, to: "clicks")
-        #expect(store.relayObjectCount == 0 && relay.detour != nil)
     }
 
     private func replicate(via path: String) {
