@@ -50,7 +50,7 @@ package struct RetryPolicy: Sendable {
 
     /// Enough for a lost connection or a single failed request. A server that is down is reported within a second.
     private static let outageCountMax = 4
-    private static let backoffMilliseconds: ClosedRange<Int64> = 100...2_000
+    private static let backoff = Backoff(firstMilliseconds: 100, atMost: 2_000)
     /// 25 requests a second, a third of the reads that Confluent Cloud's registry allows all its clients together.
     private static let paceMilliseconds: Int64 = 40
     private static let pacedMilliseconds: Int64 = 600_000
@@ -97,8 +97,7 @@ package struct RetryPolicy: Sendable {
     package mutating func note(_ fault: TransientFault, ofHost index: Int, in call: inout Call, at now: Instant) {
         remember(fault, of: call.targets[index].name, at: now)
         var target = call.targets[index]
-        let ceiling = min(
-            Self.backoffMilliseconds.lowerBound << min(target.faultCount, 16), Self.backoffMilliseconds.upperBound)
+        let ceiling = Self.backoff.milliseconds(afterPauses: target.faultCount)
         // The jitter comes on top of `Retry-After`, so that the clients that were told to pause do not return together.
         let backoff = ceiling / 2 + Int64(entropy.index(below: Int(ceiling / 2) + 1))
         target.faultCount += 1
