@@ -98,7 +98,7 @@ let base: [Target] = [
     module("Cryptography", .on, ["COpenSSL"]),
     module("Certificates", .off, ["COpenSSL", "Primitives", "Cryptography"]),
     module("ClusterSecurity", .on, ["Primitives", "Text", "PersistentCollections", "Cryptography"]),
-    module("TextFiles", .off, ["Text", "Yams"]),
+    module("TextFiles", .off, ["Primitives", "Text", "Yams"]),
     module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
     tests("Primitives", ["Primitives"]),
@@ -111,10 +111,13 @@ let base: [Target] = [
 
 let storage: [Target] = [
     cModule("CCompression", links: ["z", "zstd", "lz4", "snappy"]),
+    cModule("CExpat", links: ["expat"]),
     module("RecordBatch", .on, ["CCompression", "Primitives"]),
     module("StorageEngine", .unchecked, ["CShims", "Primitives", "RecordBatch"]),
     module("Tiering", .on, ["Primitives", "RecordBatch", "StorageEngine", "DequeModule"]),
-    module("ObjectStorage", .off, ["Primitives", "Text", "Cryptography", "Transport", "HTTPCalls", "DequeModule"]),
+    module(
+        "ObjectStorage", .off,
+        ["CExpat", "Primitives", "Text", "Cryptography", "Transport", "HTTPCalls", "DequeModule"]),
 
     tests("RecordBatch", ["Primitives", "RecordBatch"]),
     tests("StorageEngine", ["CShims", "Primitives", "RecordBatch", "StorageEngine", "Simulation"]),

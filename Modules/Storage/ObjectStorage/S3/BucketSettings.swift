@@ -21,7 +21,9 @@ package struct BucketSettings {
     package var hasVersions: Bool { !["", "Disabled"].contains(versioning["Status"] ?? "") }
 
     /// S3 reports no status for a bucket on which versioning has never been switched on.
-    var hasNeverHadVersions: Bool { versioning.root == "VersioningConfiguration" && !hasVersions }
+    var hasNeverHadVersions: Bool {
+        versioning.isWellFormed && versioning.root == "VersioningConfiguration" && !hasVersions
+    }
 
     /// What keeps deleted objects below `prefix`, or takes live ones away, as sentences.
     ///
@@ -54,7 +56,8 @@ package struct BucketSettings {
     }
 
     private static func unreadable(_ setting: String, _ document: XMLElements, unless stem: String) -> [String] {
-        guard !document.text.isEmpty, document.root?.hasSuffix("\(stem)Configuration") != true else { return [] }
+        let isRead = document.isWellFormed && document.root?.hasSuffix("\(stem)Configuration") == true
+        guard !document.isEmpty, !isRead else { return [] }
         return ["the bucket's \(setting) cannot be checked, because the store's answer is not in the format of S3"]
     }
 

@@ -117,7 +117,7 @@ public actor S3Store: ObjectStore {
                 else { return nil }
                 return StoredObject(name: String(key.dropFirst(self.prefix.count)), byteCount: size)
             }
-            guard let isTruncated = page["IsTruncated"], objects.count == entries.count else {
+            guard page.isWellFormed, let isTruncated = page["IsTruncated"], objects.count == entries.count else {
                 throw ObjectStoreFault(.away, "\(answer.request) was not answered with a list of objects")
             }
             // Among many deleted versions, a page can be empty although more follows.

@@ -24,6 +24,7 @@ package struct VersionListing {
         guard page.root == "ListVersionsResult" else {
             return .unlisted(reason: "the store does not answer with a list of versions", isVersioned: false)
         }
+        guard page.isWellFormed else { throw Self.malformed }
         for element in ["Version", "DeleteMarker"] {
             for entry in page.all(element) { try add(entry, isMarker: element == "DeleteMarker") }
         }

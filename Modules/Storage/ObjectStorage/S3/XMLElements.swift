@@ -1,55 +1,74 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Glibc
+internal import CExpat
 
-/// Finds elements in the answers of S3 and STS. Those that Myelin reads have no attributes and do not nest in
-/// themselves.
+/// An answer of S3 or STS, or one of its elements.
+///
+/// Of a malformed answer it has the elements that end before the fault, so that an error keeps its code.
 struct XMLElements {
-    private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'"]
+    /// `text` leaves out that of inner elements. `end` is the index behind the last of those; nil until the element ends.
+    private typealias Element = (name: String, text: [UInt8], end: Int?)
 
-    private let xml: String
+    /// All elements in the order in which they begin.
+    private final class Tree {
+        var elements: [Element] = []
+        var open: [Int] = []
 
-    init(_ bytes: [UInt8]) { xml = String(decoding: bytes, as: UTF8.self) }
-    private init(xml: String) { self.xml = xml }
-
-    /// Searches with the C library, because this module is not optimized and a page of a list is long.
-    func all(_ name: String) -> [XMLElements] {
-        let (opening, closing) = ("<\(name)>", "</\(name)>")
-        return unsafe xml.withCString { text in
-            var found: [XMLElements] = []
-            var rest = unsafe text
-            while let tag = unsafe strstr(rest, opening), let end = unsafe strstr(tag, closing) {
-                let start = unsafe tag + opening.utf8.count
-                let content = unsafe UnsafeRawBufferPointer(start: start, count: end - start)
-                found.append(XMLElements(xml: unsafe String(decoding: content, as: UTF8.self)))
-                unsafe rest = UnsafePointer(end)
-            }
-            return found
+        static func of(_ pointer: UnsafeMutableRawPointer?) -> Tree? {
+            unsafe pointer.map { unsafe Unmanaged<Tree>.fromOpaque($0).takeUnretainedValue() }
         }
+    }
+
+    /// Whether the answer has no bytes at all.
+    let isEmpty: Bool
+    let isWellFormed: Bool
+    private let elements: [Element]
+    private var descendants: Range<Int>
+
+    init(_ bytes: [UInt8]) {
+        let tree = Tree()
+        // XML allows nothing before its declaration, but servers send white space to keep a connection alive.
+        isWellFormed = Self.parse(bytes.drop { $0 <= 0x20 }, into: tree)
+        (isEmpty, elements, descendants) = (bytes.isEmpty, tree.elements, tree.elements.indices)
     }
 
     /// The name of the outermost element; nil if there is none.
-    var root: String? {
-        var rest = xml.utf8[...]
-        while let opening = rest.firstIndex(of: UInt8(ascii: "<")) {
-            rest = rest[opening...].dropFirst()
-            let name = String(decoding: rest.prefix { !" \t\r\n/>".utf8.contains($0) }, as: UTF8.self)
-            if !name.hasPrefix("?"), !name.hasPrefix("!") { return name }
+    var root: String? { elements.first?.name }
+
+    /// The elements of this name at any depth.
+    func all(_ name: String) -> [XMLElements] {
+        descendants.compactMap { index in
+            guard elements[index].name == name, let end = elements[index].end else { return nil }
+            var element = self
+            element.descendants = index + 1..<end
+            return element
         }
-        return nil
     }
 
     /// The text of the first element of this name.
-    subscript(name: String) -> String? { all(name).first?.text }
+    subscript(name: String) -> String? {
+        elements[descendants].first { $0.name == name && $0.end != nil }.map {
+            String(decoding: $0.text, as: UTF8.self)
+        }
+    }
 
-    var text: String {
-        guard unsafe strstr(xml, "&") != nil else { return xml }
-        let parts = xml.split(separator: "&", omittingEmptySubsequences: false)
-        return parts.dropFirst().reduce(String(parts[0])) { text, part in
-            let name = part.prefix { $0 != ";" }
-            let code = name.hasPrefix("#x") ? UInt32(name.dropFirst(2), radix: 16) : UInt32(name.dropFirst())
-            let character = Self.entities[String(name)] ?? code.flatMap(UnicodeScalar.init).map(String.init)
-            return text + (character.map { $0 + part.dropFirst(name.count + 1) } ?? "&\(part)")
+    private static func parse(_ bytes: ArraySlice<UInt8>, into tree: Tree) -> Bool {
+        unsafe bytes.withUnsafeBytes { bytes in
+            unsafe myelin_xml_parse(
+                bytes.baseAddress, bytes.count, Unmanaged.passUnretained(tree).toOpaque(),
+                { owner, name, _ in
+                    guard let tree = unsafe Tree.of(owner), let name = unsafe name else { return }
+                    tree.open.append(tree.elements.count)
+                    tree.elements.append((unsafe String(cString: name), [], nil))
+                },
+                { owner, text, count in
+                    guard let tree = unsafe Tree.of(owner), let index = tree.open.last else { return }
+                    unsafe tree.elements[index].text += UnsafeRawBufferPointer(start: text, count: Int(count))
+                },
+                { owner, _ in
+                    guard let tree = unsafe Tree.of(owner), let index = tree.open.popLast() else { return }
+                    tree.elements[index].end = tree.elements.count
+                })
         }
     }
 }

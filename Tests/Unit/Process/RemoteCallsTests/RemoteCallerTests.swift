@@ -71,7 +71,10 @@ struct Caller: Sendable, CustomTestStringConvertible {
                 try setup.store(), milliseconds: setup.milliseconds, retrier: setup.clock.makeRetrier())
             return { _ = try await store.get("a", nil) }
         },
-        Caller(testDescription: "STS", body: "<AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey>") {
+        Caller(
+            testDescription: "STS",
+            body: "<Credentials><AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey></Credentials>"
+        ) {
             // Any readable file serves as the token.
             let chain = try $0.credentials([
                 "AWS_WEB_IDENTITY_TOKEN_FILE": TestCertificates.path("ca.pem"), "AWS_ROLE_ARN": "dummy",

@@ -55,6 +55,8 @@ struct BucketSettingsTests {
         #expect(BucketSettings.hazards(ofLock: []).isEmpty)
         #expect(BucketSettings.hazards(ofLock: nil).count == 1 && BucketSettings.hazards(ofLock: page).count == 1)
         #expect(BucketSettings(versioning: page, lifecycle: page).hazards(below: "").count == 2)
+        let cutOff = Array(document("Versioning", "<Status>Enabled</Status>").dropLast(30))
+        #expect(BucketSettings(versioning: cutOff, lifecycle: []).hazards(below: "").count == 1)
         let foreign = document("Lifecycle", "<Rule><Action><Delete/></Action></Rule>")
         #expect(BucketSettings(versioning: [], lifecycle: foreign).hazards(below: "").count == 1)
     }

@@ -56,7 +56,7 @@ struct CredentialChainTests {
             }
             let keys = "<AccessKeyId>id\(number)</AccessKeyId><SecretAccessKey>a&amp;b</SecretAccessKey>"
             let rest = "<SessionToken>t</SessionToken><Expiration>2030-01-01T0\(number):00:00.123Z</Expiration>"
-            return HTTPResponse(status: 200, text: keys + rest)
+            return HTTPResponse(status: 200, text: "<Credentials>\(keys)\(rest)</Credentials>")
         }
         let chain = chain([
             "AWS_WEB_IDENTITY_TOKEN_FILE": file.path, "AWS_ROLE_ARN": "role",

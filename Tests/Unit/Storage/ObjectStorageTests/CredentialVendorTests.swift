@@ -43,7 +43,7 @@ struct CredentialVendorTests {
             let number = callCount.add(1, ordering: .relaxed).newValue
             let keys = "<AccessKeyId>\(number)</AccessKeyId><SecretAccessKey>s</SecretAccessKey>"
             let rest = "<SessionToken>t</SessionToken><Expiration>1970-01-01T00:15:00Z</Expiration>"
-            return HTTPResponse(status: 200, text: keys + rest)
+            return HTTPResponse(status: 200, text: "<Credentials>\(keys)\(rest)</Credentials>")
         }
         let endpoint: HTTPLocation = try #require(HTTPLocation("http://\(listener.address)"))
         let keys = CredentialChain(

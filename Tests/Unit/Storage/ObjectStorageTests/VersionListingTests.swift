@@ -36,9 +36,18 @@ struct VersionListingTests {
         #expect(objects == .unlisted(reason: "the store does not answer with a list of versions", isVersioned: false))
         for bytes in [
             Array("<ListVersionsResult></ListVersionsResult>".utf8), answer(entry("b", "")), answer(next: ("a", "")),
+            answer(entry("b", "1"), entry("c", "2")).dropLast(40),
         ] {
             #expect(throws: ObjectStoreFault.self) { try listing.add(bytes) }
         }
+    }
+
+    @Test("a name is read as XML spells it, and no external entity is loaded")
+    func spellings() throws {
+        var listing = VersionListing(below: "p/", after: nil)
+        let type = "\n<!DOCTYPE ListVersionsResult [<!ENTITY file SYSTEM \"file://\(#filePath)\">]>"
+        let page = try listing.add(type.utf8 + answer(entry("a&amp;&#xfc;<![CDATA[<]]>&file;", "1")))
+        #expect(page == .versions([.init(name: "a&ü<", id: "1")], last: nil))
     }
 
     @Test("after a suspension the check warns until the old versions are gone")
