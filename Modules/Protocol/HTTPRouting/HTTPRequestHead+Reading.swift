@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import FoundationEssentials
 internal import NIOHTTP1
 internal import Transport
 
@@ -26,9 +27,13 @@ extension HTTPRequestHead {
 
     /// A target may be a whole URL, whose host then overrides the header (RFC 9112, section 3.2.2).
     var location: (host: String?, target: String) {
-        guard !uri.hasPrefix("/"), let separator = uri.firstRange(of: "://") else { return (nil, uri) }
-        let host = uri[separator.upperBound...].prefix { $0 != "/" && $0 != "?" }
-        return (String(host), String(uri[host.endIndex...]))
+        guard !uri.hasPrefix("/"), let url = URLComponents(string: uri, encodingInvalidCharacters: false),
+            url.user == nil, let host = url.encodedHost
+        else { return (nil, uri) }
+        return (
+            host + (url.port.map { ":\($0)" } ?? ""),
+            url.percentEncodedPath + (url.percentEncodedQuery.map { "?\($0)" } ?? "")
+        )
     }
 
     func request(with body: [UInt8], from peer: ChannelListener.Peer) -> HTTPRequest {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Foundation
 internal import Transport
 
 /// The value of `myelin.store.url`.
@@ -10,19 +11,23 @@ public enum StoreLocation: Hashable, Sendable, CustomStringConvertible {
 
     /// Returns nil unless `url` is `s3://BUCKET/PREFIX` or `file:///FOLDER`.
     public init?(_ url: String) {
-        guard let end = url.firstRange(of: "://") else { return nil }
-        let rest = url[end.upperBound...]
-        let parts = rest.split(separator: "/")
-        switch url[..<end.lowerBound].lowercased() {
+        // As in the AWS CLI, each character of a prefix stands for itself, also `%`, `?` and `#`.
+        let kept = CharacterSet.alphanumerics.union(CharacterSet(charactersIn: "-._~:/"))
+        guard
+            let parsed = url.addingPercentEncoding(withAllowedCharacters: kept).flatMap({ URLComponents(string: $0) }),
+            let host = parsed.encodedHost, parsed.port == nil
+        else { return nil }
+        let parts = parsed.path.split(separator: "/")
+        switch parsed.scheme?.lowercased() {
         case "file":
-            guard rest.hasPrefix("/"), !parts.isEmpty else { return nil }
+            guard host.isEmpty, !parts.isEmpty else { return nil }
             let path = "/" + parts.joined(separator: "/")
             self = .folder(path.percentDecoded ?? path)
         case "s3":
-            guard let bucket = parts.first, !rest.hasPrefix("/"), String(bucket).formEncoded == bucket,
-                !parts.contains("."), !parts.contains("..")
+            guard !host.isEmpty, !host.contains("%"),
+                !(parts + [host[...]]).contains(where: { $0 == "." || $0 == ".." })
             else { return nil }
-            self = .bucket(String(bucket), prefix: parts.dropFirst().map { "\($0)/" }.joined())
+            self = .bucket(host, prefix: parts.map { "\($0)/" }.joined())
         default: return nil
         }
     }

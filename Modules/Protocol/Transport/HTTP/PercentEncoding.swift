@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+internal import Text
+
 extension [(String, String)] {
     package var formEncoded: String { map { "\($0.formEncoded)=\($1.formEncoded)" }.joined(separator: "&") }
 }
@@ -16,20 +19,10 @@ extension String {
 
     /// The string with its percent escapes decoded; nil if an escape is malformed or the result is not UTF-8.
     package var percentDecoded: String? {
-        var bytes: [UInt8] = []
-        var rest = utf8[...]
-        while let byte = rest.popFirst() {
-            if byte == UInt8(ascii: "%") {
-                let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-                guard digits.count == 2, digits.allSatisfy(\.isHexDigit), let value = UInt8(digits, radix: 16) else {
-                    return nil
-                }
-                bytes.append(value)
-                rest = rest.dropFirst(2)
-            } else {
-                bytes.append(byte)
-            }
-        }
-        return String(validating: bytes, as: UTF8.self)
+        let bytes = SharedBytes(self)
+        guard let decoded = bytes.percentDecoded else { return self }
+        // An escape is two bytes longer than what it stands for.
+        guard bytes.count - decoded.count == 2 * utf8.count(where: { $0 == UInt8(ascii: "%") }) else { return nil }
+        return String(validating: decoded.array, as: UTF8.self)
     }
 }

@@ -52,9 +52,14 @@ struct HTTPClientTests {
         let location = try #require(HTTPLocation("HTTPS://example.com?q=1#part"))
         #expect(location.usesTLS && location.server == NetworkAddress(host: "example.com", port: 443))
         #expect(location.path == "/?q=1")
+        #expect(HTTPLocation("http://2130706433")?.server.host == "127.0.0.1")
+        for text in ["http://a_b:81/%20|/../c?a[]=%2F&b={1}", "https://[fe80::1%eth0]:443/50%"] {
+            #expect(HTTPLocation(text)?.description == text)
+        }
         for text in [
             "", "example.com", "ftp://example.com", "http://", "http://a:b@example.com/", "http://a b/",
-            "http://a/\r\nx",
+            "http://a/\r\nx", "http://:b@example.com/", "http:/a", "https:///a", "http://a:0/", "http://a:65536/",
+            "http://%C3%BC/",
         ] {
             #expect(HTTPLocation(text) == nil, "\(text)")
         }

@@ -158,8 +158,8 @@ struct HTTPConnectionTests {
             let (proxy, server) = (ScriptedServer(), ScriptedServer())
             setenv("http_proxy", "http://127.0.0.1:\(proxy.port)", 1)
             for name in ["no_proxy", "NO_PROXY"] { unsetenv(name) }
-            // 127.0.0.1 as one number, which stands for a name that resolves to a private address.
-            let disguised = try server.location(host: "2130706433")
+            // libcurl resolves this name to loopback by itself. It stands for any name of a private address.
+            let disguised = try server.location(host: "app.localhost")
             _ = try await HTTPClient().read(disguised)
             #expect(proxy.heads.count == 1 && server.heads.isEmpty)
             for host in ["127.0.0.1", "LocalHost"] { _ = try await HTTPClient().read(server.location(host: host)) }

@@ -113,9 +113,10 @@ struct CredentialChainTests {
             let variables = ["AWS_CONTAINER_CREDENTIALS_\(name)_URI": text]
             return (try? ContainerEndpoint.location(in: variables)).map { "\($0.server)" }
         }
-        for host in ["127.0.0.9", "[::1]", "LocalHost", "169.254.170.2", "169.254.170.23", "[fd00:ec2:0::23]"] {
+        for host in ["127.0.0.9", "[::1]", "LocalHost", "169.254.170.2", "169.254.170.23", "[fd00:ec2::23]"] {
             #expect(server("http://\(host)/v1") == "\(host):80")
         }
+        #expect(server("http://[fd00:ec2:0::23]/v1") == "[fd00:ec2::23]:80")
         for host in ["192.0.2.1", "169.254.170.24", "[fd00:ec2::24]", "127.example.org", "example.org"] {
             #expect(server("http://\(host)/v1") == nil && server("https://\(host)/v1") == "\(host):443")
         }

@@ -102,10 +102,15 @@ struct StoreConformanceTests {
     @Test("a location is a bucket with a prefix, or a folder") func locations() {
         #expect(StoreLocation("S3://logs//eu/myelin/") == .bucket("logs", prefix: "eu/myelin/"))
         #expect(StoreLocation("s3://logs") == .bucket("logs", prefix: ""))
+        #expect(StoreLocation("s3://Logs_1/a b/ü%20?c#d:e") == .bucket("Logs_1", prefix: "a b/ü%20?c#d:e/"))
+        #expect(StoreLocation("file:///mnt/50% #1") == .folder("/mnt/50% #1"))
         #expect(StoreLocation("file:///mnt/my%20store/") == .folder("/mnt/my store"))
         #expect(
             ["s3://logs/", "S3://logs//eu/"].map { StoreLocation($0)?.description } == ["s3://logs", "s3://logs/eu"])
-        for url in ["logs", "s3://", "s3:///logs", "s3://a@b/c", "s3://logs/..", "file://store", "https://logs"] {
+        for url in [
+            "logs", "s3://", "s3:///logs", "s3://a@b/c", "s3://logs/..", "file://store", "s3://a:1", "s3:a",
+            "https://logs",
+        ] {
             #expect(StoreLocation(url) == nil, "\(url)")
         }
     }

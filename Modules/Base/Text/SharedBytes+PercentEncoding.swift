@@ -4,6 +4,7 @@ package import Primitives
 
 extension SharedBytes {
     /// Nil without a percent sign. One that begins no escape stays, so it cannot keep the others from being read.
+    /// Foundation's decoder would give up at that sign, and at bytes that are not UTF-8.
     package var percentDecoded: SharedBytes? {
         let sign = UInt8(ascii: "%")
         guard (0..<count).contains(where: { self[$0] == sign }) else { return nil }
