@@ -24,8 +24,8 @@ public struct SubjectIndex: Sendable {
     private let exact, digests, lowercase: Table
 
     /// - Parameters:
-    ///   - digestHashes: Empty from an earlier release.
-    ///   - lowercaseHashes: Empty if they equal `hashes`, and from an earlier release.
+    ///   - digestHashes: Empty if the erasure was stored without them.
+    ///   - lowercaseHashes: Empty if they equal `hashes`, or if the erasure was stored without them.
     public init(key: UInt128, hashes: [UInt128], digestHashes: [UInt128] = [], lowercaseHashes: [UInt128] = []) {
         (self.key, exact) = (key, Table(hashes))
         digests = Table(digestHashes.count == hashes.count ? digestHashes : [])

@@ -81,19 +81,13 @@ package final class SubjectReader: Sendable {
     private let schemas: TopicPlans.Schemas
     /// Whether the topic's keys are known to have no schemas, so that one which looks like a tag is a binary number.
     private let hasPlainKeys: Bool
-    /// Whether another replica may be read by an earlier release, which misses some subjects and reports no gap.
-    private let hasEarlierPeers: Bool
     /// The answers of `mayFitByChance`. It is asked only about tags that have a schema.
     private let chanceTags = Mutex<[SchemaTag: Bool]>([:])
     /// As many as threads have ever read at once.
     private let idle = Mutex<[Loan]>([])
 
     /// - Parameter isLatest: Whether `registry` has every schema that was registered before the records were written.
-    package init(
-        _ source: Source, in scope: SchemaScope, registry: RegistryImage, isLatest: Bool = false,
-        hasEarlierPeers: Bool = false
-    ) {
-        self.hasEarlierPeers = hasEarlierPeers
+    package init(_ source: Source, in scope: SchemaScope, registry: RegistryImage, isLatest: Bool = false) {
         (self.source, schemas) = (source, .registry(registry, scope))
         paths = Self.paths(of: source)
         endsColumn = Self.columnEnds(in: source)
@@ -112,7 +106,6 @@ package final class SubjectReader: Sendable {
         schema: @escaping @Sendable (SchemaTag, RecordPart) -> ParsedSchema?
     ) {
         (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, encrypted: encrypted, schema), false)
-        hasEarlierPeers = false
         endsColumn = Self.columnEnds(in: source)
         paths = Self.paths(of: source)
     }
@@ -222,7 +215,6 @@ package final class SubjectReader: Sendable {
         // A key that is itself JSON has been decoded already.
         guard identifiers.contains(where: { !reading.subjects.suffix(2).contains($0) }) else { return reading }
         reading.subjects += identifiers
-        if hasEarlierPeers, reading.gap == nil { reading.gap = .ambiguous }
         return reading
     }
 
@@ -265,7 +257,7 @@ package final class SubjectReader: Sendable {
             if !isDecoded, isMessage || Self.opensJSON(bytes) {
                 isDecoded = (try? inspection.walk(plain: bytes, as: .key, from: .matched) == nil) ?? false
             }
-            if isMessage, isDecoded ? hasEarlierPeers : !bytes.isText { reading.gap = .ambiguous }
+            if isMessage, !isDecoded, !bytes.isText { reading.gap = .ambiguous }
         } catch {
             if header != nil || !isBinary(key: bytes, despite: error) { reading.gap = error }
         }
@@ -320,7 +312,6 @@ package final class SubjectReader: Sendable {
                 for value in inspection.values.hidden { reading.subjects.append(value.text) }
                 for value in inspection.spellings { reading.subjects.append(value.text) }
             }
-            if hasEarlierPeers, !inspection.spellings.isEmpty || inspection.isStructuredEvent { isInDoubt = true }
         }
         if reading.subjects.contains(Self.unavailable) { isInDoubt = true }
         if isInDoubt || fit == .loose, reading.gap == nil { reading.gap = .ambiguous }
@@ -345,7 +336,7 @@ package final class SubjectReader: Sendable {
                 _ = try inspection.walk(plain: content, as: part, from: start)
             } else if !isTagged, part == .key, isUntaggedMessage(key: content, inspection) {
                 let isDecoded = (try? inspection.walk(plain: content, as: .key, from: .bare) == nil) ?? false
-                if isDecoded ? hasEarlierPeers : !content.isText, gap == nil { gap = .ambiguous }
+                if !isDecoded, !content.isText, gap == nil { gap = .ambiguous }
                 return isDecoded
             }
             return true
@@ -411,7 +402,6 @@ package final class SubjectReader: Sendable {
         guard inspection.plans.matcher.fit != .whole,
             EventPaths(inspection).state(ofData: EventBinding.dataName) != .notBegun
         else { return true }
-        if hasEarlierPeers, gap == nil { gap = .ambiguous }
         return walk(.value, of: record, inspection, isBelowData: true, gap: &gap)
     }
 
@@ -424,9 +414,7 @@ package final class SubjectReader: Sendable {
                 == .matched
         }.compactMap(\.value).filter { !$0.isEmpty }
         reading.subjects += found
-        if hasEarlierPeers && !found.isEmpty || inspection.budget.refusal != nil, reading.gap == nil {
-            reading.gap = .ambiguous
-        }
+        if inspection.budget.refusal != nil, reading.gap == nil { reading.gap = .ambiguous }
         return !found.isEmpty
     }
 
@@ -443,7 +431,7 @@ package final class SubjectReader: Sendable {
         for member in members where member.name == attribute && member.value != .null {
             let whole = readWhole(SharedBytes(member.value.stringValue ?? member.value.text), header: nil, inspection)
             reading.subjects += whole.subjects
-            reading.gap = hasEarlierPeers ? .ambiguous : reading.gap ?? whole.gap
+            reading.gap = reading.gap ?? whole.gap
         }
         return reading
     }

@@ -23,7 +23,7 @@ public protocol RegistryHost: Sendable {
     /// - Returns: `origins` gives the topics whose unchanged records a topic holds, through any number of copies.
     ///   It also follows the derived topics for which its second argument holds.
     func keyFacts() async throws -> (
-        storage: KeyStorage, storesKeys: Bool, origins: @Sendable (String, (String) -> Bool) -> [String]
+        storage: KeyStorage, origins: @Sendable (String, (String) -> Bool) -> [String]
     )
 
     /// Whether another cluster's topic takes the writes in place of this one.

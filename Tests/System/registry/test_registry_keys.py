@@ -102,15 +102,9 @@ def test_an_export_has_the_keys_and_an_import_replaces_none(portal: Any, own_nod
     assert [Codec(target.registry).decode(topic, value) for value in values] == [cards[0]] * 2
 
 
-def test_keys_need_the_metadata_level_and_keep_it(own_node: Any) -> None:
+def test_the_topic_of_the_keys_cannot_be_deleted(own_node: Any) -> None:
     node = own_node()
-    lower = ("cluster", "features", "--set", "myelin.metadata=13", "--allow-downgrade", "--yes")
-    node.myelin(*lower)
-    registry = Registry(node.registry)
-    assert "--finalize" in create_kek(registry, "cards").json["message"] and registry.get(KEKS) == []
-    node.myelin("cluster", "upgrade", "--finalize", "--yes")
-    assert create_kek(registry, "cards").status == 200
-    assert node.myelin(*lower, check=False).returncode == 1
+    assert create_kek(Registry(node.registry), "cards").status == 200
     assert node.myelin("topic", "delete", "_encryption_keys", "--yes", check=False).returncode == 1
 
 

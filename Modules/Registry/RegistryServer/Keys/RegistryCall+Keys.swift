@@ -20,10 +20,6 @@ extension RegistryCall {
         let (facts, obstacle) = (try await service.host.keyFacts(), try await service.host.auditObstacle())
         let change = try await service.keys.change(until: deadline) { image, _ throws(RegistryRefusal) in
             let change = try decide(image, facts.storage)
-            guard facts.storesKeys || change.records.isEmpty else {
-                throw .notPermitted(
-                    "The key registry needs level 14 of myelin.metadata. Run: myelin cluster upgrade --finalize")
-            }
             if let obstacle, !change.records.isEmpty { throw RegistryRefusal(code: 503, obstacle) }
             return change
         }

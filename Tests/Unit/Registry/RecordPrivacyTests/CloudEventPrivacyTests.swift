@@ -97,13 +97,6 @@ struct CloudEventPrivacyTests {
         #expect(topic.subjects(.field("id"), of: record) == nil)
     }
 
-    @Test("an erasure is in doubt while a replica may read events by the earlier rules", arguments: Mode.allCases)
-    func earlierPeers(mode: Mode) {
-        let path = mode == .binary ? "data.customer.id" : "customer.id"
-        let reader = SubjectReader(.field(path), in: topic.scope, registry: topic.image, hasEarlierPeers: true)
-        #expect(reader.read(event(mode)).gap == .ambiguous)
-    }
-
     @Test("an attribute loses a value of masked data that is JSON in a string")
     func quotedData() throws {
         let record = event(.structured, JSONValue.string(Self.sale).text, ["source": "/users/\(Self.address)"])

@@ -56,13 +56,11 @@ struct UntaggedTests {
         #expect(try topic.mask(Record(value: [2, 65]), "card") == nil)
     }
 
-    @Test(
-        "a key that an earlier release would miss leaves a gap until all brokers are upgraded",
-        arguments: [false, true])
-    func upgrade(hasEarlierPeers: Bool) {
+    @Test("a key without a tag is read by the schema of the topic's keys, and leaves no gap")
+    func untaggedKey() {
         topic.register(.protobuf, #"syntax = "proto3"; message Key { int32 id = 1; }"#, under: "sales-key")
-        let reader = SubjectReader(.key, in: topic.scope, registry: topic.image, hasEarlierPeers: hasEarlierPeers)
+        let reader = SubjectReader(.key, in: topic.scope, registry: topic.image)
         let reading = reader.read(Record(key: [8, 17], value: nil))
-        #expect(reading.subjects.last?.string == "17" && (reading.gap != nil) == hasEarlierPeers)
+        #expect(reading.subjects.last?.string == "17" && reading.gap == nil)
     }
 }
