@@ -10,8 +10,10 @@ public enum SavedText {
     /// - Throws: For any other encoding, with the line. The bytes do not say which code page they are in, and a wrong
     ///   guess would change a password or a name in silence.
     public static func decode(_ bytes: [UInt8]) throws(ParseError) -> String {
+        let (converted, isWhole) = utf8(of: bytes)
         var texts: [String] = []
-        for line in lines(of: bytes) {
+        // No text has a zero byte, so it marks the line in which the conversion has stopped.
+        for line in lines(of: isWhole ? converted : converted + [0]) {
             guard !line.contains(0), let text = String(validating: line, as: UTF8.self) else {
                 throw ParseError("this is not valid UTF-8 text", at: "line \(texts.count + 1)")
             }
@@ -22,49 +24,40 @@ public enum SavedText {
 
     /// The text of a format in which only ASCII has a meaning and indentation has none, such as PEM or a token.
     ///
-    /// Each line loses the blanks around it and ends with a line feed. Comments may be in any code page.
+    /// Each line loses the blanks around it and ends with a line feed. Comments may be in any code page. A
+    /// damaged file in UTF-16 gives no text, so that it cannot pass for a shorter one.
     public static func decodeASCII(_ bytes: [UInt8]) -> String {
-        lines(of: bytes).map { line in
-            let kept = line.dropping(last: { $0 == space || $0 == tab }).drop { $0 == space || $0 == tab }
+        let (converted, isWhole) = utf8(of: bytes)
+        return lines(of: isWhole ? converted : []).map { line in
+            let kept = line.dropping(last: { $0 == .space || $0 == .tab }).drop { $0 == .space || $0 == .tab }
             return String(decoding: kept, as: UTF8.self) + "\n"
         }.joined()
     }
 
-    private static let (tab, lineFeed, carriageReturn, space): (UInt8, UInt8, UInt8, UInt8) = (0x09, 0x0a, 0x0d, 0x20)
     private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
 
-    private static func lines(of saved: [UInt8]) -> [ArraySlice<UInt8>] {
-        let bytes = utf8(of: saved)
-        let end = bytes.contains(lineFeed) ? lineFeed : carriageReturn
+    private static func lines(of bytes: [UInt8]) -> [ArraySlice<UInt8>] {
+        let end: UInt8 = bytes.contains(.lineFeed) ? .lineFeed : .carriageReturn
         // Files that were joined have a byte order mark in their midst.
         let lines = bytes.split(separator: end, omittingEmptySubsequences: false).map { line in
             line.dropFirst(line.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
-                .dropping(last: { $0 == carriageReturn })
+                .dropping(last: { $0 == .carriageReturn })
         }
         return lines.last?.isEmpty == true ? lines.dropLast() : lines
     }
 
-    /// Turns UTF-16 into UTF-8, and leaves other bytes as they are. Half a character becomes a zero byte.
-    private static func utf8(of bytes: [UInt8]) -> [UInt8] {
-        guard bytes.count >= 2 else { return bytes }
+    /// Turns UTF-16 into UTF-8 as far as it is valid, and leaves other bytes as they are.
+    private static func utf8(of bytes: [UInt8]) -> (text: [UInt8], isWhole: Bool) {
+        guard bytes.count >= 2 else { return (bytes, true) }
         // Without a byte order mark, the zero byte of a first character in ASCII shows the order (YAML 1.2, 5.2).
-        let high: Int
-        switch (bytes[0], bytes[1]) {
-        case (0xfe, 0xff), (0, 1...): high = 0
-        case (0xff, 0xfe), (1..., 0): high = 1
-        default: return bytes
-        }
-        let units = stride(from: 0, to: bytes.count, by: 2).map { place in
-            place + 1 < bytes.count ? UInt16(bytes[place + high]) << 8 | UInt16(bytes[place + 1 - high]) : 0
-        }
-        var (iterator, decoder, result) = (units.makeIterator(), UTF16(), [UInt8]())
-        while true {
-            switch decoder.decode(&iterator) {
-            case .scalarValue(let scalar): UTF8.encode(scalar) { result.append($0) }
-            case .error: result.append(0)
-            case .emptyInput: return result
+        let unmarked: TextEncoding? =
+            switch (bytes[0], bytes[1]) {
+            case (0, 1...): .utf16BigEndian
+            case (1..., 0): .utf16LittleEndian
+            default: nil
             }
-        }
+        guard let converted = (TextEncoding(markOf: bytes) ?? unmarked)?.convert(bytes) else { return (bytes, true) }
+        return (converted.text, converted.rest.isEmpty)
     }
 }
 

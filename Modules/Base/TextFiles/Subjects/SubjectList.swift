@@ -95,7 +95,7 @@ public struct SubjectList: Equatable, Sendable {
         (subjects, lines) = (distinct.map(\.text), distinct.map(\.line))
         let repeatedCount = cells.count - distinct.count
         if repeatedCount > 0 {
-            notes.append("\(repeatedCount) repetition\(repeatedCount == 1 ? " is" : "s are") left out")
+            notes.append("\(Wording.count(repeatedCount, "repetition is", plural: "repetitions are")) left out")
         }
     }
 }

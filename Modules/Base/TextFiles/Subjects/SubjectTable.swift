@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import Text
 
 /// One key, or one cell of a row.
@@ -17,7 +18,7 @@ struct SubjectTable {
     private typealias Refusal = SubjectList.Refusal
 
     /// Keys such as auth0|4711 have a bar, so it separates only where the file says so.
-    private static let separators: [Character] = ["\t", ";", ","]
+    private static let separators = Array("\t;,".utf8)
     /// What the titles of columns with keys are made of. A key has digits, an @, or some other word.
     private static let titleWords: Set<String> = [
         "account", "address", "card", "client", "code", "customer", "customers", "data", "e", "email", "emails", "id",
@@ -31,89 +32,72 @@ struct SubjectTable {
     init(_ text: String, _ options: SubjectList.Options) throws(SubjectList.Refusal) {
         let body = String(text.unicodeScalars.drop { $0 == "\u{feff}" })
         var lines = body.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
-            .enumerated().map { SubjectCell(text: String($1), line: $0 + 1) }
         let column = options.column?.trimmingSpaces ?? ""
         guard !options.isVerbatim || !column.isEmpty else {
-            cells = lines.map { SubjectCell(text: $0.text.trimmingSpaces, line: $0.line) }.filter { !$0.text.isEmpty }
+            cells = lines.enumerated().map { SubjectCell(text: $1.trimmingSpaces, line: $0 + 1) }
+                .filter { !$0.text.isEmpty }
             return
         }
-        // The fence of a list that was copied from a chat or a ticket.
-        lines.removeAll { $0.text.hasPrefix("```") }
-        let separator = Self.takeSeparator(from: &lines)
-        var rows: [[SubjectCell]] = []
-        var rest = lines[...]
-        while !rest.isEmpty {
-            let row = try Self.takeRow(from: &rest, separator)
-            if row.contains(where: { !$0.text.isEmpty }) { rows.append(row) }
-        }
+        let separator = try Self.takeSeparator(from: &lines)
+        let rows = try Self.rows(of: lines, separator)
         cells = try column.isEmpty ? onlyColumn(of: rows) : self.column(column, of: rows)
         if !column.isEmpty, !options.isVerbatim, let first = cells.first {
             try MangledSubjects.questionSums(in: rows.drop { $0[0].line < first.line })
         }
         // Two stray quotation marks make one cell of all the rows between them.
-        if let long = rows.joined().first(where: { $0.text.contains("\n") && $0.text.contains(separator) }) {
+        if let long = rows.joined().first(where: { $0.text.contains("\n") && $0.text.utf8.contains(separator) }) {
             notes.append("line \(long.line) has a quoted cell that continues in the next lines, which count as one row")
         }
     }
 
-    /// Follows Excel's first line `sep=;`, or else takes the separator that most lines have outside quotes.
-    private static func takeSeparator(from lines: inout [SubjectCell]) -> Character {
-        let first = (lines.first?.text ?? "").filter { $0 != "\"" }
-        if first.lowercased().hasPrefix("sep="), let declared = first.dropFirst(4).first {
-            lines.removeFirst()
+    /// Follows Excel's first line `sep=;`, or else takes the separator that most lines have outside quotes. It empties
+    /// that line, and the fence of a list that was copied from a chat or a ticket.
+    private static func takeSeparator(from lines: inout [Substring]) throws(Refusal) -> UInt8 {
+        let first = lines.firstIndex { !$0.hasPrefix("```") } ?? 0
+        lines = lines.map { $0.hasPrefix("```") ? "" : $0 }
+        if lines[first].lowercased().trimmingPrefix("\"").hasPrefix("sep=") {
+            guard let declared = CSVScanner.declaredDelimiter(in: String(lines[first])) else {
+                throw Refusal("line \(first + 1) does not name one separator in ASCII", remedy: "save it as CSV UTF-8")
+            }
+            lines[first] = ""
             return declared
         }
         let unquoted = lines.map { line in
-            line.text.split(separator: "\"", omittingEmptySubsequences: false).enumerated()
+            line.split(separator: "\"", omittingEmptySubsequences: false).enumerated()
                 .filter { $0.offset.isMultiple(of: 2) }.map(\.element).joined()
         }
-        let counts = separators.map { separator in unquoted.count { $0.contains(separator) } }
+        let counts = separators.map { separator in unquoted.count { String($0).utf8.contains(separator) } }
         return separators[counts.firstIndex(of: counts.max() ?? 0) ?? 0]
     }
 
-    /// Reads a row as RFC 4180 writes it. A quoted cell may go on in the next line.
-    private static func takeRow(from lines: inout ArraySlice<SubjectCell>, _ separator: Character) throws(Refusal)
-        -> [SubjectCell]
-    {
-        let first = lines.removeFirst()
-        var (row, rest) = ([SubjectCell](), first.text[...])
-        while true {
-            rest = rest.drop { $0.isWhitespace && $0 != separator }
-            var cell = SubjectCell(text: "", line: first.line, isExact: rest.hasPrefix("=\""))
-            if cell.isExact { rest.removeFirst() }
-            cell.isQuoted = rest.first == "\""
-            if cell.isQuoted { cell.text = try takeQuoted(from: &rest, &lines, at: first.line) }
-            let tail = rest.prefix { $0 != separator }
-            guard !cell.isQuoted || tail.trimmingSpaces.isEmpty else { throw strayQuote(at: first.line) }
-            cell.text = (cell.text + tail).trimmingSpaces
-            // A formula that was quoted once more.
-            if cell.text.count >= 3, cell.text.hasPrefix("=\""), cell.text.hasSuffix("\"") {
-                (cell.text, cell.isExact) = (String(cell.text.dropFirst(2).dropLast()), true)
+    /// The rows that are not empty.
+    private static func rows(of lines: [Substring], _ separator: UInt8) throws(Refusal) -> [[SubjectCell]] {
+        let bytes = SharedBytes(lines.joined(separator: "\n"))
+        var scanner = CSVScanner(delimiter: separator)
+        var (rows, position, line) = ([[SubjectCell]](), 0, 1)
+        while position < bytes.count {
+            let read: (end: Int, lineCount: Int)
+            do { read = try scanner.readRow(in: bytes, at: position) } catch {
+                guard case .tooManyCells = error else { throw strayQuote(at: line) }
+                throw Refusal("line \(line) has too many cells", remedy: "put one key on each line")
             }
-            row.append(cell)
-            guard tail.endIndex < rest.endIndex else { return row }
-            rest = rest[tail.endIndex...].dropFirst()
+            var row: [SubjectCell] = []
+            for cell in scanner.cells { row.append(try subject(in: cell, of: bytes, line: line)) }
+            if row.contains(where: { !$0.text.isEmpty }) { rows.append(row) }
+            (position, line) = (read.end + 1, line + read.lineCount)
         }
+        return rows
     }
 
-    private static func takeQuoted(
-        from rest: inout Substring, _ lines: inout ArraySlice<SubjectCell>, at line: Int
-    ) throws(Refusal) -> String {
-        var text = ""
-        rest.removeFirst()
-        while true {
-            guard let character = rest.popFirst() else {
-                guard let next = lines.popFirst() else { throw strayQuote(at: line) }
-                text.append("\n")
-                rest = next.text[...]
-                continue
-            }
-            if character == "\"" {
-                guard rest.first == "\"" else { return text }
-                rest.removeFirst()
-            }
-            text.append(character)
-        }
+    private static func subject(in cell: CSVCell, of bytes: SharedBytes, line: Int) throws(Refusal) -> SubjectCell {
+        let text = cell.text(in: bytes).trimmingSpaces
+        // The scanner takes a quotation mark behind a no-break space for text.
+        guard cell.isQuoted || !text.hasPrefix("\"") else { throw strayQuote(at: line) }
+        // A formula that was quoted once more.
+        let isFormula = text.count >= 3 && text.hasPrefix("=\"") && text.hasSuffix("\"")
+        return SubjectCell(
+            text: isFormula ? String(text.dropFirst(2).dropLast()) : text, line: line,
+            isExact: isFormula || cell.isMarkedAsText, isQuoted: cell.isQuoted)
     }
 
     private static func strayQuote(at line: Int) -> Refusal {
@@ -198,7 +182,7 @@ struct SubjectTable {
         for row in rows {
             guard row.count == header.count else {
                 throw Refusal(
-                    "line \(row[0].line) has \(row.count) cell\(row.count == 1 ? "" : "s"), "
+                    "line \(row[0].line) has \(Wording.count(row.count, "cell")), "
                         + "but line \(header[0].line) has \(header.count)", remedy: remedy)
             }
             guard row[titledCount...].allSatisfy(\.text.isEmpty) else {

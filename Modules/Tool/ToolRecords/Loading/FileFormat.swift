@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Text
+
 /// How the rows of a file are written.
 package enum FileFormat: String, CaseIterable, Sendable {
     case csv, tsv, json, jsonl

@@ -32,7 +32,9 @@ package struct InputBuffer {
         if line == 1, bytes.isEmpty, let chunk { try Self.checkIsText(chunk) }
         let text: [UInt8]? = if let chunk { decoder.decode(chunk) } else { decoder.finish() }
         guard let text else {
-            throw Failure("the input is not valid UTF-16 in or after line \(line)", advice: ["Save it as UTF-8."])
+            throw Failure(
+                "the input is not valid \(decoder.encoding.rawValue) in or after line \(line)",
+                advice: ["Save it as UTF-8."])
         }
         bytes = SharedBytes(bytes.slice(position..<bytes.count).array + text)
         position = 0
@@ -83,29 +85,9 @@ package struct InputBuffer {
     }
 }
 
-extension UInt8 {
-    static var tab: UInt8 { UInt8(ascii: "\t") }
-    static var lineFeed: UInt8 { UInt8(ascii: "\n") }
-    static var carriageReturn: UInt8 { UInt8(ascii: "\r") }
-    static var space: UInt8 { UInt8(ascii: " ") }
-    static var quote: UInt8 { UInt8(ascii: "\"") }
-    static var apostrophe: UInt8 { UInt8(ascii: "'") }
-    static var comma: UInt8 { UInt8(ascii: ",") }
-    static var backslash: UInt8 { UInt8(ascii: "\\") }
-
-    var isLineEnd: Bool { self == .lineFeed || self == .carriageReturn }
-    var isWhiteSpace: Bool { self == .space || self == .tab || isLineEnd }
-}
-
 extension SharedBytes {
     func has(_ text: [UInt8], at start: Int) -> Bool {
         start + text.count <= count && text.indices.allSatisfy { self[start + $0] == text[$0] }
-    }
-
-    /// Whether a line ends with this byte. Lines end with LF, CR LF or CR.
-    func endsLine(at index: Int) -> Bool {
-        self[index] == .lineFeed
-            || self[index] == .carriageReturn && (index + 1 == count || self[index + 1] != .lineFeed)
     }
 }
 

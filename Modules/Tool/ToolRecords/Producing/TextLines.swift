@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 /// A line of the input, without its end.
 package struct TextLine: Equatable, Sendable {
     /// Counted from 1, as editors do.

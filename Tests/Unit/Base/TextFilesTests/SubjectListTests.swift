@@ -76,6 +76,11 @@ struct SubjectListTests {
         #expect(list.notes.contains { $0.hasPrefix("line 2 has a quoted cell") })
     }
 
+    @Test("a quotation mark behind a no-break space does not become a part of a key")
+    func quoteBehindSpace() {
+        #expect(refusal("n,id\nAnn,\u{a0}\"c-1\"", .init(column: "id"))?.problem.contains("quotation") == true)
+    }
+
     @Test("a separator inside quotation marks is a part of its cell")
     func quotedSeparator() throws {
         let table = "name,ticket,customer\n\"Example, Inc.\",10115,20001"

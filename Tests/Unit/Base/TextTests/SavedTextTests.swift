@@ -41,5 +41,22 @@ struct SavedTextTests {
     func ascii() {
         let bytes = [0x67, 0xfc, 0x0a] + Array("  -----END X----- \r\n\u{feff}\t-----BEGIN X-----".utf8)
         #expect(SavedText.decodeASCII(bytes) == "g\u{fffd}\n-----END X-----\n-----BEGIN X-----\n")
+        #expect(SavedText.decodeASCII([0xff, 0xfe, 0x61, 0, 0x0a, 0, 0, 0xdc, 0x62, 0]) == "")
+    }
+
+    @Test("a stream is decoded the same wherever it is cut")
+    func pieces() {
+        let saved: [(TextEncoding, [UInt8], String)] = [
+            (.utf8, Self.utf16("\u{feff}ü😀€", bigEndian: false), "ü😀€"),
+            (.utf16BigEndian, Self.utf16("ü😀€", bigEndian: true), "ü😀€"), (.windows1252, [0xfc, 0x80, 0x80], "ü€€"),
+        ]
+        for (encoding, bytes, text) in saved {
+            for cut in 0...bytes.count {
+                var decoder = TextDecoder(encoding)
+                let parts = [bytes[..<cut], bytes[cut...]].map { decoder.decode(Array($0)) ?? [0] }
+                let rest = decoder.finish()
+                #expect(parts[0] + parts[1] == Array(text.utf8) && rest.isEmpty)
+            }
+        }
     }
 }

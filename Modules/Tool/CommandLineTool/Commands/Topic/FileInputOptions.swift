@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 import ToolRecords
 
 /// How `topic produce` reads the rows of a CSV or JSON file.

@@ -26,7 +26,7 @@ struct CSVLayout {
         hasByteOrderMark = input.position > 0
         let start = input.bytes.text(in: input.position..<min(input.position + 64, input.bytes.count))
         try Self.checkIsNotJSON(start)
-        let declared = Self.declaredDelimiter(in: start)
+        let declared = CSVScanner.declaredDelimiter(in: start)
         let firstLine = max(options.namesLine ?? 0, declared == nil ? 1 : 2)
         let sample = try CSVSample.best(of: input, from: firstLine, delimiter: options.delimiter ?? declared, options)
         guard let first = sample.rows.first else {
@@ -55,13 +55,6 @@ struct CSVLayout {
                 notes.append("line \(header.line) has the names of the columns; the lines above it are left out")
             }
         }
-    }
-
-    /// Excel takes the delimiter from a first line such as `sep=;`.
-    private static func declaredDelimiter(in start: String) -> UInt8? {
-        let line = Array(start.lowercased().utf8.prefix { !$0.isLineEnd }.filter { $0 != .quote })
-        guard line.count > 4, line.starts(with: "sep=".utf8), line[4] < 0x80 else { return nil }
-        return line[5...].allSatisfy { $0 == line[4] } ? line[4] : nil
     }
 
     private static func checkIsNotJSON(_ start: String) throws(Failure) {

@@ -5,7 +5,7 @@ import Text
 
 /// The rows of a table that have data. Each has a cell for every named column.
 struct CSVRows {
-    var scanner: CSVScanner
+    var scanner: CSVStream
     private(set) var blankCount: Int64 = 0
     /// The first line that repeats the names, as files that were joined do.
     private(set) var repeatedNamesLine: Int64?
@@ -17,7 +17,7 @@ struct CSVRows {
     private let namedCount: Int
 
     init(_ input: InputBuffer, _ layout: CSVLayout, _ options: FileOptions) {
-        scanner = CSVScanner(input, delimiter: layout.delimiter, allowsQuotes: options.hasQuotes != false)
+        scanner = CSVStream(input, delimiter: layout.delimiter, allowsQuotes: options.hasQuotes != false)
         self.layout = layout
         firstLine = max(options.firstLine ?? 0, layout.lastHeadLine + 1)
         lastLine = options.lastLine ?? .max
@@ -75,8 +75,8 @@ struct CSVRows {
             return
         }
         throw Failure(
-            "line \(scanner.line) has \(count) cell\(count == 1 ? "" : "s"), but the table has \(expected) "
-                + "column\(expected == 1 ? "" : "s")",
+            "line \(scanner.line) has \(Wording.count(count, "cell")), but the table has "
+                + Wording.count(expected, "column"),
             advice: [
                 count > expected
                     ? "Put a cell that contains the delimiter in double quotes."

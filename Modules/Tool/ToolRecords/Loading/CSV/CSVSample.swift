@@ -25,7 +25,7 @@ struct CSVSample {
 
     private init(of input: InputBuffer, from firstLine: Int64, delimiter: UInt8, _ options: FileOptions) {
         self.delimiter = delimiter
-        var scanner = CSVScanner(input, delimiter: delimiter, allowsQuotes: options.hasQuotes != false)
+        var scanner = CSVStream(input, delimiter: delimiter, allowsQuotes: options.hasQuotes != false)
         do {
             while rows.count < Self.rowCountMax, try scanner.nextRow(), scanner.line <= options.lastLine ?? .max {
                 guard scanner.line >= firstLine, !scanner.cells.allSatisfy(\.isEmpty) else { continue }

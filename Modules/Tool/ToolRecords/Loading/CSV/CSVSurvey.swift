@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Primitives
+import Text
 
 /// Reads a whole table to check its rows and to decide the types of its columns.
 struct CSVSurvey: FileSurvey {

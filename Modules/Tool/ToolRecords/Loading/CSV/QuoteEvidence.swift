@@ -21,7 +21,7 @@ struct QuoteEvidence {
     /// Whether an apostrophe at the start of a cell only protects it from spreadsheets, as in Myelin's exports.
     var hasGuards: Bool { layout.hasByteOrderMark && hasGuardedCell && !hasBareApostrophe }
 
-    mutating func add(_ scanner: CSVScanner) {
+    mutating func add(_ scanner: CSVStream) {
         let bytes = scanner.input.bytes
         let isDoubtful = scanner.joinedLines.map { areWholeRows(bytes.slice($0).array) } ?? false
         if isDoubtful { doubtfulLine = doubtfulLine ?? scanner.line }
