@@ -109,17 +109,17 @@ tests:
           - labels: ALERTS{alertname="MyelinDescriptorsRunOut",alertstate="firing",instance="b1",severity="warning"}
             value: 1
 
-  - name: evicted producers
+  - name: refused producers
     interval: 1m
     input_series:
-      - {series: 'myelin_producer_evictions_total{instance="b1",producer="active"}', values: '0x5 3x5'}
+      - {series: 'myelin_producer_refusals_total{instance="b1"}', values: '0x5 3x5'}
       - {series: 'myelin_producer_evictions_total{instance="b2",producer="idle"}', values: '0+9x11'}
     promql_expr_test:
       - {eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
       - eval_time: 8m
         expr: ALERTS{alertstate="firing"}
         exp_samples:
-          - labels: ALERTS{alertname="MyelinActiveProducersEvicted",alertstate="firing",instance="b1",producer="active",severity="warning"}
+          - labels: ALERTS{alertname="MyelinProducersRefused",alertstate="firing",instance="b1",severity="warning"}
             value: 1
 
   - name: a fenced broker

@@ -19,7 +19,7 @@ alerts:
   MyelinPortalNotReady: a portal has been unable to read its rows or store changes for 5 minutes
   MyelinBuildsMixed: the brokers, controllers and portals of a cluster have run different builds for 6 hours
   MyelinDescriptorsRunOut: more than 80 % of a node's [file descriptors](../../guides/troubleshooting.md#too-many-open-files-or-connections) have been open for 10 minutes
-  MyelinActiveProducersEvicted: a broker has [evicted producers](../nodes.md#producer-states) that may still retry, within the last hour
+  MyelinProducersRefused: a broker has [refused new producers](../nodes.md#producer-states) for lack of room, within the last hour
   MyelinBrokerUnfit: a broker has been [unfit](../nodes.md#unfit-brokers-and-controllers) for 2 minutes; the labels name it and the reason
   MyelinBrokerFenced: a registered broker has been [out of service](../../guides/troubleshooting.md#a-broker-is-down-or-fenced) for 10 minutes
   MyelinPartitionsUnderReplicated: replicas have [not been in sync](../../guides/troubleshooting.md#partitions-are-under-replicated-or-offline) for 15 minutes

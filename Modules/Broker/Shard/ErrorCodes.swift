@@ -51,6 +51,8 @@ extension ProduceFailure {
         case .controlBatch: "only brokers write control batches"
         case .internalTopic: "only the broker writes to this topic"
         case .refused(.endOffsetChanged(let end)): "the partition ends at offset \(end)"
+        case .refused(.tooManyProducers):
+            "the broker has no room for another idempotent producer: reuse producers, or raise myelin.producer.states.max"
         case .notEnoughReplicas(let inSync, let min):
             "\(inSync) replicas are in sync, and min.insync.replicas asks for \(min): retry when more brokers are back"
         case .directory(.full): "the disk of the broker is full: retry when space has been freed"
@@ -130,6 +132,8 @@ extension AppendRefusal {
         case .failed, .closed: .kafkaStorageError
         case .outOfOrderSequence: .outOfOrderSequenceNumber
         case .unknownProducer: .unknownProducerID
+        // Every client retries this code with the same sequence, and knows that nothing was written.
+        case .tooManyProducers: .notEnoughReplicas
         case .invalidProducerEpoch: .invalidProducerEpoch
         case .transactionIsOpen: .invalidTxnState
         case .transactionCoordinatorFenced: .transactionCoordinatorFenced

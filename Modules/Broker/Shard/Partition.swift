@@ -489,7 +489,7 @@ extension Partition {
     ) {
         if !batches.isEmpty {
             do {
-                _ = try log.appendReplicated(batches, at: wall)
+                _ = try log.appendReplicated(batches, at: wall, committedEnd: header.highWatermark)
             } catch {
                 return reply(.failed)
             }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A node that is short of descriptors, disk space or room for producers gives back what it can, and keeps serving."""
 
+import itertools
 import resource
 from collections.abc import Callable
 from contextlib import ExitStack, closing
@@ -13,10 +14,12 @@ from harness.durability import read_all
 from harness.inspection import doctor, scrape
 from harness.node import Node
 from harness.process import limited
+from harness.producer import Producer
 from harness.protocol import wire
 from harness.records import create
 from harness.waiting import turns_for, until
 
+NOT_ENOUGH_REPLICAS = 19
 SHARDS = {"num.network.threads": 2}
 # Each batch of this value begins a segment.
 VALUE = b"x" * 600_000
@@ -96,20 +99,28 @@ def test_preallocated_space_does_not_fill_a_disk(mounts: Callable[..., Path], to
         node.says("preallocation pauses")
 
 
-def test_a_flood_of_producers_is_reported_and_spares_other_topics(own_node: Callable[..., Node]) -> None:
+def test_new_producers_wait_for_room_and_no_retry_is_stored_twice(own_node: Callable[..., Node]) -> None:
     node = own_node(settings={"num.network.threads": 1, "myelin.producer.states.max": 100})
-    create(node, "quiet")
-    create(node, "flooded")
+    for topic in ("quiet", "busy", "flooded"):
+        create(node, topic)
+    ids = itertools.count(20_000)
     with wire.Connection(node.kafka_port) as connection:
+        for offset in range(60):
+            assert wire.produce(connection, "busy", first_batch(10_000 + offset), acks=1) == (0, offset)
+        until(lambda: NOT_ENOUGH_REPLICAS in (wire.produce(connection, "flooded", first_batch(next(ids)), acks=1)[0] for _ in range(50)))
+        assert wire.produce(connection, "flooded", first_batch(20_000)) == (0, 0)
         assert wire.produce(connection, "quiet", first_batch(9_000)) == (0, 0)
-        for producer in range(300):
-            assert wire.produce(connection, "flooded", first_batch(producer), acks=1) == (0, producer)
-        until(lambda: metric(node, "myelin_producer_states") <= 100)
-        assert wire.produce(connection, "quiet", first_batch(9_000)) == (0, 0)
-        assert wire.produce(connection, "flooded", first_batch(299)) == (0, 299)
-    assert metric(node, 'myelin_producer_evictions_total{producer="active"}') > 200
-    node.says("flooded-0 has too many producers")
-    assert any("flooded-0" in one["summary"] for one in doctor(node, "producer-states")["findings"])
+        until(lambda: metric(node, "myelin_producer_refusals_total") == 1)
+        node.says("flooded-0 has too many producers")
+        assert any("flooded-0" in one["summary"] for one in doctor(node, "producer-states")["findings"])
+
+        producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True})
+        producer.produce("busy", b"waits")
+        until(lambda: metric(node, "myelin_producer_refusals_total") > 1)
+        node.myelin("topic", "delete", "flooded", "--yes")
+        assert producer.flush() == 0
+        assert wire.produce(connection, "busy", first_batch(10_000)) == (0, 0)
+        assert wire.produce(connection, "busy", first_batch(9_000)) == (0, 61)
 
 
 @pytest.mark.long

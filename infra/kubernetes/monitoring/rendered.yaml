@@ -82,14 +82,14 @@ spec:
         runbook_url: file:///usr/share/myelin/manual/reference/generated/alerts.html#myelindescriptorsrunout
         summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors open; without more
           it refuses connections. Raise LimitNOFILE of the service.'
-    - alert: MyelinActiveProducersEvicted
-      expr: increase(myelin_producer_evictions_total{producer="active"}[1h]) > 0
+    - alert: MyelinProducersRefused
+      expr: increase(myelin_producer_refusals_total[1h]) > 0
       labels:
         severity: warning
       annotations:
-        runbook_url: file:///usr/share/myelin/manual/reference/generated/alerts.html#myelinactiveproducersevicted
-        summary: '{{ $labels.instance }} has too many idempotent producers and evicted active ones, so a retry can be stored
-          twice. `myelin doctor` names the partition. Reuse producers, or raise myelin.producer.states.max.'
+        runbook_url: file:///usr/share/myelin/manual/reference/generated/alerts.html#myelinproducersrefused
+        summary: '{{ $labels.instance }} has too many active idempotent producers, so it refuses the batches of new ones.
+          `myelin doctor` names the partition. Reuse producers, or raise myelin.producer.states.max.'
     - alert: MyelinBrokerFenced
       expr: sum by (cluster) (myelin_controller_brokers{state="fenced"}) > 0
       for: 10m

@@ -58,11 +58,15 @@ extension BrokerMetrics {
         ).reading(each: \.shards) { $0.producers.count },
         Metric(
             "myelin_producer_evictions_total", .counter, .one, ["producer"],
-            help: "Producer states dropped at a limit: idle, or active in the last 15 minutes, which risks duplicates."
+            help: "Producer states dropped at a limit: idle for 15 minutes, or mirrored from another cluster."
         ).readingSeries(each: \.shards) { shard, series in
-            series.add(shard.producers.evictions.idleCount, "idle")
-            series.add(shard.producers.evictions.activeCount, "active")
+            series.add(shard.producers.pressure.evictedCount, "idle")
+            series.add(shard.producers.mirroredCount, "mirrored")
         },
+        Metric(
+            "myelin_producer_refusals_total", .counter,
+            help: "Batches of new idempotent producers that were refused, because active ones fill the broker's limit."
+        ).reading(each: \.shards) { $0.producers.pressure.refusedCount },
         Metric(
             "myelin_disk_sync_duration_seconds", .histogram, .seconds,
             help: "Time of one fdatasync or journal write, and with _count how many."

@@ -23,15 +23,15 @@ extension Doctor {
             return [
                 finding(
                     .producerStates, .warning, broker,
-                    "\(partition) evicted active producers within the last hour: a batch that one of them retries is"
-                        + " stored twice.", remedy + " One partition keeps at most 10,000.")
+                    "\(partition) refused new producers within the last hour, because \(broker) had no room for their"
+                        + " states. Their clients retry, and report NOT_ENOUGH_REPLICAS or a timeout.", remedy)
             ]
         }
         guard let crowded = shards.first(where: { $0.count > $0.countMax / 5 * 4 }) else { return [] }
         return [
             finding(
                 .producerStates, .info, broker,
-                "A shard of \(broker) has \(crowded.count) producer states, and evicts beyond \(crowded.countMax).",
+                "A shard of \(broker) has \(crowded.count) producer states, and room for \(crowded.countMax).",
                 remedy)
         ]
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metadata
 internal import NodeRuntime
 internal import Primitives
 internal import Settings
@@ -7,26 +8,29 @@ package import StorageEngine
 
 /// Keeps the producer states of a shard's logs within its part of `myelin.producer.states.max`.
 ///
-/// Idle producers go first. Active ones go only if that is not enough, and only from the most crowded logs. A log
-/// cannot recognize the retry of an evicted producer, so each such eviction is reported.
+/// It evicts idle producers, and those of mirrors. If that is not enough, the most crowded logs make new producers
+/// wait. An active producer is never evicted, because its log could not recognize its retry.
 package final class ProducerBudget {
     package struct Numbers: Sendable {
         package let count: Int
         package let countMax: Int
-        package let evictions: ProducerEvictions
-        /// The partition that last evicted an active producer, if that was within the last hour.
+        package let pressure: ProducerPressure
+        /// The states that were dropped from mirrors.
+        package let mirroredCount: Int
+        /// The partition that last refused a new producer, if that was within the last hour.
         package let overrun: String?
     }
 
     private unowned let shard: BrokerShard
     private let countMax: Int
-    private var evictions = ProducerEvictions()
+    private var pressure = ProducerPressure()
+    private var mirroredCount = 0
     private var overrun: (partition: String, until: Instant)?
     /// The states of each log that has any, as of its last `recount`, and their sum.
     private var counts: [PartitionID: Int] = [:]
     private var count = 0
-    /// The log that has evicted the most active producers since the last report.
-    private var worst = (count: 0, partition: "")
+    /// The logs that admit no new producers. They need further reviews although they do not grow.
+    private(set) var crowded: [PartitionID] = []
     /// The most states since memory was last returned to the system.
     private var peakCount = 0
 
@@ -42,21 +46,23 @@ package final class ProducerBudget {
     package var numbers: Numbers {
         Numbers(
             count: shard.partitions.values.reduce(0) { $0 + $1.inspectLog { $0.producerCount } }, countMax: countMax,
-            evictions: evictions,
+            pressure: pressure, mirroredCount: mirroredCount,
             overrun: overrun.flatMap { shard.now < $0.until ? $0.partition : nil })
     }
 
-    /// Takes note of a log that has changed or was deleted, and of what it has evicted at its own limit.
+    /// Takes note of a log that has changed or was deleted, and of what it has evicted or refused.
     func recount(_ partition: Partition) {
         let present = shard.partitions[partition.id]?.inspectLog { $0.producerCount } ?? 0
         count += present - (counts[partition.id] ?? 0)
         counts[partition.id] = present == 0 ? nil : present
-        let taken = partition.inspectLog { $0.takeEvictions() }
-        evictions.idleCount += taken.idleCount
-        evictions.activeCount += taken.activeCount
-        if taken.activeCount > 0, (taken.activeCount, partition.folder) > worst {
-            worst = (taken.activeCount, partition.folder)
-        }
+        let taken = partition.inspectLog { $0.takePressure() }
+        pressure.evictedCount += taken.evictedCount
+        pressure.refusedCount += taken.refusedCount
+        guard taken.refusedCount > 0 else { return }
+        overrun = (partition.folder, shard.now.advanced(byMilliseconds: Self.overrunMilliseconds))
+        shard.logger.warning(
+            "\(partition.folder) has too many producers, so new ones wait until others have been idle for 15 minutes",
+            limitedBy: "producer states")
     }
 
     func enforce() {
@@ -65,33 +71,32 @@ package final class ProducerBudget {
             peakCount = count
             MemoryRelease.request()
         }
-        if count > countMax {
-            // The first step spares the topics that have few producers, if it frees enough.
-            evict(downTo: fairShare, sparingActive: true)
-            evict(downTo: 0, sparingActive: true)
-            evict(downTo: fairShare, sparingActive: false)
-        }
-        report()
+        // The first step spares the topics that have few producers, if it frees enough.
+        if count > countMax { evict(downTo: fairShare) }
+        if count > countMax { evict(downTo: 0) }
+        admitNewProducers(true)
+        crowded = count > countMax ? logs(above: fairShare) : []
+        admitNewProducers(false)
     }
 
-    private var fairShare: Int { ProducerEvictions.fairShare(of: countMax, among: Array(counts.values)) }
+    private var fairShare: Int { ProducerPressure.fairShare(of: countMax, among: Array(counts.values)) }
 
-    private func evict(downTo share: Int, sparingActive: Bool) {
-        guard count > countMax else { return }
+    private func logs(above share: Int) -> [PartitionID] { counts.filter { $0.value > share }.keys.sorted() }
+
+    private func evict(downTo share: Int) {
         let wall = shard.wallClock
-        for id in counts.filter({ $0.value > share }).keys.sorted() {
+        for id in logs(above: share) {
             guard let partition = shard.partitions[id] else { continue }
-            partition.withLog { $0.evictProducers(downTo: share, sparingActive: sparingActive, at: wall) }
+            if partition.mirror.readOnlyState == .mirroring {
+                mirroredCount += partition.withLog { $0.evictMirroredProducers() }
+            } else {
+                partition.withLog { $0.evictIdleProducers(downTo: share, at: wall) }
+            }
             recount(partition)
         }
     }
 
-    private func report() {
-        let worst = exchange(&worst, with: (0, ""))
-        guard worst.count > 0 else { return }
-        overrun = (worst.partition, shard.now.advanced(byMilliseconds: Self.overrunMilliseconds))
-        shard.logger.warning(
-            "\(worst.partition) has too many producers and evicted \(worst.count) active ones:"
-                + " a batch that one of them retries is stored twice", limitedBy: "producer states")
+    private func admitNewProducers(_ admits: Bool) {
+        for id in crowded { shard.partitions[id]?.inspectLog { $0.admitNewProducers(admits) } }
     }
 }

@@ -49,6 +49,7 @@ package final class ShardResources {
         }
         work.proceed { [self] in
             producers.enforce()
+            for partition in producers.crowded.compactMap({ shard.partitions[$0] }) { reviewSoon(partition) }
             shard.tell(BrokerShard.controllerShard) { $0.resources.preallocation.review() }
         }
     }

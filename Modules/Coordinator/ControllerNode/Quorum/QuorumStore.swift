@@ -282,7 +282,7 @@ extension QuorumStore {
             case .closed: throw .closed
             case .batchTooLarge(let byteCount, let limit): throw .tooLarge(byteCount: byteCount, limit: limit)
             case .outOfOrderSequence, .unknownProducer, .invalidProducerEpoch, .transactionIsOpen,
-                .transactionCoordinatorFenced, .endOffsetChanged, .staleLeaderEpoch:
+                .transactionCoordinatorFenced, .tooManyProducers, .endOffsetChanged, .staleLeaderEpoch:
                 preconditionFailure("the only writer of the metadata log was refused: \(error)")
             }
         }

@@ -27,7 +27,7 @@ public struct LogConfiguration: Equatable, Sendable {
     public var fileDeleteDelayMilliseconds: Int64 = 60_000
     /// `producer.id.expiration.ms`: how long a producer that writes nothing is remembered.
     public var producerExpirationMilliseconds: Int64 = 86_400_000
-    /// The most producers tracked at once. The least recently active one is evicted first.
+    /// Beyond this many producers, the idle ones are evicted, the least recently active one first.
     public var producerCountMax: Int = 10_000
     /// Space reserved for the first batch of a segment; doubles with each further reservation.
     public var preallocationByteCountMin: Int64 = 16 << 10

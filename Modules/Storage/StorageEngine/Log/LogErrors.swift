@@ -12,6 +12,8 @@ public enum AppendRefusal: Error, Hashable, Sendable {
     /// A transactional batch reuses a sequence of a finished transaction, or continues one that this log does not know.
     /// Kafka: UNKNOWN_PRODUCER_ID, after which clients abort and continue.
     case unknownProducer(ProducerID, received: Int32, logStart: Offset)
+    /// The log does not know the producer, and the broker has no room for its state. The producer may retry.
+    case tooManyProducers
     /// A newer incarnation of the producer has written. Kafka: INVALID_PRODUCER_EPOCH.
     case invalidProducerEpoch(ProducerID, current: ProducerEpoch, received: ProducerEpoch)
     /// The producer has an open transaction here, but the batch is not transactional. Kafka: INVALID_TXN_STATE.

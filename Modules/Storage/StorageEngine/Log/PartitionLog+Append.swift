@@ -99,6 +99,7 @@ extension PartitionLog {
         if header.hasProducer, let duplicate = try producers.check(header, logStart: logStartOffset) {
             return Appended(baseOffset: duplicate.baseOffset, lastOffset: duplicate.lastOffset, isDuplicate: true)
         }
+        if gate != nil { try passGate(header, at: now) }
         if let expectedEnd, expectedEnd != logEndOffset { throw .endOffsetChanged(logEndOffset) }
         header.baseOffset = logEndOffset
         header.partitionLeaderEpoch = epoch
@@ -137,7 +138,10 @@ extension PartitionLog {
         guard epoch >= epochs.latest else { throw .staleLeaderEpoch(current: epochs.latest, received: epoch) }
     }
 
-    mutating func stage(_ batch: Batch, _ header: BatchHeader, stamp: Staging.Stamp, at now: Timestamp) {
+    /// - Parameter wroteAt: When the producer wrote the batch, if that was before `now`.
+    mutating func stage(
+        _ batch: Batch, _ header: BatchHeader, stamp: Staging.Stamp, at now: Timestamp, wroteAt: Timestamp? = nil
+    ) {
         if staging.entries.isEmpty {
             let active = segments.count - 1
             staging.segment = segments[active].baseOffset
@@ -153,7 +157,8 @@ extension PartitionLog {
         let beganEpoch = epochs.note(header.partitionLeaderEpoch, at: header.baseOffset)
         let marker = header.isControl ? EndTransactionMarker(batch) : nil
         let aborted = marker.flatMap { Self.aborted(by: $0, header, in: producers) }
-        let before = header.hasProducer ? producers.note(header, marker, at: header.baseOffset, wroteAt: now) : nil
+        let before =
+            header.hasProducer ? producers.note(header, marker, at: header.baseOffset, wroteAt: wroteAt ?? now) : nil
         // A filler means that the leader compacted batches away, and their producer state with them.
         if header.isFiller { producers.hasForgotten = true }
         if header.isProducerReset {
@@ -233,7 +238,7 @@ extension PartitionLog {
             throw fault(error)
         }
         if producers.count > configuration.producerCountMax {
-            evictProducers(downTo: configuration.producerCountMax, at: staging.entries[0].time)
+            evictIdleProducers(downTo: configuration.producerCountMax, at: staging.entries[0].time)
         }
         written?.replace(with: &staging)
         staging.removeAll()

@@ -13,10 +13,11 @@ extension PartitionLog {
     /// - Parameters:
     ///   - bytes: One or more whole batches, starting at `logEndOffset`. The memory is retained until it is written.
     ///   - now: Wall-clock time, for producer expiry and segment age.
+    ///   - committedEnd: The leader's high watermark. A replica gets batches below it only while it catches up.
     /// - Complexity: O(bytes), for the checksums; no copy.
     @discardableResult
     public mutating func appendReplicated(
-        _ bytes: SharedBytes, at now: Timestamp
+        _ bytes: SharedBytes, at now: Timestamp, committedEnd: Offset = .zero
     ) throws(ReplicatedAppendRefusal) -> ReplicatedAppend {
         switch state {
         case .open: break
@@ -25,7 +26,12 @@ extension PartitionLog {
         }
         let batches = try checkedBatches(in: bytes)
         let start = logEndOffset
-        for batch in batches { stage(batch, batch.header, stamp: .none, at: now) }
+        for batch in batches {
+            let header = batch.header
+            let isLate = header.baseOffset < committedEnd
+            let time = isLate ? ProducerPressure.lastWrite(ofLateBatchAt: header.maxTimestamp, now: now) : now
+            stage(batch, header, stamp: .none, at: now, wroteAt: time)
+        }
         return ReplicatedAppend(offsets: start..<logEndOffset, batchCount: batches.count, byteCount: bytes.count)
     }
 

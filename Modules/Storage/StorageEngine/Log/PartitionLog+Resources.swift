@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Primitives
+internal import RecordBatch
 
 // What a log can give back without losing a record: preallocated space, descriptors and the states of producers.
 
@@ -35,17 +36,34 @@ extension PartitionLog {
 
     package var producerCount: Int { producers.count }
 
-    /// Forgets the producers that wrote longest ago, but none with an open transaction.
-    ///
-    /// - Parameter sparingActive: Whether producers that may still retry a batch stay, even beyond `countMax`.
-    package mutating func evictProducers(downTo countMax: Int, sparingActive: Bool = false, at now: Timestamp) {
-        let idleBefore = now.advanced(byMilliseconds: -ProducerEvictions.activeMilliseconds)
-        evictions.idleCount += producers.evict(downTo: countMax, before: idleBefore)
-        if !sparingActive { evictions.activeCount += producers.evict(downTo: countMax) }
+    /// Forgets the idle producers that wrote longest ago. Those that may still retry a batch stay, even beyond
+    /// `countMax`, and so do those with an open transaction.
+    package mutating func evictIdleProducers(downTo countMax: Int, at now: Timestamp) {
+        pressure.evictedCount += producers.evict(downTo: countMax, before: ProducerPressure.idleEnd(at: now))
     }
 
-    package mutating func takeEvictions() -> ProducerEvictions {
-        defer { evictions = ProducerEvictions() }
-        return evictions
+    /// Forgets a mirror's producers. They write to its source, and a takeover forgets them anyway.
+    ///
+    /// - Returns: Their number.
+    package mutating func evictMirroredProducers() -> Int { producers.evict(downTo: 0) }
+
+    /// Decides whether `append` takes the batches of producers that the log does not know.
+    package mutating func admitNewProducers(_ admits: Bool) {
+        if !admits, gate == nil { gate = ProducerGate() }
+        gate?.isClosed = !admits
+    }
+
+    mutating func passGate(_ header: BatchHeader, at now: Timestamp) throws(AppendRefusal) {
+        if gate?.hasEnded(at: now) == true { gate = nil }
+        guard header.hasProducer, header.hasSequence, producers.state(of: header.producerID) == nil,
+            gate?.admits(header, at: now) == false
+        else { return }
+        pressure.refusedCount += 1
+        throw .tooManyProducers
+    }
+
+    package mutating func takePressure() -> ProducerPressure {
+        defer { pressure = ProducerPressure() }
+        return pressure
     }
 }

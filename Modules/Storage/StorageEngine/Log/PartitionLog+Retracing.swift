@@ -130,13 +130,13 @@ extension PartitionLog {
     mutating func relearnProducers(on disk: any Disk) throws(LogFault) {
         guard let from = unlearnedOffset, !isDamaged(from: from) else { return }
         do throws(DiskFault) {
-            let first = segmentNumber(holding: from)
+            let (first, idleEnd) = (segmentNumber(holding: from), ProducerPressure.idleEnd(at: producers.lastWrite))
             var states = try producersBefore(segment: first, on: disk)
             for number in first..<segments.count {
                 if number > first { try replaceSnapshot(ofSegment: number, with: states, on: disk) }
                 let aborted = try retrace(segment: number, noting: &states, on: disk).aborted
                 (segments[number].aborted, segments[number].abortedSummary) = (aborted, nil)
-                states.evict(downTo: configuration.producerCountMax)
+                states.evict(downTo: configuration.producerCountMax, before: idleEnd)
             }
             // The replay found more damage. Until that is repaired too, the current state is the more complete one.
             if let hidden = unlearnedOffset, isDamaged(from: hidden) { return }

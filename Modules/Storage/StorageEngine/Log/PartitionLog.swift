@@ -49,8 +49,10 @@ public struct PartitionLog: Sendable {
         didSet { writtenOffset = segments.isEmpty ? .zero : segments[segments.count - 1].nextOffset }
     }
     var producers = ProducerStates()
-    /// The evictions since the log's owner last took this count.
-    var evictions = ProducerEvictions()
+    /// Since the log's owner last took these counts.
+    var pressure = ProducerPressure()
+    /// Nil unless the broker is short of room for producers, or has just been.
+    var gate: ProducerGate?
     /// From this offset on, producers and aborted transactions may be missing because damaged batches were skipped. Nil
     /// if the state is complete.
     var unlearnedOffset: Offset?

@@ -117,6 +117,9 @@ struct ProducerStates: Sendable {
 
     var count: Int { slots.count - freeSlots.count }
 
+    /// When a producer last wrote.
+    var lastWrite: Timestamp { newest == Self.nowhere ? .none : slots[newest].state.lastWrite }
+
     func state(of producer: ProducerID) -> ProducerState? { slot(of: producer).map { slots[$0].state } }
 
     /// Most batches come from the latest producer, or from one of a few, and need no hashing.
@@ -382,5 +385,5 @@ struct ProducerStates: Sendable {
 
 extension BatchHeader {
     /// False for the batches that the broker itself writes in a transaction: markers and group offsets.
-    fileprivate var hasSequence: Bool { baseSequence >= 0 }
+    var hasSequence: Bool { baseSequence >= 0 }
 }

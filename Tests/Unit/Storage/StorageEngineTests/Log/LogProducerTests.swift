@@ -131,18 +131,19 @@ struct LogProducerTests {
         #expect(try !fixture.write(clientBatch(count: 1, producer: 1, sequence: 2)).isDuplicate)
     }
 
-    @Test("beyond the bound the producer that wrote longest ago is forgotten first")
+    @Test("beyond the bound the idle producer that wrote longest ago is forgotten first")
     func eviction() throws {
         var configuration = LogConfiguration()
         configuration.producerCountMax = 3
         var fixture = try LogFixture(configuration)
         for producer in [Int64(1), 2, 3] { try fixture.write(clientBatch(count: 1, producer: producer, sequence: 0)) }
         try fixture.write(clientBatch(count: 1, producer: 1, sequence: 1))
+        fixture.now = fixture.now.advanced(byMilliseconds: 3_600_000)
         try fixture.write(clientBatch(count: 1, producer: 4, sequence: 0))
         #expect(fixture.log.describeProducers().map(\.producerID.rawValue) == [1, 3, 4])
     }
 
-    @Test("a log remembers 10,000 producers, also after a restart")
+    @Test("a log remembers active producers beyond its bound, also after a restart")
     func capacity() throws {
         var fixture = try LogFixture()
         for producer in Int64(0)...10_000 {
@@ -151,8 +152,8 @@ struct LogProducerTests {
         }
         try fixture.log.close(on: fixture.disk)
         try fixture.reopen()
-        #expect(fixture.log.producerCount == 10_000)
-        #expect(try fixture.write(clientBatch(count: 1, producer: 1, sequence: 0)).isDuplicate)
+        #expect(fixture.log.producerCount == 10_001)
+        #expect(try fixture.write(clientBatch(count: 1, producer: 0, sequence: 0)).isDuplicate)
     }
 
     @Test("a restart, clean or not, remembers all five batches", arguments: [true, false])

@@ -206,7 +206,10 @@ struct LogTransactionTests {
         configuration.producerCountMax = 2
         var fixture = try LogFixture(configuration)
         try fixture.write(transactionalBatch(count: 1, producer: 1, sequence: 0))
-        for producer in Int64(2)...5 { try fixture.write(clientBatch(count: 1, producer: producer, sequence: 0)) }
+        for producer in Int64(2)...5 {
+            fixture.now = fixture.now.advanced(byMilliseconds: 3_600_000)
+            try fixture.write(clientBatch(count: 1, producer: producer, sequence: 0))
+        }
         #expect(fixture.log.describeProducers().map(\.producerID.rawValue) == [1, 5])
         fixture.now = fixture.now.advanced(byMilliseconds: 86_400_001)
         fixture.log.expireProducers(at: fixture.now)
