@@ -15,6 +15,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 
 from harness import captured, links
 from harness.erasure import erase_and_wait
+from harness.inspection import doctor
 from harness.producer import Producer
 from harness.waiting import briefly, turns_until
 from privacy.masked_shop import Shop, consume
@@ -61,6 +62,10 @@ def test_only_the_masked_columns_change(shop: Shop, topic: str, form: str) -> No
         assert shown == original
 
 
+def stops(shop: Shop, topic: str) -> list[Any]:
+    return [one for one in doctor(shop, "blocked-groups")["findings"] if one["subject"] == f"partition {topic}-0"]
+
+
 def test_a_reader_stops_where_it_cannot_tell_which_row_was_deleted(shop: Shop, topic: str) -> None:
     shop.offer(topic, {"myelin.masked.fields": "id"})
     replay(shop, "avro", topic)
@@ -70,7 +75,10 @@ def test_a_reader_stops_where_it_cannot_tell_which_row_was_deleted(shop: Shop, t
         for _ in turns_until(lambda: f"deletion at offset {offset} of {topic}" in "".join(shop.errors), "the log has the reason"):
             message = consumer.poll(briefly(0.02))
             assert message is None or message.error()
+    [finding] = stops(shop, topic)
+    assert f"offset {offset} of {topic}-0, a deletion" in finding["summary"] and "myelin.masked.keys" in finding["remedy"]
     shop.myelin("topic", "alter", topic, "--set", "myelin.masked.keys=best-effort")
+    assert not stops(shop, topic)
     assert len(consume(shop, topic)) == len(captured.EVENTS)
 
 

@@ -167,7 +167,7 @@ struct Doctor {
         case .groupLag: abridged(groupLag() + groupsBehindTrims(), of: .groupLag) + unreadPartitions()
         case .strandedGroups: strandedGroups()
         case .deadLetterTopics: deadLetterTopics()
-        case .blockedGroups: blockedGroups()
+        case .blockedGroups: blockedGroups() + MaskedStopCheck(doctor: self).findings
         case .clock: clock()
         case .settingsWithoutEffect: settingsWithoutEffect()
         case .accessControl: accessControl()

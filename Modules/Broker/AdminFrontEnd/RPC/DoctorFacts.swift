@@ -40,6 +40,7 @@ struct ShardFacts: Sendable {
     let removedByteCount: Int64
     let syncs: RecentSyncs.Counts
     let producers: ProducerBudget.Numbers
+    let maskedStops: [MaskedStop]
 
     init(_ shard: BrokerShard) {
         unopened = shard.metrics.unopened.values.sorted()
@@ -65,6 +66,7 @@ struct ShardFacts: Sendable {
             shard.image.partition(partition.id).map(partition.waitsToLead) == true && !partition.tier.awaitsStore
         }.map(\.id)
         producers = shard.resources.producers.numbers
+        maskedStops = shard.masking.stops
         removedByteCount = shard.maintenance.removedByteCount
         syncs = shard.metrics.syncs.recent.counts(at: now)
     }

@@ -166,7 +166,7 @@ extension DoctorCheck {
         case .groupLag: "No group is about to lose records that it has not read."
         case .strandedGroups: "No group is beyond the end of a log."
         case .deadLetterTopics: "Every dead-letter topic of a share group takes records."
-        case .blockedGroups: "No running group lacks a right or its dead-letter topic."
+        case .blockedGroups: "No running group lacks a right or its dead-letter topic, and no mask stops one."
         case .clock: "No record is from the future."
         case .settingsWithoutEffect: "Every configured setting has an effect."
         case .unknownVariables: "Every variable names a setting."

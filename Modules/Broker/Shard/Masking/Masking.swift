@@ -58,6 +58,7 @@ package final class Masking {
     private var schemaWaits: [TopicID: [PartitionIndex: SchemaWait]] = [:]
     /// By link, for those that this shard has waited for.
     private var questions: [String: SchemaQuestion] = [:]
+    private var recentStops = MaskedStops()
     package private(set) var numbers = MaskingNumbers()
 
     init(shard: BrokerShard) { self.shard = shard }
@@ -79,6 +80,11 @@ package final class Masking {
         // The worker may still hold its pass.
         if let timer = running?.timer { shard.cancel(timer) }
         (turns, running, worker) = (FairTurns(), nil, nil)
+    }
+
+    /// Where readers have stopped lately, in no order.
+    package var stops: [MaskedStop] {
+        recentStops.current(at: shard.now) { masks.entry(of: $0, in: shard.image, shard.configs) }
     }
 
     /// Whether masked readers get the topic's records as they are.
@@ -246,7 +252,7 @@ package final class Masking {
         numbers.waitingByteCount -= job.byteCount
         let left = waitingByteCounts[job.reader, default: 0] - job.byteCount
         waitingByteCounts[job.reader] = left > 0 ? left : nil
-        for item in job.pass.items { count(item, for: job.reader) }
+        for (item, entry) in zip(job.pass.items, job.entries) { count(item, under: entry, for: job.reader) }
         guard !job.pass.hasResults else { return reply(results(of: job.pass.items, job.entries)) }
         shard.schedule(afterMilliseconds: Self.backoffMilliseconds) { [self] in
             reply(results(of: job.pass.items, job.entries))
@@ -267,7 +273,7 @@ package final class Masking {
         }
     }
 
-    private func count(_ item: MaskingPass.Item, for reader: Principal) {
+    private func count(_ item: MaskingPass.Item, under entry: TopicMasks.Entry, for reader: Principal) {
         guard let mask = item.mask, let topic = shard.image.topic(item.run.partition.topic)?.name else { return }
         numbers.topics[topic, default: .init()].byteCount += Int64(item.result.records.byteCount)
         numbers.topics[topic, default: .init()].withheldCount += Int64(item.withheldCount)
@@ -276,7 +282,12 @@ package final class Masking {
                 "\(reader) has to repeat a masked read of \(topic)-\(item.run.partition.index), which met a damaged or truncated batch",
                 limitedBy: "unreadable masked batch")
         }
+        func noteStop(at offset: Offset, _ cause: MaskedStop.Cause) {
+            let stop = MaskedStop(reader: reader, partition: item.run.partition, offset: offset, cause: cause)
+            recentStops.note(stop, under: entry, at: shard.now)
+        }
         if let offset = item.lostDeletion, item.result.isDeferred {
+            noteStop(at: offset, .deletion)
             // Some clients retry in silence, so the alert for withheld records has to tell of the stop.
             numbers.topics[topic, default: .init()].withheldCount += 1
             shard.logger.warning(
@@ -284,6 +295,7 @@ package final class Masking {
                 limitedBy: "masked deletion")
         }
         if let offset = item.unknownColumn, item.result.isDeferred {
+            noteStop(at: offset, .unknownColumn)
             shard.logger.warning(
                 "\(reader) waits at offset \(offset) of \(topic)-\(item.run.partition.index), where a masked column may have a name that myelin.masked.columns lacks",
                 limitedBy: "unknown column")
