@@ -105,6 +105,7 @@ def test_a_renamed_column_escapes_neither_its_mask_nor_an_erasure(shop: Shop, to
         for _ in turns_until(lambda: f"waits at offset 0 of {topic}" in "".join(shop.errors), "the log has the reason"):
             message = consumer.poll(briefly(0.02))
             assert message is None or message.error()
+    assert [f"offset 0 of {topic}-0" in one["summary"] for one in stops(shop, topic)] == [True]
     shop.myelin("topic", "alter", topic, "--set", "myelin.masked.fields=contact")
     assert [b"@example" in one.value() for one in consume(shop, topic)] == [False, False]
     order = erase_and_wait(shop, topic, "customer1@example.com")

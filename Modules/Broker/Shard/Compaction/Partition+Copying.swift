@@ -29,7 +29,7 @@ extension Partition {
 
     /// The bounds of the replica that has sent `batches`; nil if neither log has anything to do with compaction.
     ///
-    /// An earlier release states no bounds, so any committed record that its batches lack may have been a tombstone.
+    /// If it states no usable bounds, any committed record that its batches lack may have been a tombstone.
     func sourceBounds(
         _ state: Replicas.CompactionState?, of batches: SharedBytes, highWatermark: Offset
     ) -> CompactionBounds? {
