@@ -223,8 +223,8 @@ extension TokenView {
 
 package struct EnvironmentView: APIBody {
     package var name: String
-    /// Whether its topics can be tiered. Portals of earlier releases leave it out.
-    package var hasObjectStore: Bool?
+    /// Whether its topics can be tiered.
+    package var hasObjectStore: Bool
 
     package init(name: String, hasObjectStore: Bool) { (self.name, self.hasObjectStore) = (name, hasObjectStore) }
 

@@ -145,11 +145,10 @@ package struct ApplicationView: APIBody {
     package var createdAt: Moment
     /// When it got its newest key; absent while it has none.
     package var keyedAt: Moment?
-    // These three are optional so that the tool can read the answers of older portals.
-    package var program: Program?
+    package var program: Program
     /// The older key comes first.
-    package var keys: [KeyEntry]?
-    package var names: [ClaimedNames]?
+    package var keys: [KeyEntry]
+    package var names: [ClaimedNames]
     /// The only topic that it can write; absent unless it is a sender.
     package var sendsTo: String?
     package var signature: WebhookScheme?

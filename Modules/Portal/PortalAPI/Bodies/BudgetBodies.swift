@@ -29,8 +29,8 @@ package struct BudgetView: APIBody {
     package var currency: Currency
     package var minorDigits: Int
     package var spent, forecast: Int64
-    /// Behind `forecast`. An earlier portal leaves it out.
-    package var observed: ObservedView?
+    /// Behind `forecast`.
+    package var observed: ObservedView
     package var isSlowed: Bool
     package var amount: Int64?
     package var warningPercent: Int?

@@ -33,13 +33,13 @@ package struct TopicCompleteness: APIBody {
     package var gaps: [GapFigures]
     /// It includes the gaps that are not listed.
     package var gapCount: Int
-    /// Whether the period begins before the topic was restored. Absent from an earlier release.
-    package var precedesRestore: Bool?
+    /// Whether the period begins before the topic was restored.
+    package var precedesRestore: Bool
 
     package init(
         topic: String, from: Moment, to: Moment, verdict: Completeness.Verdict, written: Int64, stored: Int64,
         lost: Int64, uncounted: Int64, isExact: Bool, lastWritten: Moment? = nil, groups: [GroupFigures],
-        windows: [Window], gaps: [GapFigures], gapCount: Int, precedesRestore: Bool? = nil
+        windows: [Window], gaps: [GapFigures], gapCount: Int, precedesRestore: Bool = false
     ) {
         self.precedesRestore = precedesRestore
         (self.topic, self.from, self.to, self.verdict) = (topic, from, to, verdict)
@@ -67,11 +67,11 @@ package struct PipelineCompleteness: APIBody {
         package var reader: GroupFigures?
         package var gaps: [GapFigures]
         /// As for one topic.
-        package var precedesRestore: Bool?
+        package var precedesRestore: Bool
 
         package init(
             topic: String, verdict: Completeness.Verdict, written: Int64, stored: Int64, lost: Int64, isExact: Bool,
-            applications: [String], reader: GroupFigures? = nil, gaps: [GapFigures], precedesRestore: Bool? = nil
+            applications: [String], reader: GroupFigures? = nil, gaps: [GapFigures], precedesRestore: Bool = false
         ) {
             self.precedesRestore = precedesRestore
             (self.topic, self.verdict, self.written) = (topic, verdict, written)

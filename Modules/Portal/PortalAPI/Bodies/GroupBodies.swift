@@ -6,8 +6,7 @@ package import Text
 package struct GroupBody: APIBody {
     package struct Member: Codable, Sendable {
         package var id, clientId, host: String
-        /// Portals of earlier releases leave it out.
-        package var assignment: [Assignment]?
+        package var assignment: [Assignment]
 
         package init(id: String, clientId: String, host: String, assignment: [Assignment]) {
             self.assignment = assignment

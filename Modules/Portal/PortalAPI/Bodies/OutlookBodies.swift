@@ -8,7 +8,7 @@ package struct OutlookView: APIBody {
     package struct Forecast: Codable, Sendable {
         package var tenant: String
         package var spent, forecast: Int64
-        package var observed: ObservedView?
+        package var observed: ObservedView
         /// Absent if the tenant has none.
         package var budget: Int64?
     }
@@ -31,8 +31,8 @@ package struct OutlookView: APIBody {
     package var currency: Currency
     package var minorDigits: Int
     package var forecast: Int64
-    /// Behind `forecast`. An earlier portal leaves it out.
-    package var observed: ObservedView?
+    /// Behind `forecast`.
+    package var observed: ObservedView
     package var days: [CostsView.DayCost]
     package var tenants: [Forecast]
     package var value: Value

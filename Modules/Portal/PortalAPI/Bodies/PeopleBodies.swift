@@ -13,8 +13,8 @@ package struct HoldingsView: APIBody {
     package var lastAdministratorOf: [String]
     package var tokens: [TokenView]
     package var keys: [SeenKeyView]
-    /// The tokens of teams that the holder has created. Portals of earlier releases leave it out.
-    package var teamTokens: [TeamTokenView]?
+    /// The tokens of teams that the holder has created.
+    package var teamTokens: [TeamTokenView]
 
     package init(
         account: AccountView, tenants: [Membership], lastAdministratorOf: [String], tokens: [TokenView],

@@ -179,12 +179,10 @@ extension RequestView {
             (copyEnvironment, copyRegion) = (copy.environment, copy.region)
         case .weakening(let wanted):
             (environment, topic, weakening) = (wanted.environment, wanted.topic, WeakeningView(wanted))
-            // A tool of an earlier release shows only these.
+            // The tool's JSON has the losses under this name.
             violations = wanted.losses
         case .identity(let wanted):
             (environment, identity) = (wanted.environment, IdentityView(wanted))
-            // A tool of an earlier release shows only these, and would export `application` as an access.
-            violations = ["\(wanted.text) would log in as \(wanted.application)"]
         }
     }
 }

@@ -22,8 +22,8 @@ package struct QueryAnswer: APIBody {
         /// It has all records that were committed before this time; absent during its backfill.
         package var completeUntil: Moment?
         package var records, sizeBytes: Int64
-        /// The size of the files that the query needed, for which it is billed. An earlier portal leaves it out.
-        package var scannedBytes: Int64?
+        /// The size of the files that the query needed, for which it is billed.
+        package var scannedBytes: Int64
 
         package init(
             name: String, topic: String, completeUntil: Moment?, records: Int64, sizeBytes: Int64, scannedBytes: Int64

@@ -32,20 +32,19 @@ package struct UsageTotal: Codable, Sendable {
     package var bytesIn, bytesOut, recordsIn, recordsOut, requestsIn, requestsOut: Int64
     package var replicatedBytes, crossRackBytes, storedByteHours, partitionSeconds: Int64
     package var partitionHours: Double
-    /// In the object store. Portals of earlier releases leave it out.
-    package var tieredByteHours: Int64? = 0
-    /// What links have copied from other clusters; not part of `bytesIn`. Portals of earlier releases leave it out.
-    package var linkBytes: Int64? = 0
-    /// Of Iceberg tables. Portals of earlier releases leave them out.
-    package var tableByteHours: Int64? = 0, tableReadBytes: Int64? = 0, queriedBytes: Int64? = 0
-    /// Parts of `crossRackBytes`: of producers, of readers, and of replication that should have used the store. Portals
-    /// of earlier releases leave out these and the following.
-    package var crossRackBytesIn: Int64? = 0, crossRackBytesOut: Int64? = 0, fallbackBytes: Int64? = 0
+    /// In the object store.
+    package var tieredByteHours: Int64 = 0
+    /// What links have copied from other clusters; not part of `bytesIn`.
+    package var linkBytes: Int64 = 0
+    /// Of Iceberg tables.
+    package var tableByteHours: Int64 = 0, tableReadBytes: Int64 = 0, queriedBytes: Int64 = 0
+    /// Parts of `crossRackBytes`: of producers, of readers, and of replication that should have used the store.
+    package var crossRackBytesIn: Int64 = 0, crossRackBytesOut: Int64 = 0, fallbackBytes: Int64 = 0
     /// Of clients without a rack.
-    package var unknownRackBytes: Int64? = 0
+    package var unknownRackBytes: Int64 = 0
     /// What followers in other racks got through the object store.
-    package var storeReplicatedBytes: Int64? = 0
-    package var storeWriteRequests: Int64? = 0, storeReadRequests: Int64? = 0
+    package var storeReplicatedBytes: Int64 = 0
+    package var storeWriteRequests: Int64 = 0, storeReadRequests: Int64 = 0
 
     package init(
         bytesIn: Int64, bytesOut: Int64, recordsIn: Int64, recordsOut: Int64, requestsIn: Int64, requestsOut: Int64,
@@ -86,20 +85,19 @@ package struct UsageItem: Codable, Sendable {
     package var bytesIn, bytesOut, recordsIn, recordsOut, requestsIn, requestsOut: Int64
     package var replicatedBytes, crossRackBytes, storedByteHours, partitionSeconds: Int64
     package var partitionHours: Double
-    /// In the object store. Portals of earlier releases leave it out.
-    package var tieredByteHours: Int64? = 0
-    /// What links have copied from other clusters; not part of `bytesIn`. Portals of earlier releases leave it out.
-    package var linkBytes: Int64? = 0
-    /// Of Iceberg tables. Portals of earlier releases leave them out.
-    package var tableByteHours: Int64? = 0, tableReadBytes: Int64? = 0, queriedBytes: Int64? = 0
-    /// Parts of `crossRackBytes`: of producers, of readers, and of replication that should have used the store. Portals
-    /// of earlier releases leave out these and the following.
-    package var crossRackBytesIn: Int64? = 0, crossRackBytesOut: Int64? = 0, fallbackBytes: Int64? = 0
+    /// In the object store.
+    package var tieredByteHours: Int64 = 0
+    /// What links have copied from other clusters; not part of `bytesIn`.
+    package var linkBytes: Int64 = 0
+    /// Of Iceberg tables.
+    package var tableByteHours: Int64 = 0, tableReadBytes: Int64 = 0, queriedBytes: Int64 = 0
+    /// Parts of `crossRackBytes`: of producers, of readers, and of replication that should have used the store.
+    package var crossRackBytesIn: Int64 = 0, crossRackBytesOut: Int64 = 0, fallbackBytes: Int64 = 0
     /// Of clients without a rack.
-    package var unknownRackBytes: Int64? = 0
+    package var unknownRackBytes: Int64 = 0
     /// What followers in other racks got through the object store.
-    package var storeReplicatedBytes: Int64? = 0
-    package var storeWriteRequests: Int64? = 0, storeReadRequests: Int64? = 0
+    package var storeReplicatedBytes: Int64 = 0
+    package var storeWriteRequests: Int64 = 0, storeReadRequests: Int64 = 0
 
     package init(
         day: Day? = nil, environment: String, topic: String, application: String, owner: String, payer: String,

@@ -18,8 +18,7 @@ package struct NewWebhook: APIBody {
 
 package struct WebhookView: APIBody {
     package var id, url: String
-    /// Absent from the answers of an earlier release.
-    package var format: Webhook.Format?
+    package var format: Webhook.Format
     package var last: DeliveryResult?
 
     package static let example = WebhookView(

@@ -131,7 +131,7 @@ extension Admin.GroupMember {
     fileprivate init(_ member: GroupBody.Member) {
         self.init()
         (memberID, clientID, clientHost) = (member.id, member.clientId, member.host)
-        assignment = (member.assignment ?? []).map { part in
+        assignment = member.assignment.map { part in
             .with { ($0.topic, $0.partitions) = (part.topic, part.partitions.map { PartitionIndex($0) }) }
         }
     }
@@ -145,9 +145,9 @@ extension Admin.GroupLag {
         guard error == nil else { return }
         partitions = group.partitions.filter { topics.isEmpty || topics.contains($0.topic) }.map { partition in
             let reader = group.members.first { member in
-                member.assignment?.contains {
+                member.assignment.contains {
                     $0.topic == partition.topic && $0.partitions.contains(partition.partition)
-                } == true
+                }
             }
             return Admin.PartitionLag(partition, readBy: group.type == "share" ? nil : reader)
         }

@@ -58,7 +58,7 @@ struct WorkerFolder {
     private func keys(of application: ApplicationView) throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
-        return String(decoding: try encoder.encode(application.keys ?? []), as: UTF8.self)
+        return String(decoding: try encoder.encode(application.keys), as: UTF8.self)
     }
 
     private func lines(of name: String) throws -> [String] {

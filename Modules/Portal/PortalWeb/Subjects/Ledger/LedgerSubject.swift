@@ -12,8 +12,6 @@ enum LedgerSubject {
 
 enum LedgerPath {
     static let prices = PagePath("prices")
-    /// An address of earlier releases, which leads to *Adoption*.
-    static let value = PagePath("costs", "value")
     static let trialBalance = PagePath("costs", "trial-balance")
     static let priceBook = PagePath("admin", "prices")
     static let priceRemoval = PagePath("admin", "prices", "remove")

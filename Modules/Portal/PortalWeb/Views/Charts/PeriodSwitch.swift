@@ -14,9 +14,6 @@ package enum ChartPeriod: String, Sendable {
     case year = "1y"
     case twoYears = "2y"
 
-    /// Also reads the values in the addresses of earlier releases.
-    init?(parameter: String) { self.init(rawValue: ["day": "24h", "days": "7d"][parameter] ?? parameter) }
-
     package var hourCount: Int {
         switch self {
         case .hour: 1
@@ -64,7 +61,7 @@ package struct PeriodSwitch: PageContent {
     ///   - standard: The period if the query names none of those that are offered.
     ///   - path: The address of the page, with the other parameters that are to be kept.
     package init(_ offered: [ChartPeriod], standard: ChartPeriod, at path: PagePath, _ query: FormValues) {
-        let asked = ChartPeriod(parameter: query["period"])
+        let asked = ChartPeriod(rawValue: query["period"])
         let chosen = offered.first { $0 == asked } ?? standard
         self.chosen = chosen
         choices = offered.map {

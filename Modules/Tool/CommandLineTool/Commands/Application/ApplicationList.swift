@@ -44,7 +44,7 @@ private struct ApplicationListReport: Report {
                     [
                         "name": .string($0.name), "tenant": .string($0.tenant), "environment": .string($0.environment),
                         "state": .string($0.state.rawValue), "createdBy": .string($0.createdBy),
-                        "keyedAt": .optional($0.keyedAt?.text), "program": .string(($0.program ?? .client).rawValue),
+                        "keyedAt": .optional($0.keyedAt?.text), "program": .string($0.program.rawValue),
                         "sendsTo": .optional($0.sendsTo), "signature": .optional($0.signature?.rawValue),
                     ]
                 })
@@ -63,7 +63,7 @@ private struct ApplicationListReport: Report {
                 Cell(application.name), Cell(application.environment),
                 Cell(application.state == .ready ? key : application.state.rawValue),
                 Cell(application.createdBy),
-                Cell(application.sendsTo.map { "sends to \($0)" } ?? (application.program ?? .client).rawValue),
+                Cell(application.sendsTo.map { "sends to \($0)" } ?? application.program.rawValue),
             ])
         }
         return table.lines(on: terminal)

@@ -47,7 +47,7 @@ extension Revocation {
     fileprivate init(of application: ApplicationView) {
         let identities = application.identities ?? []
         self.init(
-            keys: application.keys?.map(\.number) ?? application.keyedAt.map { _ in [1] } ?? [],
+            keys: application.keys.map(\.number),
             identities: identities.filter { $0.request == nil }, requests: identities.compactMap(\.request))
     }
 

@@ -70,7 +70,7 @@ struct ApplicationKeySet: ParsableCommand, PortalCommand {
             PortalCall(
                 ApplicationEndpoints.setSecret, application.name, query: application.environment.query,
                 body: SenderSecret(secret: try context.readSecret(from: secretFile), keep: keep)))
-        let number = view.keys?.last?.number ?? 1
+        let number = view.keys.last?.number ?? 1
         try context.show(
             Sentence(
                 "the secret is key \(number) of \(view.name)",

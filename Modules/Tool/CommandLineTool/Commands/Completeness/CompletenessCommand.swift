@@ -101,7 +101,7 @@ extension TopicCompleteness: Tabular {
         return .sections(
             facts.lines(on: terminal), groups.lines(on: terminal),
             Table(GapFigures.columns, gaps.map { $0.cells(in: topic) }).section(on: terminal) + more,
-            (isExact ? [] : estimate) + warnings(aboutRestored: precedesRestore == true ? [topic] : []))
+            (isExact ? [] : estimate) + warnings(aboutRestored: precedesRestore ? [topic] : []))
     }
 }
 
@@ -126,6 +126,6 @@ extension PipelineCompleteness: Tabular {
         return .sections(
             facts.lines(on: terminal), hops.lines(on: terminal), gaps.section(on: terminal),
             (hops.allSatisfy(\.isExact) ? [] : estimate)
-                + warnings(aboutRestored: hops.filter { $0.precedesRestore == true }.map(\.topic)))
+                + warnings(aboutRestored: hops.filter(\.precedesRestore).map(\.topic)))
     }
 }

@@ -23,7 +23,7 @@ extension Comparison {
             }
         }
         if program != nil, found.sendsTo != nil { throw unchangeable(application) }
-        let old = found.program ?? .client
+        let old = found.program
         guard let program, program != old else { return nil }
         try check(.developer, in: name.tenant, at: place)
         return Change(

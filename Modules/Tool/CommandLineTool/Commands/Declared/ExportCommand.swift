@@ -113,7 +113,7 @@ extension ApplicationView {
     fileprivate var declaration: JSONValue {
         let bound = (identities ?? []).filter { $0.request == nil }.map(\.declaration)
         return .declaration([
-            "name": .string(name), "program": .optional(program == .client ? nil : program?.rawValue),
+            "name": .string(name), "program": .optional(program == .client ? nil : program.rawValue),
             "sendsTo": .optional(sendsTo), "signature": .optional(signature?.rawValue),
             "identities": bound.isEmpty ? .null : .array(bound),
         ])

@@ -55,7 +55,7 @@ struct KeyFolder: Sendable {
 
     private func key(of name: String, at portal: PortalSession) async throws -> (ApplicationKey, issuedAt: Moment?) {
         func issued() async throws -> [KeyEntry] {
-            try await portal.call(PortalCall(ApplicationEndpoints.application, name)).keys ?? []
+            try await portal.call(PortalCall(ApplicationEndpoints.application, name)).keys
         }
         // The number alone would also match a key from a node whose data is gone.
         if let saved = saved(name), let password = saved.clientConfig["sasl.password"],

@@ -30,7 +30,7 @@ extension OutlookView: Tabular, Priced {
         let table = Table(
             [.text("TENANT"), .number("SO FAR"), .number("FORECAST"), .number("BUDGET")],
             tenants.map { row -> [Cell] in
-                let forecast = row.observed?.isTooEarly == true ? Cell("too early") : cell(row.forecast)
+                let forecast = row.observed.isTooEarly ? Cell("too early") : cell(row.forecast)
                 return [Cell(row.tenant), cell(row.spent), forecast, row.budget.map { cell($0) } ?? "-"]
             })
         return .sections(facts.lines(on: terminal), table.section(on: terminal))

@@ -65,7 +65,7 @@ private struct HoldingsReport: Report {
         let keys = try BodyList("keys", holdings.keys, columns: ["APPLICATION", "CLUSTER", "KEY"], empty: "no keys") {
             [$0.application, $0.environment, "\($0.number)"]
         }
-        lists = [tenants, try BodyList(holdings.tokens), try BodyList(teamTokens: holdings.teamTokens ?? []), keys]
+        lists = [tenants, try BodyList(holdings.tokens), try BodyList(teamTokens: holdings.teamTokens), keys]
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -21,12 +21,12 @@ struct UsageReport: Report {
             recordsIn += item.recordsIn
             recordsOut += item.recordsOut
             storedByteHours += item.storedByteHours
-            tieredByteHours += item.tieredByteHours ?? 0
-            linkBytes += item.linkBytes ?? 0
+            tieredByteHours += item.tieredByteHours
+            linkBytes += item.linkBytes
             crossRackBytes += item.crossRackBytes
-            unknownRackBytes += item.unknownRackBytes ?? 0
-            storeWriteRequests += item.storeWriteRequests ?? 0
-            storeReadRequests += item.storeReadRequests ?? 0
+            unknownRackBytes += item.unknownRackBytes
+            storeWriteRequests += item.storeWriteRequests
+            storeReadRequests += item.storeReadRequests
         }
 
         var fields: [JSONMember] {

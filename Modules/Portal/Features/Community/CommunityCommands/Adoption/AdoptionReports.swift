@@ -9,8 +9,8 @@ extension AdoptionView: Tabular, Priced {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("stage", Cell(observed.full(Quantity.Unit.stage.text(Int64(stage)))))
-        if let next = next.value, observed?.isTooEarly != true { facts.add("next", Cell(next)) }
-        facts.add("period", "\(observed?.from?.text ?? "\(from)") to \(observed?.to?.text ?? "\(to)")")
+        if let next = next.value, !observed.isTooEarly { facts.add("next", Cell(next)) }
+        facts.add("period", "\(observed.from?.text ?? "\(from)") to \(observed.to?.text ?? "\(to)")")
         if let cost, let useCaseCost {
             facts.add("cost", "\(money.text(cost)), of which use cases \(money.text(useCaseCost))")
         }

@@ -139,7 +139,7 @@ extension UseCaseView: Tabular, TableRow, Priced {
         [
             Cell(name), stageCell,
             Cell(value.map { money.text($0.amountPerYear) + (confirmation == nil ? ", unconfirmed" : "") } ?? "-"),
-            Cell(costPerYear.map { observed.brief(money.text($0)) } ?? "-"), Cell(effort?.rawValue ?? "-"),
+            Cell(costPerYear.flatMap { observed?.brief(money.text($0)) } ?? "-"), Cell(effort?.rawValue ?? "-"),
             Cell(products?.joined(separator: ", ") ?? ""),
         ]
     }
@@ -154,8 +154,8 @@ extension UseCaseView: Tabular, TableRow, Priced {
             facts.add("hope", "to \(value.kind.rawValue) \(money.text(value.amountPerYear)) a year")
             facts.add("confirmed", Cell(confirmation.map { "by \($0.by) at \($0.at.text)" } ?? "no"))
         }
-        if let cost, let costPerYear {
-            facts.add("cost", "\(money.text(cost)) in \(observed?.length ?? "30 days")")
+        if let cost, let costPerYear, let observed {
+            facts.add("cost", "\(money.text(cost)) in \(observed.length)")
             facts.add("cost a year", Cell(observed.full(money.text(costPerYear))))
         }
         if let effort { facts.add("effort", Cell(effort.rawValue)) }

@@ -58,8 +58,8 @@ package struct AdoptionView: APIBody {
 
     package var from, to: Day
     package var computedAt: Moment
-    /// Behind `stage`, the scores and the figures. An earlier portal leaves it out.
-    package var observed: ObservedView?
+    /// Behind `stage`, the scores and the figures.
+    package var observed: ObservedView
     package var stage: Int
     package var next: OrNull<String>
     package var tenants: [Tenant]
