@@ -359,7 +359,7 @@ let governance: [Target] = [
         ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "Settings", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "Governance", "DequeModule"]),
     module("Usage", .off, ["Primitives", "Text", "Metering", "OrderedCollections"]),
-    module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage", "OrderedCollections"]),
+    module("Ledger", .off, ["Primitives", "Text", "Tenancy", "Metering", "Usage", "OrderedCollections"]),
     module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Settings", "Tenancy", "SchemaRegistry"]),
 
     tests("Governance", ["Primitives", "Governance"]),
@@ -520,7 +520,8 @@ let community: [Target] = [
     module(
         "CommunityPortal", .off,
         [
-            "Primitives", "WireProtocol", "AdminProtocol", "Metering", "SchemaRegistry", "AdminClient", "Tenancy",
+            "Primitives", "Text", "WireProtocol", "AdminProtocol", "Metering", "SchemaRegistry", "AdminClient",
+            "Tenancy",
             "Usage", "Ledger", "RowStore", "Markdown", "UsageStore", "PortalAPI", "PortalService", "PortalWeb",
             "CommunityModel",
         ], embed: ["Templates"]),
@@ -562,7 +563,8 @@ let reviews: [Target] = [
     module(
         "ReviewsPortal", .off,
         [
-            "Primitives", "ClusterSecurity", "WireProtocol", "AdminProtocol", "Settings", "ServiceSettings", "Tenancy",
+            "Primitives", "Text", "ClusterSecurity", "WireProtocol", "AdminProtocol", "Settings", "ServiceSettings",
+            "Tenancy",
             "Usage", "AdminClient", "RowStore", "RecordSearch", "UsageStore", "PortalAPI", "PortalService", "PortalWeb",
             "ReviewsModel",
         ], embed: ["Templates"]),
@@ -814,7 +816,7 @@ let testSupport: [Target] = [
             "NodeRuntime", "ControllerNode", "AdminFrontEnd", "BrokerNode",
         ]),
     library("TestDuckDB", in: "Tests/Support", .off, []),
-    library("TestRows", in: "Tests/Support", .off, ["Primitives", "Tenancy", "OrderedCollections"]),
+    library("TestRows", in: "Tests/Support", .off, ["Primitives", "ClusterSecurity", "Tenancy", "OrderedCollections"]),
     library("TestServer", in: "Tests/Support", .off, ["COpenSSL", "Primitives", "Transport", "HTTPCalls"]),
     program(
         "simulator", at: "Tests/Simulator", .off,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
 internal import Usage
 
 /// The form of a FOCUS export. A closed month keeps the one that it was closed with, so that its file never changes.
@@ -17,14 +18,16 @@ public enum StatementExport: String, CaseIterable, Sendable {
     case focus
 
     /// The first row, with its line break.
-    public func header(under tariff: Tariff) -> String { Self.row(columns(under: tariff, warnings: []).map(\.name)) }
+    public func header(under tariff: Tariff) -> String {
+        CSVWriter.row(columns(under: tariff, warnings: []).map(\.name))
+    }
 
     /// The rows of one statement, each with its line break.
     ///
     /// - Parameter warnings: Sentences that say which usage is missing or estimated.
     public func rows(of statement: Statement, under tariff: Tariff, warnings: [String] = []) -> String {
         let columns = columns(under: tariff, warnings: warnings)
-        return statement.lines.map { line in Self.row(columns.map { $0.cell(statement.bill, line) }) }.joined()
+        return statement.lines.map { line in CSVWriter.row(columns.map { $0.cell(statement.bill, line) }) }.joined()
     }
 
     private typealias Column = (name: String, cell: (Bill, Statement.Line) -> String)
@@ -126,13 +129,6 @@ public enum StatementExport: String, CaseIterable, Sendable {
 
     private static func instant(_ month: Month) -> String { "\(month)-01T00:00:00Z" }
 
-    private static func row(_ cells: [String]) -> String { cells.joined(separator: ",") + "\r\n" }
-
-    /// A cell with a user's text. An apostrophe keeps a spreadsheet from reading it as a formula.
-    private static func text(_ text: String?) -> String {
-        let scalars = (text ?? "").unicodeScalars
-        let isFormula = scalars.first.map("=+-@\t\r".unicodeScalars.contains) ?? false
-        guard isFormula || scalars.contains(where: ",;\"\t\r\n".unicodeScalars.contains) else { return text ?? "" }
-        return "\"\(isFormula ? "'" : "")\(scalars.map { $0 == "\"" ? "\"\"" : String($0) }.joined())\""
-    }
+    /// A cell with a user's text. FOCUS wants an empty cell for none.
+    private static func text(_ text: String?) -> String { CSVWriter.cell(text == "" ? nil : text) }
 }

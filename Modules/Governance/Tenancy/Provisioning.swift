@@ -13,7 +13,7 @@ public enum ProvisioningState: String, Codable, CaseIterable, Sendable {
 
 /// Why a row could not yet be applied to the cluster, and when to retry.
 public struct ProvisioningTrouble: Codable, Hashable, Sendable {
-    private static let pauseMillisecondsMax: Int64 = 300_000
+    private static let backoff = Backoff(firstMilliseconds: 1_000, atMost: 300_000)
 
     /// Why the last attempt failed, as a sentence.
     public var reason: String
@@ -24,8 +24,7 @@ public struct ProvisioningTrouble: Codable, Hashable, Sendable {
     public init(_ reason: String, after earlier: Self?, at now: Timestamp) {
         self.reason = reason
         attemptCount = (earlier?.attemptCount ?? 0) + 1
-        let pause = min(Self.pauseMillisecondsMax, 1_000 << Int64(min(attemptCount - 1, 20)))
-        nextAttemptAt = now.advanced(byMilliseconds: pause)
+        nextAttemptAt = now.advanced(byMilliseconds: Self.backoff.milliseconds(afterPauses: attemptCount - 1))
     }
 }
 

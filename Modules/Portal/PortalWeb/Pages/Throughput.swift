@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import PortalService
+internal import Text
 
 /// How many records, requests or bytes pass in a second. Every page shows its rates in this one unit.
 package struct Throughput: Sendable {
@@ -18,7 +19,7 @@ package struct Throughput: Sendable {
 
     /// The number alone: `3,712`, `4.5`, `0.02`, `< 0.01` or `0`.
     package var figure: String {
-        guard perSecond < 9.95 else { return Words.grouped(Int64(perSecond.rounded())) }
+        guard perSecond < 9.95 else { return Wording.grouped(Int64(perSecond.rounded())) }
         guard perSecond >= 0.01 else { return perSecond == 0 ? "0" : "< 0.01" }
         let hundredths = perSecond < 1 ? Int((perSecond * 100).rounded()) : Int((perSecond * 10).rounded()) * 10
         let whole = hundredths / 100
@@ -35,6 +36,6 @@ package struct Throughput: Sendable {
 
     /// `161 kB/s`, `1.9 MB/s`
     package var byteText: String {
-        perSecond > 0 && perSecond < 1 ? "< 1 B/s" : "\(Words.size(Int64(perSecond.rounded())))/s"
+        perSecond > 0 && perSecond < 1 ? "< 1 B/s" : "\(Wording.decimalBytes(Int64(perSecond.rounded())))/s"
     }
 }

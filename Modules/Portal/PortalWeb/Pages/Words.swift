@@ -20,13 +20,13 @@ package struct TimeText: Sendable {
         ago =
             switch milliseconds {
             case ..<5_000: "just now"
-            case ..<(30 * 86_400_000): "\(Words.duration(milliseconds: milliseconds)) ago"
+            case ..<(30 * 86_400_000): "\(Wording.duration(milliseconds: milliseconds)) ago"
             default: "on \(Words.date(time))"
             }
     }
 }
 
-/// Figures and dates in words.
+/// Dates and sentences in words, and the numbers that people type.
 package enum Words {
     private static let months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
@@ -54,27 +54,6 @@ package enum Words {
         return "\(months[date.month - 1]) \(date.year)"
     }
 
-    /// For example `3 hours`. Uses the largest unit that fits at least twice or exactly once, rounded down.
-    package static func duration(milliseconds: Int64) -> String {
-        let units: [(name: String, milliseconds: Int64)] = [
-            ("day", 86_400_000), ("hour", 3_600_000), ("minute", 60_000), ("second", 1_000),
-        ]
-        let unit =
-            units.first { milliseconds >= 2 * $0.milliseconds || milliseconds == $0.milliseconds } ?? units[3]
-        return count(max(1, milliseconds / unit.milliseconds), unit.name)
-    }
-
-    /// `1 record`, `1,240 records`
-    package static func count(_ number: Int64, _ noun: String) -> String {
-        "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
-    }
-
-    package static func grouped(_ number: Int64) -> String {
-        var digits = Array(String(number.magnitude))
-        for place in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: place) }
-        return (number < 0 ? "−" : "") + String(digits)
-    }
-
     /// Reads a number as people type it: `1,240.50`, `1.240,5` or `1 240 EUR`. A mark before exactly three digits
     /// separates thousands, unless the number may have three decimals. Then a point is decimal, and `1,000` is refused.
     ///
@@ -100,16 +79,6 @@ package enum Words {
             digits.allSatisfy(\.isNumber)
         else { return nil }
         return Int64(digits + String(repeating: "0", count: digitCount - fraction.count))
-    }
-
-    /// `1.2 GB`
-    package static func size(_ byteCount: Int64) -> String {
-        var (value, unit) = (Double(byteCount.magnitude), 0)
-        let units = ["B", "kB", "MB", "GB", "TB", "PB"]
-        while value >= 1_000, unit + 1 < units.count { (value, unit) = (value / 1_000, unit + 1) }
-        let tenths = Int64((value * 10).rounded())
-        let number = tenths >= 100 || tenths % 10 == 0 ? "\((tenths + 5) / 10)" : "\(tenths / 10).\(tenths % 10)"
-        return "\(byteCount < 0 ? "−" : "")\(number) \(units[unit])"
     }
 
     package static func capitalized(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }

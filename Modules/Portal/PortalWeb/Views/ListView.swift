@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The order and the page of a list, as its address asks for them: `?sort=-rate&from=50`.
 package struct ListQuery: Sendable {
     package let sortKey: String
@@ -78,8 +80,8 @@ package struct ListView: PageContent {
             text: sentences.dropFirst().joined(), action: isFiltered ? PageLink("Clear filters", unfiltered) : nil)
         previousHref = query.start > 0 ? query.href(setting: "from", to: "\(max(0, query.start - query.count))") : nil
         nextHref = hasMore || end < total ?? 0 ? query.href(setting: "from", to: "\(end)") : nil
-        let range = "\(Words.grouped(Int64(query.start + 1))) to \(Words.grouped(Int64(end)))"
-        let whole = total.map { " of \(Words.grouped(Int64($0)))" } ?? ""
+        let range = "\(Wording.grouped(Int64(query.start + 1))) to \(Wording.grouped(Int64(end)))"
+        let whole = total.map { " of \(Wording.grouped(Int64($0)))" } ?? ""
         position = previousHref == nil && nextHref == nil ? nil : rows.isEmpty ? "" : range + whole
     }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// A table whose first column names each row.
 package struct TableView: PageContent {
     package static let template = Template("table", PackageResources.table_mustache)
@@ -76,7 +78,7 @@ package struct TableView: PageContent {
         foot = sum.map { Row($0.map { Cell($0) }, under: columns) }
         omission =
             rows.count > Self.rowCountMax
-            ? "These are the first \(Self.rowCountMax) of \(Words.count(Int64(rows.count), "row"))." : nil
+            ? "These are the first \(Self.rowCountMax) of \(Wording.count(rows.count, "row"))." : nil
     }
 
     /// A table in which all columns but the first hold figures; nil if there are no rows.

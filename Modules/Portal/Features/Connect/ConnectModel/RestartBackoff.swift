@@ -7,7 +7,7 @@ struct RestartBackoff: Codable, Hashable, Sendable {
     /// A connector that has run this long begins with the shortest delay again.
     static let steadySeconds: Int64 = 600
     private static let firstDelayMilliseconds: Int64 = 5_000
-    private static let delayMillisecondsMax: Int64 = 1_800_000
+    private static let delays = Backoff(firstMilliseconds: firstDelayMilliseconds, atMost: 1_800_000)
     /// The team is told when this many have not helped.
     private static let silentCount = 3
 
@@ -16,7 +16,7 @@ struct RestartBackoff: Codable, Hashable, Sendable {
 
     /// Counts a restart if one is due.
     mutating func maybeRestart(failedSince failure: Timestamp, at now: Timestamp) -> Bool {
-        let delay = min(Self.firstDelayMilliseconds << min(count, 16), Self.delayMillisecondsMax)
+        let delay = Self.delays.milliseconds(afterPauses: count)
         guard max(failure, lastAt).advanced(byMilliseconds: delay) <= now else { return false }
         count += 1
         lastAt = now

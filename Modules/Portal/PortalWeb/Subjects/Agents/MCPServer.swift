@@ -210,7 +210,8 @@ struct MCPServer: Sendable {
         guard json.count <= answerByteCountMax else {
             throw Problem(
                 .unprocessableContent,
-                "the answer has \(Words.size(Int64(json.count))), which is too much: ask for less, as with 'limit'")
+                "the answer has \(Wording.decimalBytes(Int64(json.count))), which is too much: ask for less, as with 'limit'"
+            )
         }
         // The API nests a record's value, which may be as deep as the parser's default allows.
         return try JSONValue(parsing: json, depthMax: 128)

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 // The list of applications, and the form for a new one.
 extension ApplicationPages {
@@ -63,7 +64,7 @@ extension ApplicationPages {
         let groups = groups.map(\.status)
         guard !groups.isEmpty, !groups.contains(where: { $0.cause == .unknown }) else { return .init("–") }
         return .init(
-            Words.grouped(groups.clampedSum(\.lag)), tags: groups.filter(\.cause.needsAttention).prefix(1).map(\.tag))
+            Wording.grouped(groups.clampedSum(\.lag)), tags: groups.filter(\.cause.needsAttention).prefix(1).map(\.tag))
     }
 
     /// It makes the team too, for an account that may not make applications in any.

@@ -4,6 +4,7 @@ internal import Metering
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 internal import Usage
 
 // The sections of an application's page.
@@ -89,11 +90,11 @@ extension ApplicationActivity {
                 fact: "Last use", figure: lastUsedAt.map { TimeText($0).ago } ?? "None yet",
                 meaning: lastUsedAt.map { TimeText($0).exact } ?? "no write, read or commit"),
             Fact(
-                fact: "Written", figure: Words.size(total.written.byteCount),
-                meaning: "\(Words.count(total.written.recordCount, "record")) \(period)"),
+                fact: "Written", figure: Wording.decimalBytes(total.written.byteCount),
+                meaning: "\(Wording.count(total.written.recordCount, "record")) \(period)"),
             Fact(
-                fact: "Read", figure: Words.size(total.read.byteCount),
-                meaning: "\(Words.count(total.read.recordCount, "record")) \(period)"),
+                fact: "Read", figure: Wording.decimalBytes(total.read.byteCount),
+                meaning: "\(Wording.count(total.read.recordCount, "record")) \(period)"),
         ]
     }
 

@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import Primitives
+internal import Text
 
 /// The card with a row for each broker.
 struct BrokerTable: PageContent {
@@ -47,8 +48,8 @@ struct BrokerTable: PageContent {
         let upCount = brokers.count { $0.startedAt != nil }
         let facts: [String?] = [
             "\(upCount) of \(brokers.count) up",
-            racks.isEmpty ? nil : Words.count(Int64(racks.count), "rack"),
-            Words.count(Int64(cluster.partitionCount), "partition"),
+            racks.isEmpty ? nil : Wording.count(racks.count, "rack"),
+            Wording.count(cluster.partitionCount, "partition"),
             versions.count > 1 ? "\(versions.count) versions" : versions.first.map { "version \($0)" },
         ]
         summary = brokers.isEmpty ? "None has answered yet." : facts.compactMap(\.self).joined(separator: " · ")
@@ -69,10 +70,10 @@ struct BrokerTable: PageContent {
                 ownVersion: versions.count > 1 && !broker.version.isEmpty ? broker.version : nil,
                 trouble: broker.trouble(among: cluster.findings ?? []), rack: broker.rack,
                 cpu: broker.cpuPercent.map(Usage.init), disk: broker.diskUsedPercent.map(Usage.init),
-                stored: broker.storedBytes.map(Words.size) ?? "–",
-                leaders: upCount == 0 ? "–" : Words.grouped(Int64(broker.leaderCount)),
+                stored: broker.storedBytes.map(Wording.decimalBytes) ?? "–",
+                leaders: upCount == 0 ? "–" : Wording.grouped(broker.leaderCount),
                 inSync: upCount == 0
-                    ? "–" : "\(Words.grouped(Int64(inSyncCount))) of \(Words.grouped(Int64(broker.replicaCount)))",
+                    ? "–" : "\(Wording.grouped(inSyncCount)) of \(Wording.grouped(broker.replicaCount))",
                 bytesIn: text(broker.bytesInPerSecond), bytesOut: text(broker.bytesOutPerSecond),
                 isBehind: upCount > 0 && inSyncCount < broker.replicaCount,
                 trend: traffic[NodeID(Int32(broker.id))].map { Sparkline(Array($0[steps])).html } ?? "")

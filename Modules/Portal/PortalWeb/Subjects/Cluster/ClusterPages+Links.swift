@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Text
 
 /// The tab Cluster links.
 extension ClusterPages {
@@ -34,7 +35,7 @@ extension ClusterPages {
                 } else if link.isPaused {
                     Tag("Paused", .warning)
                 } else if link.stoppedCount > 0 {
-                    Tag("\(Words.count(Int64(link.stoppedCount), "mirror")) stopped", .bad)
+                    Tag("\(Wording.count(link.stoppedCount, "mirror")) stopped", .bad)
                 } else {
                     Tag("Active", .good)
                 }
@@ -42,8 +43,8 @@ extension ClusterPages {
             let lag = link.isPaused || link.stoppedCount > 0 ? nil : link.lagMilliseconds
             return [
                 Cell(link.name), Cell(link.source), Cell("", note: link.trouble, tags: [state]),
-                Cell(Words.grouped(Int64(link.mirrorCount))),
-                Cell(lag.map { $0 < 1_000 ? "under a second" : Words.duration(milliseconds: $0) } ?? "–"),
+                Cell(Wording.grouped(link.mirrorCount)),
+                Cell(lag.map { $0 < 1_000 ? "under a second" : Wording.duration(milliseconds: $0) } ?? "–"),
                 link.lastDrill.map {
                     Cell("\($0.hasPassed ? "Passed" : "Failed") \(TimeText($0.at).ago)", isWarning: !$0.hasPassed)
                 } ?? Cell("Never"),
@@ -60,7 +61,7 @@ extension ClusterPages {
         let rows = links.outgoing.map { link -> [Cell] in
             [
                 Cell(link.name, note: link.trouble, isWarning: link.trouble != nil), Cell(link.target),
-                Cell(link.region.isEmpty ? "–" : link.region), Cell(Words.grouped(Int64(link.mirrorCount))),
+                Cell(link.region.isEmpty ? "–" : link.region), Cell(Wording.grouped(link.mirrorCount)),
             ]
         }
         return TableView(columns: [.text("Link"), .text("Target"), .text("Region"), .figure("Mirrors")], rows: rows)

@@ -2,6 +2,7 @@
 
 internal import PortalService
 internal import Primitives
+internal import Text
 
 /// The tabs Partitions and Reassignments.
 extension ClusterPages {
@@ -33,7 +34,7 @@ extension ClusterPages {
                 Cell(partition.leader.map { "\($0)" } ?? "None", isWarning: partition.leader == nil),
                 Cell(Self.list(partition.replicas)),
                 Cell(Self.list(missing), isWarning: !missing.isEmpty),
-                Cell(partition.byteCount.map(Words.size) ?? "–"),
+                Cell(partition.byteCount.map(Wording.decimalBytes) ?? "–"),
             ]
         }
         let columns: [TableView.Column] = [
@@ -59,7 +60,7 @@ extension ClusterPages {
                 Cell(move.topic), Cell("\(move.partition)"), Cell(Self.list(move.removing)),
                 Cell(Self.list(move.adding)),
                 share.map { Cell("\(Int(100 * $0))%", drawing: MeterBar($0).html) } ?? Cell("–"),
-                Cell(move.copiedByteCount == nil ? "–" : Words.size(move.byteCount)),
+                Cell(move.copiedByteCount == nil ? "–" : Wording.decimalBytes(move.byteCount)),
             ]
         }
         let columns: [TableView.Column] = [

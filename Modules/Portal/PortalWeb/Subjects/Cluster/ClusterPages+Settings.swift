@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 /// The tab Settings.
 extension ClusterPages {
@@ -20,7 +21,7 @@ extension ClusterPages {
             Fact(fact: "Broker \(broker.id)", figure: broker.address.isEmpty ? "–" : broker.address),
             Fact(fact: "Version", figure: broker.version.isEmpty ? "–" : broker.version),
             Fact(fact: "Started", figure: broker.startedAt.map { TimeText($0.timestamp).ago } ?? "–"),
-            Fact(fact: "Free on its disk", figure: broker.freeBytes.map(Words.size) ?? "–"),
+            Fact(fact: "Free on its disk", figure: broker.freeBytes.map(Wording.decimalBytes) ?? "–"),
         ])
         let list = try await PlatformPages(self).survey("broker-settings", visit) {
             let settings =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
+internal import Text
 
 /// The card with the controllers and their quorum.
 struct ControllerList: PageContent {
@@ -32,7 +33,7 @@ struct ControllerList: PageContent {
             let facts: [String?] = [
                 view.unfitReason.map { "unfit: \($0.replacing("_", with: " "))" },
                 view.address.isEmpty ? "inside the broker" : view.address,
-                view.state == .active ? nil : view.lag.map { "lag \(Words.grouped($0))" },
+                view.state == .active ? nil : view.lag.map { "lag \(Wording.grouped($0))" },
             ]
             return Controller(id: view.id, role: role, facts: facts.compactMap(\.self).joined(separator: " · "))
         }

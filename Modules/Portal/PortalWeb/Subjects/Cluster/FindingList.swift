@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
+internal import Text
 
 /// The card with what the doctor has found. Problems come first. Their effects, and what is only worth knowing, are
 /// folded.
@@ -31,7 +32,7 @@ struct FindingList: PageContent {
     let isAbridged: Bool
 
     init(_ cluster: ClusterView, commands: ClusterCommands, checked: TimeText? = nil) {
-        func count(_ count: Int, _ noun: String) -> String? { count > 0 ? Words.count(Int64(count), noun) : nil }
+        func count(_ count: Int, _ noun: String) -> String? { count > 0 ? Wording.count(count, noun) : nil }
         let effects = Dictionary(grouping: cluster.findings ?? [], by: \.cause)
         func rows(_ groups: [[FindingView]]) -> [Row] {
             groups.prefix(Self.rowCountMax).map { group in
@@ -102,7 +103,7 @@ extension FindingList.Row {
         mark = finding.isAcknowledged ? Tag("Acknowledged") : finding.isUnknown ? Tag("Not checked") : nil
         action = finding.helpfulPage(in: commands.environment)
         command = action == nil && !finding.command.isEmpty ? commands.aimed(finding.command) : nil
-        effectCount = effects.isEmpty ? nil : Words.count(Int64(effects.count), "effect")
+        effectCount = effects.isEmpty ? nil : Wording.count(effects.count, "effect")
         let omittedCount = effects.count - FindingList.effectCountMax
         self.effects =
             effects.prefix(FindingList.effectCountMax).map(\.title)

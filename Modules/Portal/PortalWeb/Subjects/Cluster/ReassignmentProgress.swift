@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Text
 
 /// How far the replicas that are moving have come.
 struct ReassignmentProgress: PageContent {
@@ -29,7 +30,7 @@ extension ReassignmentProgress {
     fileprivate init(_ reassignment: Reassignment) {
         let targets = Set(reassignment.moves.flatMap(\.adding))
         let place = targets.count > 1 ? " to \(targets.count) brokers" : targets.first.map { " to broker \($0)" } ?? ""
-        what = "Moving \(Words.count(Int64(reassignment.moves.count), "partition"))\(place)"
+        what = "Moving \(Wording.count(reassignment.moves.count, "partition"))\(place)"
         guard let copied = reassignment.copiedByteCount else {
             (share, meter, amount, rest) = ("–", "", "The progress is unknown, because a broker does not answer.", "")
             return
@@ -40,12 +41,12 @@ extension ReassignmentProgress {
         share = total > 0 ? "\(Int(100 * fraction))%" : "–"
         meter = MeterBar(fraction, isWide: true).html
         amount =
-            "\(Words.size(copied)) of \(Words.size(total))"
+            "\(Wording.decimalBytes(copied)) of \(Wording.decimalBytes(total))"
             + (rate.map { " at \(Throughput(perSecond: $0).byteText)" } ?? "")
         guard let rate, rate >= 1, copied < total else {
             rest = ""
             return
         }
-        rest = "About \(Words.duration(milliseconds: Int64(min(Double(total - copied) / rate, 1e9) * 1_000))) left"
+        rest = "About \(Wording.duration(milliseconds: Int64(min(Double(total - copied) / rate, 1e9) * 1_000))) left"
     }
 }

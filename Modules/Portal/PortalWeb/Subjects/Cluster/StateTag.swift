@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import PortalService
+internal import Text
 
 /// The tag beside a cluster's name, which shows the cluster's worst problem.
 struct StateTag: PageContent {
@@ -15,7 +16,7 @@ extension StateTag {
     /// - Parameter findings: Nil while the doctor is looking.
     init(_ health: ClusterHealth, findings: [FindingView]?) {
         let problems = FindingList.alike(findings?.filter { $0.cause == nil && $0.tone != .neutral } ?? [])
-        func partitions(_ count: Int) -> String { Words.count(Int64(count), "partition") }
+        func partitions(_ count: Int) -> String { Wording.count(count, "partition") }
         state =
             if health.checkedAt == nil {
                 Tag("Not checked yet")
@@ -31,7 +32,7 @@ extension StateTag {
                 Tag("Degraded", .warning, icon: .warn)
             } else if let worst = problems.first?.first {
                 Tag(
-                    Words.count(Int64(problems.count), worst.tone == .bad ? "problem" : "warning"), worst.tone,
+                    Wording.count(problems.count, worst.tone == .bad ? "problem" : "warning"), worst.tone,
                     icon: .warn)
             } else {
                 Tag(findings == nil ? "All partitions in sync" : "Healthy", .good, icon: .check)

@@ -3,6 +3,7 @@
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// Whether a topic's records have arrived, and in time.
@@ -52,9 +53,9 @@ struct CompletenessPages: SubjectPages {
                 .init(audit.topic, href: href(CompletenessPath.page(of: audit.topic), in: environment)),
                 .init(hop.verdict.word, isWarning: hop.verdict == .incomplete),
                 .init(hop.group ?? "–", href: hop.group.map { href(GroupPath.page($0), in: environment) }),
-                .init(Words.grouped(total.written)), .init(Words.grouped(total.lost), isWarning: total.lost > 0),
-                .init(hop.reading.map { Words.grouped($0.read) } ?? "–"),
-                .init(hop.reading == nil ? "–" : Words.grouped(missed), isWarning: missed > 0),
+                .init(Wording.grouped(total.written)), .init(Wording.grouped(total.lost), isWarning: total.lost > 0),
+                .init(hop.reading.map { Wording.grouped($0.read) } ?? "–"),
+                .init(hop.reading == nil ? "–" : Wording.grouped(missed), isWarning: missed > 0),
             ]
         }
         let columns: [TableView.Column] =
@@ -81,7 +82,7 @@ struct CompletenessPages: SubjectPages {
             let isUsedUp = budget.bad > allowed
             return [
                 .init(name, note: terms), .init("\(budget.achieved) %", isWarning: isUsedUp),
-                .init(isUsedUp ? "used up" : Words.count(allowed - budget.bad, unit), isWarning: isUsedUp),
+                .init(isUsedUp ? "used up" : Wording.count(allowed - budget.bad, unit), isWarning: isUsedUp),
             ]
         }
         var rows: [[TableView.Cell]] = []
@@ -93,9 +94,9 @@ struct CompletenessPages: SubjectPages {
             let target = objective.target
             let conditions = [
                 target.lagMinutesMax.map {
-                    "\(target.group ?? "every group") is at most \(Words.count($0, "minute")) behind"
+                    "\(target.group ?? "every group") is at most \(Wording.count($0, "minute")) behind"
                 },
-                target.silenceMinutesMax.map { "the last record is at most \(Words.count($0, "minute")) old" },
+                target.silenceMinutesMax.map { "the last record is at most \(Wording.count($0, "minute")) old" },
             ]
             let terms =
                 "\(target.percentage) % of the time, \(conditions.compactMap(\.self).joined(separator: " and "))"
@@ -168,10 +169,10 @@ extension TopicAudit {
         return [
             verdict,
             Fact(
-                fact: "Written", figure: Words.grouped(total.written),
-                meaning: uncounted > 0 ? "and about \(Words.grouped(uncounted)) not counted yet" : "records"),
+                fact: "Written", figure: Wording.grouped(total.written),
+                meaning: uncounted > 0 ? "and about \(Wording.grouped(uncounted)) not counted yet" : "records"),
             Fact(
-                fact: "Lost", figure: Words.grouped(total.lost), meaning: "after they were written",
+                fact: "Lost", figure: Wording.grouped(total.lost), meaning: "after they were written",
                 isWarning: total.lost > 0),
             Fact(
                 fact: "Last record", figure: freshness.writtenAt.map { TimeText($0).ago } ?? "None",
@@ -183,17 +184,17 @@ extension TopicAudit {
         let rows = completeness.total.readings.sorted { $0.key < $1.key }.map { group, reading -> [TableView.Cell] in
             let lag = freshness.lagMilliseconds[group]
             let notes = [
-                reading.unverified > 0 ? "\(Words.grouped(reading.unverified)) not proved" : nil,
-                reading.beforeStart > 0 ? "\(Words.grouped(reading.beforeStart)) before it began" : nil,
+                reading.unverified > 0 ? "\(Wording.grouped(reading.unverified)) not proved" : nil,
+                reading.beforeStart > 0 ? "\(Wording.grouped(reading.beforeStart)) before it began" : nil,
             ]
             return [
                 .init(group, note: notes.compactMap(\.self).joined(separator: ", "), href: href(group)),
                 .init(
-                    lag.map { $0 < 1_000 ? "–" : Words.duration(milliseconds: $0) } ?? "not known",
+                    lag.map { $0 < 1_000 ? "–" : Wording.duration(milliseconds: $0) } ?? "not known",
                     isWarning: lag ?? 0 >= 60_000),
-                .init(Words.grouped(reading.read)),
-                .init(Words.grouped(reading.pending)),
-                .init(Words.grouped(reading.missed), isWarning: reading.missed > 0),
+                .init(Wording.grouped(reading.read)),
+                .init(Wording.grouped(reading.pending)),
+                .init(Wording.grouped(reading.missed), isWarning: reading.missed > 0),
             ]
         }
         return Panel(
@@ -209,7 +210,7 @@ extension TopicAudit {
                 "partition \(gap.partition.rawValue), "
                 + (first == last ? "offset \(first)" : "offsets \(first) to \(last)")
             return [
-                .init(gap.words, note: place, isWarning: gap.kind.isFailure), .init(Words.grouped(gap.recordCount)),
+                .init(gap.words, note: place, isWarning: gap.kind.isFailure), .init(Wording.grouped(gap.recordCount)),
             ]
         }
         return TableView(["What happened, and where", "Records"], rows: rows).map { Panel(title: "Gaps", table: $0) }
@@ -221,9 +222,9 @@ extension TopicAudit {
             let read = figures.readings.values.map(\.read).min()
             let isMissed = figures.readings.values.contains { $0.missed > 0 }
             return [
-                .init("\(Words.day(Day(window.start))), \(hour):00"), .init(Words.grouped(figures.written)),
-                .init(Words.grouped(figures.stored), isWarning: figures.lost > 0),
-                .init(read.map(Words.grouped) ?? "–", isWarning: isMissed),
+                .init("\(Words.day(Day(window.start))), \(hour):00"), .init(Wording.grouped(figures.written)),
+                .init(Wording.grouped(figures.stored), isWarning: figures.lost > 0),
+                .init(read.map(Wording.grouped) ?? "–", isWarning: isMissed),
             ]
         }
         return Panel(

@@ -4,6 +4,7 @@ internal import DataContracts
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 /// A list of sentences, such as the steps of a plan.
 struct Sentences: PageContent {
@@ -123,7 +124,7 @@ struct ContractPages: SubjectPages {
         var form = FormView(
             heading: "", action: ContractPath.importContract, csrf: visit.session.csrfToken,
             groups: [.init(fields: fields)],
-            submit: "Make \(Words.count(Int64(plan.changes.count), "change"))", cancelHref: ProductPath.list)
+            submit: "Make \(Wording.count(plan.changes.count, "change"))", cancelHref: ProductPath.list)
         form.isPart = true
         let changes = Panel("The plan", [Sentences(sentences: plan.changes)])
         return PageView(head, at: .products, [warnings, changes, notes, form])

@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 // One derived topic: its state, its query, and what a team can do with it.
 extension DerivedPages {
@@ -98,9 +99,9 @@ extension DerivedPages {
 
     private func lag(of derived: DerivedTopicView) -> Fact {
         guard let lag = derived.lag else { return Fact(fact: "Lag", figure: "Unknown", meaning: "not measured yet") }
-        let age = derived.lagMilliseconds.map { "\(Words.duration(milliseconds: $0)) behind" }
+        let age = derived.lagMilliseconds.map { "\(Wording.duration(milliseconds: $0)) behind" }
         return Fact(
-            fact: "Lag", figure: Words.count(lag, "record"),
+            fact: "Lag", figure: Wording.count(lag, "record"),
             meaning: lag == 0 ? "up to date" : age ?? "still to process")
     }
 
@@ -117,7 +118,7 @@ extension DerivedPages {
 
     private func count(of letters: FoundRecords?, _ derived: DerivedTopicView) -> Fact {
         let figure = letters.map { found in
-            let count = Words.grouped(Int64(found.records.count))
+            let count = Wording.grouped(found.records.count)
             return found.records.isEmpty ? "None" : found.next == nil ? count : "At least \(count)"
         }
         return Fact(

@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 /// The list of derived topics, and what all their pages share.
 struct DerivedPages: SubjectPages {
@@ -53,7 +54,7 @@ struct DerivedPages: SubjectPages {
                 .init(derived.topic, note: derived.cause, href: href(of: derived)),
                 .init(derived.input, href: href(TopicPath.page(derived.input), in: environment)),
                 .init("", tags: [Tag(derived.shownState, derived.tone)]),
-                .init(derived.lag.map(Words.grouped) ?? "–"),
+                .init(derived.lag.map(Wording.grouped) ?? "–"),
                 .init(rateOf: service.topics.recentActivity(of: derived.topic, in: environment)),
             ]
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
+internal import Text
 
 /// What the pages show of a query's result.
 enum DerivedPanels {
@@ -28,11 +29,11 @@ enum DerivedPanels {
             columns: preview.columns.map { .text($0.name) },
             rows: rows.map { $0.map { TableView.Cell(SQLPages.text(of: $0, lengthMax: SQLPages.cellLengthMax)) } })
         let isCut = preview.isCut || rows.count < preview.rows.count
-        let count = (isCut ? "The last " : "") + Words.count(Int64(rows.count), "row")
+        let count = (isCut ? "The last " : "") + Wording.count(rows.count, "row")
         let text =
             preview.records == 0
             ? "The query is valid, but \(preview.input) has no record to try it on."
-            : "\(count) from the latest \(Words.count(Int64(preview.records), "record")) of \(preview.input)."
+            : "\(count) from the latest \(Wording.count(Int64(preview.records), "record")) of \(preview.input)."
         return Panel("Preview", text: text, [table])
     }
 

@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 /// The tab Erasure, the list of all orders, and the page of one.
 struct ErasurePages: SubjectPages {
@@ -136,12 +137,15 @@ struct ErasurePages: SubjectPages {
             ("Topic", .init(item.topic, href: href(topic, in: item.environment))),
             (
                 "People",
-                .init(Words.grouped(Int64(item.subjectCount)), note: item.foundCount.map { "records found for \($0)" })
+                .init(Wording.grouped(item.subjectCount), note: item.foundCount.map { "records found for \($0)" })
             ),
             ("Ordered", .init(TimeText(item.orderedAt.timestamp).exact, note: "by \(item.orderedBy)")),
             ("Reference", .init(item.reference.isEmpty ? "none" : item.reference)),
             ("State", .init(item.standing, note: item.stage.meaning, isWarning: item.needsAttention)),
-            ("Records erased", .init(Words.grouped(item.erasedRecords), note: "each replica and copy counts its own")),
+            (
+                "Records erased",
+                .init(Wording.grouped(item.erasedRecords), note: "each replica and copy counts its own")
+            ),
         ])
         // An order from below metadata level 12 knows only how many records it has erased.
         let nobody = certificate != nil && item.erasedRecords == 0 ? Array(0..<item.subjectCount) : nil
@@ -174,7 +178,7 @@ struct ErasurePages: SubjectPages {
             .init(item.topic, tags: environmentTags(item.environment)),
             .init(TimeText(item.orderedAt.timestamp).ago, note: "by \(item.orderedBy)"),
             .init(item.standing, note: item.awaited.first, isWarning: item.needsAttention),
-            .init(Words.grouped(Int64(item.subjectCount))),
+            .init(Wording.grouped(item.subjectCount)),
         ]
     }
 }

@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 // The records of a dead-letter topic, why they failed, and buttons that send them again.
 extension GroupPages {
@@ -33,7 +34,7 @@ extension GroupPages {
     @Sendable private func showDeadLetters(_ visit: Visit) async throws -> PageAnswer {
         let sentCount = visit.values.filled("sent").flatMap { Int64($0) }
         let news = sentCount.map {
-            $0 == 0 ? "Nothing was sent: that was done before." : "Sent \(Words.count($0, "record")) again."
+            $0 == 0 ? "Nothing was sent: that was done before." : "Sent \(Wording.count($0, "record")) again."
         }
         return try await lettersPage(visit, news: news.map { Callout($0, .good) })
     }
@@ -46,7 +47,7 @@ extension GroupPages {
             return .seeOther(try lettersHref(visit).with("sent", outcome.sent.count))
         }
         let news =
-            "Sent \(outcome.sent.count) of \(Words.count(Int64(places.count), "record")) again. The first that failed is "
+            "Sent \(outcome.sent.count) of \(Wording.count(places.count, "record")) again. The first that failed is "
             + "offset \(place.offset) of partition \(place.partition): \(reason)."
         return try await lettersPage(visit, news: Callout(news, .bad))
     }
@@ -97,7 +98,7 @@ extension GroupPages {
         return ActionView(
             csrf: visit.session.csrfToken, does: "Send all \(letters.count) on this page again",
             consequence: "They are written in the order in which they failed:", button: "Send \(letters.count) records",
-            href: href, affected: counts.map { "\(Words.count(Int64($1.count), "record")) to \($0)" },
+            href: href, affected: counts.map { "\(Wording.count($1.count, "record")) to \($0)" },
             fields: [.hidden("letters", letters.map(\.place).joined(separator: ","))])
     }
 }

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 // One consumer group: whether it keeps up, and why not.
@@ -73,11 +74,11 @@ extension GroupPages {
             var cells: [TableView.Cell] = [
                 .init(topic, href: href(GroupPath.consumers(of: topic), in: group.environment)),
                 .init("\(lag.index)"),
-                .init(lag.lag.map(Words.grouped) ?? "–"),
-                .init(age < 1_000 ? "–" : Words.duration(milliseconds: age), isWarning: age >= 60_000),
+                .init(lag.lag.map(Wording.grouped) ?? "–"),
+                .init(age < 1_000 ? "–" : Wording.duration(milliseconds: age), isWarning: age >= 60_000),
                 .init(lag.committed.map { "\($0)" } ?? "nothing"), .init(lag.end.map { "\($0)" } ?? "no leader"),
             ]
-            if isShare { cells.insert(.init(lag.inFlightCount.map(Words.grouped) ?? "–"), at: 3) }
+            if isShare { cells.insert(.init(lag.inFlightCount.map(Wording.grouped) ?? "–"), at: 3) }
             return cells + [.init(reader ?? "–")]
         }
         let figures = isShare ? ["In flight", "Time lag", "Start offset"] : ["Time lag", "Committed offset"]
@@ -117,14 +118,14 @@ extension GroupPages {
 
 extension GroupStatus {
     fileprivate var facts: [Fact] {
-        let inFlight = kind == .share ? "\(Words.grouped(inFlightCount)) in flight" : "in all its partitions"
+        let inFlight = kind == .share ? "\(Wording.grouped(inFlightCount)) in flight" : "in all its partitions"
         var age = "age of the oldest unread record"
         if case .catchingUp(let seconds) = cause {
-            age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))"
+            age = "caught up in about \(Wording.duration(milliseconds: seconds * 1_000))"
         }
         return [
             Fact(
-                fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag), meaning: inFlight,
+                fact: "Lag", figure: cause == .unknown ? "–" : Wording.grouped(lag), meaning: inFlight,
                 unit: lag == 1 ? "record" : "records"),
             Fact(
                 fact: "Time lag", figure: behind ?? (cause == .unknown ? "–" : "< 1 second"), meaning: age,
@@ -149,7 +150,7 @@ extension GroupStatus {
         let counts = partitions.map(\.uncommittedCount).filter { $0 > 0 }
         guard !counts.isEmpty else { return nil }
         let (records, places) = (
-            Words.count(counts.clampedSum(), "record"), Words.count(Int64(counts.count), "partition")
+            Wording.count(counts.clampedSum(), "record"), Wording.count(counts.count, "partition")
         )
         return Callout("The lag leaves out \(records) in \(places) where the group has committed nothing.", .neutral)
     }

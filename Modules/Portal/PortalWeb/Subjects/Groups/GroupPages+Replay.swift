@@ -2,6 +2,7 @@
 
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 // Moves a group's offsets in two steps: the form shows what would change, and a button below that does it.
 extension GroupPages {
@@ -41,7 +42,7 @@ extension GroupPages {
             intro:
                 "This moves the group’s offsets, so that its consumers continue from there. No other group is affected."
         )
-        let running = "Stop its consumers first: it has \(Words.count(Int64(group.members.count), "member"))."
+        let running = "Stop its consumers first: it has \(Wording.count(group.members.count, "member"))."
         let warning = group.members.isEmpty || form.problem != nil ? nil : Callout(running, .warning)
         var page = PageView(head, at: .groups, [warning, Stack([form, preview], as: .columns)])
         page.tab = "Replay"
@@ -69,8 +70,8 @@ extension GroupPages {
     private func preview(of replay: Replay, for group: GroupStatus, _ visit: Visit) -> Panel {
         let start = replay.time.map { TimeText($0).exact } ?? (replay.target == "latest" ? "the end" : "the beginning")
         let effects = [
-            replay.repeatedCount > 0 ? "reads \(Words.count(replay.repeatedCount, "record")) again" : nil,
-            replay.skippedCount > 0 ? "skips \(Words.count(replay.skippedCount, "record"))" : nil,
+            replay.repeatedCount > 0 ? "reads \(Wording.count(replay.repeatedCount, "record")) again" : nil,
+            replay.skippedCount > 0 ? "skips \(Wording.count(replay.skippedCount, "record"))" : nil,
         ].compactMap(\.self)
         let effect =
             "Going on from \(start), the group "
@@ -79,7 +80,7 @@ extension GroupPages {
             let distance = move.distance
             let change =
                 distance == 0
-                ? "–" : "\(Words.grouped(Int64(clamping: distance.magnitude))) \(distance < 0 ? "again" : "skipped")"
+                ? "–" : "\(Wording.grouped(Int64(clamping: distance.magnitude))) \(distance < 0 ? "again" : "skipped")"
             return [
                 .init(move.topic), .init("\(move.partition)"), .init(move.from.map { "\($0)" } ?? "nothing"),
                 .init("\(move.to)"), .init(change, isWarning: distance > 0),

@@ -2,6 +2,7 @@
 
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 struct GroupPages: SubjectPages {
     let frame: PageFrame
@@ -49,7 +50,7 @@ struct GroupPages: SubjectPages {
         let environments = service.environments.map(\.name)
         let choice = FormField.choice(
             "environment", "Environment", visit.environment ?? "", environments.map { ($0, $0) })
-        let head = PageHead(heading: "Consumer groups", note: Words.count(Int64(groups.count), "group"))
+        let head = PageHead(heading: "Consumer groups", note: Wording.count(groups.count, "group"))
         let list = list(
             of: groups, visit, filters: environments.count > 1 ? [choice] : [],
             empty: "Your teams have no consumer group yet. One appears as soon as an application reads with a "
@@ -119,7 +120,7 @@ struct GroupPages: SubjectPages {
         return [
             .init(group.name, note: reads, href: href(GroupPath.page(group.name), in: group.environment)),
             .init("", tags: [group.tag] + (group.kind == .share ? [Tag("share group")] : [])),
-            .init(cause == .unknown ? "–" : Words.grouped(group.lag)),
+            .init(cause == .unknown ? "–" : Wording.grouped(group.lag)),
             .init(group.behind ?? (cause == .unknown ? "–" : "< 1 second"), isWarning: cause.needsAttention),
             .init(group.rates.map { Throughput(perSecond: $0.read).figure } ?? "–"), .init("\(group.members.count)"),
         ]
@@ -138,7 +139,7 @@ extension GroupStatus {
     var tone: Tone { isStalled ? .bad : cause.needsAttention ? .warning : cause == .upToDate ? .good : .neutral }
 
     /// The age of the oldest unread record; nil if it is under a second.
-    var behind: String? { lagMilliseconds < 1_000 ? nil : Words.duration(milliseconds: lagMilliseconds) }
+    var behind: String? { lagMilliseconds < 1_000 ? nil : Wording.duration(milliseconds: lagMilliseconds) }
 
     /// `4 hours behind, stopped`
     var lagWords: String {

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 /// Collects "Needs attention" on Home. Each row has one next action.
 struct AttentionPanel {
@@ -76,7 +77,7 @@ struct AttentionPanel {
             rows.append(
                 Attention(
                     .warn, .warning, "\(lag.group) is behind on \(topic)",
-                    cause: "\(Words.capitalized(lag.trouble ?? "")), with \(Words.count(lag.recordCount, "record")) "
+                    cause: "\(Words.capitalized(lag.trouble ?? "")), with \(Wording.count(lag.recordCount, "record")) "
                         + "of lag. The oldest has waited for \(age).",
                     action: PageLink("Inspect group", choice.inEnvironment(GroupPath.page(lag.group)))))
         }
@@ -86,7 +87,7 @@ struct AttentionPanel {
         guard dayCount >= Self.idleDayCount else { return }
         rows.append(
             Attention(
-                .topic, .neutral, "\(idle.name) has been idle for \(Words.count(dayCount, "day"))",
+                .topic, .neutral, "\(idle.name) has been idle for \(Wording.count(dayCount, "day"))",
                 cause: "No record was written or read in that time.",
                 action: PageLink("Review topic", choice.inEnvironment(RetirementPath.idle))))
     }
@@ -107,7 +108,7 @@ struct AttentionPanel {
     private mutating func addRest(_ count: Int, _ noun: String, _ icon: Icon, _ action: PageLink) {
         guard count > Self.kindCountMax else { return }
         rows.append(
-            Attention(icon, .warning, Words.count(Int64(count - Self.kindCountMax), "more \(noun)"), action: action))
+            Attention(icon, .warning, Wording.count(Int64(count - Self.kindCountMax), "more \(noun)"), action: action))
     }
 }
 

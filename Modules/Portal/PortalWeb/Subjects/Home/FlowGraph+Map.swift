@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Text
 
 // The words and the links of the map's nodes.
 extension FlowGraph.Node {
@@ -16,15 +17,15 @@ extension FlowGraph.Node {
         let rate = sum.writeRate.map { Throughput(perSecond: $0).text }
         // A team that only consumes has no topics whose rates could be added up.
         let traffic = rate ?? sum.readRate.map { "Reads \(Throughput(perSecond: $0).text)" }
-        let teams = focus.isTeam ? nil : Words.count(Int64(sum.teamCount), "team")
+        let teams = focus.isTeam ? nil : Wording.count(sum.teamCount, "team")
         let words = [teams, traffic].compactMap(\.self)
         self.init(
             id: id, kind: focus.isTeam ? .team : .domain, name: focus.label,
             caption: words.isEmpty ? nil : words.joined(separator: " · "),
             team: [.team(""), .domain("")].contains(focus) ? nil : focus.label,
-            warning: sum.warningCount > 0 ? Words.count(Int64(sum.warningCount), "warning") : nil,
+            warning: sum.warningCount > 0 ? Wording.count(sum.warningCount, "warning") : nil,
             href: choice.path(nil, of: focus))
-        details = Words.count(Int64(sum.nodeCount), "resource")
+        details = Wording.count(sum.nodeCount, "resource")
     }
 }
 
@@ -86,7 +87,7 @@ extension Words {
         case ..<60: return "\(seconds) s"
         case ..<3_600: return "\(seconds / 60) min \(seconds % 60) s"
         case ..<(48 * 3_600): return "\(seconds / 3_600) h \(seconds % 3_600 / 60) min"
-        default: return "\(grouped(seconds / 86_400)) d"
+        default: return "\(Wording.grouped(seconds / 86_400)) d"
         }
     }
 }

@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 /// The figures above the map: those of the cluster for a platform administrator, and else those of the own teams.
 struct HomeFigures: SubjectPages {
@@ -37,9 +38,9 @@ struct HomeFigures: SubjectPages {
         var lag = fact("Worst lag", \.worstLagMilliseconds) { Words.briefDuration(milliseconds: Int64(min($0, 1e18))) }
         lag.detailsHref = GroupPath.list.inEnvironment(of: visit)
         lag.isWarning = figures.latest.worstLagMilliseconds ?? 0 >= 60_000
-        var partitions = fact("Partitions in sync", \.inSyncPartitionCount) { Words.grouped(Int64($0)) }
+        var partitions = fact("Partitions in sync", \.inSyncPartitionCount) { Wording.grouped(Int64($0)) }
         if let inSync = figures.latest.inSyncPartitionCount, let all = figures.latest.partitionCount {
-            partitions.unit = "of \(Words.grouped(Int64(all)))"
+            partitions.unit = "of \(Wording.grouped(Int64(all)))"
             partitions.isWarning = inSync < all
         }
         var disk = fact("Disk used", \.diskUsedPercent) { "\(Int($0.rounded()))%" }
@@ -91,7 +92,7 @@ struct HomeFigures: SubjectPages {
         }
         var meaning = figures.forecasts.isEmpty ? "" : figures.forecasts.period.words
         if let share = budgets.map({ Double($0.spent) / Double(max(1, $0.terms.amount)) }).max() {
-            let percent = Words.grouped(Int64(min(100 * share, 1e9)))
+            let percent = Wording.grouped(Int64(min(100 * share, 1e9)))
             meaning = "\(percent)% of \(budgets.count == 1 ? "the" : "a team’s") budget"
         }
         var fact = cost(of: figures.forecasts, in: figures.currency, meaning: meaning)
@@ -128,11 +129,11 @@ struct HomeFigures: SubjectPages {
             for (time, lag) in history.samples { sums[time, default: 0] += Double(lag) }
         }
         let worst = known.map(\.lagMilliseconds).max()
-        let all = Words.count(Int64(groups.count), "consumer group")
+        let all = Wording.count(groups.count, "consumer group")
         let gap = known.count < groups.count ? "in \(known.count) of \(all)" : nil
         return [
             Fact(
-                fact: "Lag", figure: known.isEmpty ? "–" : Words.grouped(known.clampedSum(\.lag)),
+                fact: "Lag", figure: known.isEmpty ? "–" : Wording.grouped(known.clampedSum(\.lag)),
                 meaning: gap ?? "", isWarning: isTroubled, detailsHref: path, unit: "records",
                 drawing: trend(sums.sorted { $0.key < $1.key }.map(\.value))),
             Fact(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import PortalService
+internal import Text
 
 /// The card "Data flows" on Home: the drawing or the table of what one viewer may see.
 package struct MapCard {
@@ -120,7 +121,7 @@ package struct MapCard {
             isLive && !viewer.isPlatformAdmin && visible.flows.contains { $0.rate == nil }
                 ? "rates between other teams are hidden" : nil,
             visible.idleTopicCount > 0 && choice.focus == nil
-                ? "\(Words.count(Int64(visible.idleTopicCount), "idle topic")) hidden" : nil,
+                ? "\(Wording.count(visible.idleTopicCount, "idle topic")) hidden" : nil,
             visible.isTruncated ? "distant flows left out" : nil,
         ]
         map.note = Words.capitalized(notes.compactMap(\.self).joined(separator: " · "))

@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import Tenancy
+internal import Text
 
 extension LakePages {
     /// Why the table's answers are known to be wrong, and the form that accepts that.
@@ -42,7 +43,7 @@ extension LakePages {
         }
         let columns = TableView(
             columns: [.text("Column"), .figure("Rows")],
-            rows: loss.columns.map { [.init($0.name, isCode: true), .init(Words.grouped($0.rows))] })
+            rows: loss.columns.map { [.init($0.name, isCode: true), .init(Wording.grouped($0.rows))] })
         let acceptance = action(
             "accept-loss", "Accept the loss", "These values are deleted, and nothing brings them back.",
             FormField(name: "loss", label: "Type \(loss.name) to confirm", isName: true))

@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// The Iceberg table of a topic, and the tables of a product.
@@ -92,10 +93,10 @@ struct LakePages: SubjectPages {
         var facts = table.facts
         if let days = table.retentionDays {
             let meaning = table.inheritsRetention == true ? "the same as the topic's" : "older rows are deleted"
-            facts.append(Fact(fact: "Retention", figure: Words.count(Int64(days), "day"), meaning: meaning))
+            facts.append(Fact(fact: "Retention", figure: Wording.count(Int64(days), "day"), meaning: meaning))
         }
         if let current = table.currentTable {
-            let figure = current.completeUntil == nil ? "being computed" : Words.count(current.records, "row")
+            let figure = current.completeUntil == nil ? "being computed" : Wording.count(current.records, "row")
             facts.append(Fact(fact: "Current state", figure: figure, meaning: "\(table.namespace).\(current.name)"))
         }
         if view.role != nil, let cost = await unlessSlow({ try await cost(of: topic, for: visit.account) }) {
@@ -132,7 +133,8 @@ struct LakePages: SubjectPages {
             [
                 .init(table.fullName, href: href(LakePath.table(of: table.topic), in: table.environment), isCode: true),
                 .init(table.shownState, note: table.reason, isWarning: table.needsAttention),
-                .init(table.freshness), .init(Words.grouped(table.records)), .init(Words.size(table.sizeBytes)),
+                .init(table.freshness), .init(Wording.grouped(table.records)),
+                .init(Wording.decimalBytes(table.sizeBytes)),
             ]
         }
         let list = TableView(
@@ -152,7 +154,7 @@ struct LakePages: SubjectPages {
                     of: product.tenant, visit))
         }
         if details.role == .admin, list != nil || all.lagSeconds != nil {
-            let count = Words.count(all.tables.clampedSum(\.records), "row")
+            let count = Wording.count(all.tables.clampedSum(\.records), "row")
             actions.append(
                 ActionView(
                     csrf: csrf, does: "Delete the tables",
@@ -188,7 +190,7 @@ struct LakePages: SubjectPages {
             field.idPrefix = "\(step)-"
             return ActionView(
                 csrf: csrf, does: label,
-                consequence: "Its \(Words.count(table.records, "row")) are deleted. \(Self.loss)",
+                consequence: "Its \(Wording.count(table.records, "row")) are deleted. \(Self.loss)",
                 button: label, href: path(step), isDanger: true, fields: [field])
         }
         let lag = lagAction(
@@ -264,17 +266,19 @@ extension LakeTableView {
     }
 
     fileprivate var facts: [Fact] {
-        let backlog = lagRecords > 0 && state != .current ? "\(Words.count(lagRecords, "record")) to go" : fullName
+        let backlog = lagRecords > 0 && state != .current ? "\(Wording.count(lagRecords, "record")) to go" : fullName
         return [
             Fact(fact: "State", figure: Words.capitalized(shownState), meaning: backlog, isWarning: needsAttention),
             Fact(
                 fact: "Complete up to", figure: freshness,
-                meaning: "maximum lag: \(Words.count(Int64(lagSeconds), "second"))"),
+                meaning: "maximum lag: \(Wording.count(Int64(lagSeconds), "second"))"),
             Fact(
-                fact: "Rows", figure: Words.grouped(records),
-                meaning: errorRecords == 0 ? "none with an error" : "\(Words.grouped(errorRecords)) with an error",
+                fact: "Rows", figure: Wording.grouped(records),
+                meaning: errorRecords == 0 ? "none with an error" : "\(Wording.grouped(errorRecords)) with an error",
                 isWarning: errorRecords > 0),
-            Fact(fact: "Size", figure: Words.size(sizeBytes), meaning: "in \(Words.count(Int64(files), "file"))"),
+            Fact(
+                fact: "Size", figure: Wording.decimalBytes(sizeBytes),
+                meaning: "in \(Wording.count(Int64(files), "file"))"),
         ]
     }
 

@@ -4,6 +4,7 @@ internal import Ledger
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// The bills of all teams in one month, as the parts of a page.
@@ -36,7 +37,7 @@ struct AllCosts {
             facts.append(
                 Fact(
                     "Forecast", money(outlook.forecast), during: outlook.forecasts.period,
-                    remark: youngCount > 0 ? "too early for \(Words.count(youngCount, "team"))" : nil))
+                    remark: youngCount > 0 ? "too early for \(Wording.count(youngCount, "team"))" : nil))
             // A team that has spent its budget is over it however short the period is.
             let count = "\(overCount) of \(budgets.count)"
             facts.append(

@@ -4,6 +4,7 @@ internal import Ledger
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 // What all teams cost. For platform administrators and cost viewers.
@@ -73,6 +74,6 @@ extension Monthly {
 
 extension Timestamp {
     fileprivate var asObservation: String {
-        "observed \(Words.duration(milliseconds: Swift.max(1_000, Timestamp.now.rawValue - rawValue))) ago"
+        "observed \(Wording.duration(milliseconds: Swift.max(1_000, Timestamp.now.rawValue - rawValue))) ago"
     }
 }

@@ -3,6 +3,7 @@
 internal import Ledger
 internal import PortalService
 internal import Tenancy
+internal import Text
 internal import Usage
 
 // The price book: everybody reads it, and the platform's administrators edit it.
@@ -213,7 +214,7 @@ extension Plan {
                 [
                     TableView.Cell(
                         rate.meter.words,
-                        note: tier.from > 0 ? "beyond \(Words.grouped(tier.from)) \(rate.unit.plural) a month" : nil),
+                        note: tier.from > 0 ? "beyond \(Wording.grouped(tier.from)) \(rate.unit.plural) a month" : nil),
                     .init(rate.price(of: tier, in: currency)), .init("per \(rate.unit.words)"),
                 ]
             }

@@ -3,6 +3,7 @@
 internal import Ledger
 internal import PortalService
 internal import Tenancy
+internal import Text
 internal import Transport
 internal import Usage
 
@@ -13,7 +14,6 @@ struct LedgerPages: SubjectPages {
     var routes: [PageRoute] {
         pricePages + payerPages + [
             .get(LedgerPath.statement(of: ":team", in: ":month"), showStatement),
-            .get(LedgerPath.value) { _ in .seeOther(PagePath("adoption")) },
             .get(LedgerPath.trialBalance, showTrialBalance),
         ]
     }
@@ -89,7 +89,7 @@ extension Statement {
         let metered = charge.meter.words(Int64(clamping: charge.quantity))
         guard let rate else { return "\(metered), free" }
         let prices = rate.tiers.map {
-            ($0.from > 0 ? "from \(Words.grouped($0.from)): " : "") + rate.price(of: $0, in: bill.currency)
+            ($0.from > 0 ? "from \(Wording.grouped($0.from)): " : "") + rate.price(of: $0, in: bill.currency)
         }
         let quantity = charge.decimalQuantity(at: rate, in: bill.month, bill.currency)
         return "\(metered) = \(quantity) \(rate.unit.plural) × \(prices.joined(separator: "; "))"

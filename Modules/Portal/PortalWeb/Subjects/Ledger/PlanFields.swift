@@ -2,6 +2,7 @@
 
 package import Ledger
 internal import Tenancy
+internal import Text
 
 // A plan as the fields of a form. Each meter has one field, which holds a price or its tiers: `0.04; from 1000: 0.03`.
 extension Plan {
@@ -62,7 +63,7 @@ extension Rate {
         else {
             throw TenancyRefusal.invalid(
                 field: meter.rawValue,
-                "has to be a price from 0 to \(Words.grouped(UnitPrice.majorUnitsMax)), such as 0.04, or up to 20 "
+                "has to be a price from 0 to \(Wording.grouped(UnitPrice.majorUnitsMax)), such as 0.04, or up to 20 "
                     + "ascending tiers, such as 0.04; from 1000: 0.03", validValue: "")
         }
         return tiers

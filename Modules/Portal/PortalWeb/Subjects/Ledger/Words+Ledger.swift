@@ -2,6 +2,7 @@
 
 package import Ledger
 internal import Tenancy
+internal import Text
 
 // The ledger's terms as the pages say them.
 
@@ -9,7 +10,7 @@ extension Currency {
     /// `1,240.50 EUR`
     package func words(_ amount: Int64) -> String {
         let parts = decimal(amount).trimmingPrefix("-").split(separator: ".")
-        let number = ([Words.grouped(Int64(parts[0]) ?? 0)] + parts.dropFirst().map { String($0) })
+        let number = ([Wording.grouped(Int64(parts[0]) ?? 0)] + parts.dropFirst().map { String($0) })
         return "\(amount < 0 ? "−" : "")\(number.joined(separator: ".")) \(self)"
     }
 }
@@ -21,11 +22,11 @@ extension Meter {
         switch self {
         case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .unknownRackBytes, .linkTraffic, .tableReads,
             .queries, .reuse:
-            Words.size(quantity)
-        case .requests, .storeWriteRequests, .storeReadRequests: Words.grouped(quantity)
+            Wording.decimalBytes(quantity)
+        case .requests, .storeWriteRequests, .storeReadRequests: Wording.grouped(quantity)
         case .storage, .tieredStorage, .tableStorage:
-            quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"
-        case .partitions: Words.count(quantity, "partition-second")
+            quantity < 1_000 ? Wording.count(quantity, "byte-hour") : "\(Wording.decimalBytes(quantity))-hours"
+        case .partitions: Wording.count(quantity, "partition-second")
         }
     }
 }

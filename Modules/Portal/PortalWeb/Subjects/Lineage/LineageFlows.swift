@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// Turns a topic's lineage into a graph to draw. A flow's volume is its number of records in the lineage's period.
@@ -27,7 +28,7 @@ struct LineageFlows {
         self.now = now
         var centre = topicNode(lineage.topic.name, of: lineage.topic.tenant)
         let written = lineage.producers.clampedSum { $0.traffic?.recordCount ?? 0 }
-        centre.caption = Words.count(written, "record")
+        centre.caption = Wording.count(written, "record")
         centre.href = walk.href(TopicPath.page(lineage.topic.name))
         centre.isFocus = true
         nodes[centre.id] = centre
@@ -37,7 +38,7 @@ struct LineageFlows {
             add(
                 FlowGraph.Node(
                     id: "table", kind: .table, name: entry.table.fullName,
-                    caption: "Iceberg · \(Words.count(entry.head.recordCount, "row"))", team: centre.team,
+                    caption: "Iceberg · \(Wording.count(entry.head.recordCount, "row"))", team: centre.team,
                     href: walk.href(LakePath.table(of: entry.table.topic))))
             // The brokers do not count what the lake worker reads.
             flows.append(FlowGraph.Flow(from: centre.id, to: "table", volume: nil))
@@ -88,7 +89,9 @@ struct LineageFlows {
     private func flow(_ seen: SeenLink, _ from: String, _ to: String) -> FlowGraph.Flow {
         var flow = FlowGraph.Flow(
             from: from, to: to, volume: seen.traffic.map { Double($0.recordCount) },
-            caption: seen.traffic.map { "\(Words.count($0.recordCount, "record")), \(Words.size($0.byteCount))" })
+            caption: seen.traffic.map {
+                "\(Wording.count($0.recordCount, "record")), \(Wording.decimalBytes($0.byteCount))"
+            })
         flow.isCurrent = isCurrent(seen)
         return flow
     }

@@ -3,6 +3,7 @@
 internal import Metering
 internal import PortalService
 internal import Tenancy
+internal import Text
 internal import Usage
 
 struct LineagePages: SubjectPages {
@@ -42,7 +43,7 @@ struct LineagePages: SubjectPages {
             moreHref: here.with("depth", depth == Self.standardDepth ? nil : depth).at(Self.tableID))
         map.alternative = walk.alternative
         map.summary =
-            "Up to \(Words.count(depth, "application")) away from this topic." + Self.scope(of: view)
+            "Up to \(Wording.count(depth, "application")) away from this topic." + Self.scope(of: view)
             + (walk.lineage.isTruncated ? " There is more than can be listed." : "")
         map.note =
             "Figures and line widths cover \(walk.lineage.days.count) days · A still line is idle, or has no visible volume"

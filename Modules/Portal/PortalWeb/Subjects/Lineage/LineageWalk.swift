@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// A topic's lineage with the lag of its readers, as a table. `LineageFlows` makes a drawing of it.
@@ -37,7 +38,7 @@ struct LineageWalk: Sendable {
                 .init(
                     group?.lagWords ?? "–", href: group.map { href(GroupPath.page($0.name)) },
                     isWarning: group?.cause.needsAttention ?? false),
-                .init(seen.volume ?? "–", note: seen.traffic.map { Words.count($0.recordCount, "record") }),
+                .init(seen.volume ?? "–", note: seen.traffic.map { Wording.count($0.recordCount, "record") }),
                 .init(TimeText(edge.lastSeen).ago),
             ]
         }
@@ -63,7 +64,7 @@ struct LineageWalk: Sendable {
                 user, .init(verb),
                 .init(mirror.name, href: address(LineagePath.page(of: mirror.name), place), tags: [Tag(place)]),
                 .init("–"),
-                .init(seen?.volume ?? "–", note: seen?.traffic.map { Words.count($0.recordCount, "record") }),
+                .init(seen?.volume ?? "–", note: seen?.traffic.map { Wording.count($0.recordCount, "record") }),
                 .init(seen.map { TimeText($0.edge.lastSeen).ago } ?? "–"),
             ]
         }
@@ -118,7 +119,7 @@ extension SeenLink {
             ? nil : "\(edge.direction == .read ? "to" : "from") \(systems.map(name).joined(separator: ", "))"
     }
 
-    fileprivate var volume: String? { traffic.map { Words.size($0.byteCount) } }
+    fileprivate var volume: String? { traffic.map { Wording.decimalBytes($0.byteCount) } }
 
     var groups: String? {
         guard !edge.groups.isEmpty else { return nil }

@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 // The use of a pattern, in three steps: the form, the plan, and the key with the download.
 extension PatternPages {
@@ -150,7 +151,7 @@ extension ProjectPlan {
         switch step.kind {
         case .topic:
             guard let topic = topics.first(where: { $0.name == step.name }) else { return "" }
-            let size = topic.partitionCount == 0 ? "" : Words.count(Int64(topic.partitionCount), "partition")
+            let size = topic.partitionCount == 0 ? "" : Wording.count(topic.partitionCount, "partition")
             return [topic.description, size].filter { !$0.isEmpty }.joined(separator: " · ")
         case .schema: return "Says which fields the records have"
         case .application: return "The project logs in under this name"

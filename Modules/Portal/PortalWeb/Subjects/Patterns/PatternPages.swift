@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 struct PatternPages: SubjectPages {
     let frame: PageFrame
@@ -74,7 +75,8 @@ struct PatternPages: SubjectPages {
         let rows: [[TableView.Cell]] = paths.map { path in
             let href = path == shown ? nil : PatternPath.files(ofPattern: pattern.name).with("file", path)
             return [
-                .init(path, href: href, isCode: true), .init(Words.size(Int64(files.texts[path]?.utf8.count ?? 0))),
+                .init(path, href: href, isCode: true),
+                .init(Wording.decimalBytes(Int64(files.texts[path]?.utf8.count ?? 0))),
             ]
         }
         let list = Panel(

@@ -2,6 +2,7 @@
 
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 extension PlatformPages {
     private typealias Cell = TableView.Cell
@@ -19,7 +20,7 @@ extension PlatformPages {
         let (teams, total) = try await service.platform.allTenants(
             containing: visit.values["team"], from: query.start, atMost: query.count, for: visit.account)
         let rows = teams.map { team, admins -> [Cell] in
-            let slowed = team.slowedTo.map { "throttled to \(Words.size($0))/s by its budget" }
+            let slowed = team.slowedTo.map { "throttled to \(Wording.decimalBytes($0))/s by its budget" }
             return [
                 Cell(team.name, href: TenantPath.page(team.name)),
                 Cell(admins.isEmpty ? "none" : admins.joined(separator: ", "), isWarning: admins.isEmpty),
@@ -85,25 +86,25 @@ private struct QuotaLimit: Sendable {
         QuotaLimit(
             name: "produced", label: "Produce rate, in MB/s", help: "Above it, producers wait and lose nothing.",
             unit: "MB/s", digitCount: 6, member: \.produced
-        ) { "writes \(Words.size($0))/s" },
+        ) { "writes \(Wording.decimalBytes($0))/s" },
         QuotaLimit(
             name: "consumed", label: "Consume rate, in MB/s", help: "Above it, consumers wait.", unit: "MB/s",
             digitCount: 6, member: \.consumed
-        ) { "reads \(Words.size($0))/s" },
+        ) { "reads \(Wording.decimalBytes($0))/s" },
         QuotaLimit(
             name: "stored", label: "Storage, in GB", help: "On disks. One replica of each partition counts.",
             unit: "GB",
             digitCount: 9, member: \.stored
-        ) { "stores \(Words.size($0))" },
+        ) { "stores \(Wording.decimalBytes($0))" },
         QuotaLimit(
             name: "tiered", label: "Object store, in GB", help: "Above it, topics that use the store take no records.",
             unit: "GB", digitCount: 9, member: \.tiered
-        ) { "keeps \(Words.size($0)) in the object store" },
+        ) { "keeps \(Wording.decimalBytes($0)) in the object store" },
         QuotaLimit(
             name: "partitions", label: "Partitions", help: "Of all its topics.", unit: "partitions", digitCount: 0,
             member: \.partitions
         ) {
-            Words.count($0, "partition")
+            Wording.count($0, "partition")
         },
     ]
 

@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Primitives
+internal import Text
 internal import Usage
 
 extension PlatformPages {
@@ -31,7 +32,7 @@ extension PlatformPages {
         let facts = RiskView.Kind.allCases.map { kind in
             let count = report.risks(of: kind).count
             return Fact(
-                fact: kind.title, figure: Words.grouped(Int64(count)),
+                fact: kind.title, figure: Wording.grouped(count),
                 isWarning: count > 0,
                 detailsHref: count > 0 ? PlatformPath.risks.inEnvironment(of: visit).with("kind", kind.rawValue) : nil,
                 unit: count == 1 ? "topic" : "topics")
@@ -59,13 +60,13 @@ extension PlatformPages {
 
     private func ranking(_ topics: [ImportantTopic], by order: ImportantTopic.Order, _ visit: Visit) -> Panel {
         let rows = topics.prefix(Self.importantCount).map { topic -> [Cell] in
-            let others = topic.readingTenantCount > 0 ? Words.count(Int64(topic.readingTenantCount), "other team") : nil
+            let others = topic.readingTenantCount > 0 ? Wording.count(topic.readingTenantCount, "other team") : nil
             return [
                 Cell(topic.topic, href: TopicPath.page(topic.topic).inEnvironment(of: visit)),
                 Cell("\(topic.readerCount)", note: others),
                 Cell(
-                    Words.size(topic.writtenBytes.clampedPlus(topic.readBytes)),
-                    note: "\(Words.size(topic.writtenBytes)) written"),
+                    Wording.decimalBytes(topic.writtenBytes.clampedPlus(topic.readBytes)),
+                    note: "\(Wording.decimalBytes(topic.writtenBytes)) written"),
                 Cell(topic.costText),
             ]
         }
@@ -90,7 +91,7 @@ extension PlatformPages {
             [
                 Cell("Partition \(partition.index)"), Cell(Self.list(partition.brokers)),
                 Cell(Self.list(partition.inSync), isWarning: partition.inSync.count < partition.brokers.count),
-                Cell(partition.byteCount.map(Words.size) ?? "–"),
+                Cell(partition.byteCount.map(Wording.decimalBytes) ?? "–"),
             ]
         }
         let head = PageHead(

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 // The page of one request.
 extension PrivacyPages {
@@ -46,14 +47,14 @@ extension PrivacyPages {
 
     private func facts(of item: PrivacyItem) -> Panel {
         let progress = item.progress.map {
-            "\($0.finishedPlaceCount) of \(Words.count(Int64($0.placeCount), "topic")) done"
+            "\($0.finishedPlaceCount) of \(Wording.count($0.placeCount, "topic")) done"
         }
         var facts: [(String, TableView.Cell)] = [
             ("Kind", .init(item.kind.words)),
             ("State", .init("", note: item.state == .running ? progress : nil, tags: [item.stateTag])),
             (
                 "People",
-                .init(Words.grouped(Int64(item.subjectCount)), note: item.foundCount.map { "records found for \($0)" })
+                .init(Wording.grouped(item.subjectCount), note: item.foundCount.map { "records found for \($0)" })
             ),
             ("Created", .init(TimeText(item.requestedAt.timestamp).exact, note: "by \(item.requestedBy)")),
             ("Due", item.dueCell),
@@ -80,12 +81,12 @@ extension PrivacyPages {
                 .init(Words.capitalized(place.method)),
                 .init(
                     Words.capitalized(place.summary),
-                    note: place.erasedRecords.flatMap { $0 > 0 ? "\(Words.count($0, "record")) erased" : nil },
+                    note: place.erasedRecords.flatMap { $0 > 0 ? "\(Wording.count($0, "record")) erased" : nil },
                     isWarning: !place.possible.isEmpty || place.isIncomplete == true),
                 .init(order == nil ? "" : "Order", href: order),
             ]
         }
-        let skipped = skippedCount == 0 ? "" : " Not looked at: \(Words.count(Int64(skippedCount), "other topic"))."
+        let skipped = skippedCount == 0 ? "" : " Not looked at: \(Wording.count(skippedCount, "other topic"))."
         return Panel(
             title: "Topics and tables", text: "People are named by their position in the request’s list.\(skipped)",
             table: TableView(columns: headings.map { .text($0) }, rows: rows.map { Array($0.prefix(headings.count)) }))

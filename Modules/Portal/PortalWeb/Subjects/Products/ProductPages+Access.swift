@@ -3,6 +3,7 @@
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 // The tab Access.
 extension ProductPages {
@@ -62,7 +63,7 @@ extension ProductPages {
         let staying = details.readers.count { $0.move(at: now) != .moved }
         return Panel(
             "Consumers that have not moved yet",
-            text: "\(staying) of \(Words.count(Int64(rows.count), "application")). "
+            text: "\(staying) of \(Wording.count(rows.count, "application")). "
                 + "A team keeps its notice until its applications have moved.",
             TableView(columns: [.text("Application"), .text("Team"), .text("Last read")], rows: rows),
             empty: "Nobody has access to it, and nobody has read it in the last 30 days.")

@@ -121,7 +121,7 @@ extension ProductPages {
         let others = details.readingTenants.filter { $0 != details.product.tenant }
         let names = others.prefix(Self.readingTeamCountMax).joined(separator: ", ")
         return Fact(
-            fact: "Read by", figure: Words.count(Int64(others.count), "other team"),
+            fact: "Read by", figure: Wording.count(others.count, "other team"),
             meaning: "in 30 days" + (names.isEmpty ? "" : ": \(names)")
                 + (others.count > Self.readingTeamCountMax ? ", …" : ""))
     }
@@ -166,6 +166,6 @@ extension Fact {
         let paid = cost.total.map { "; all teams paid \(cost.currency.words($0))" } ?? ""
         self.init(
             fact: "Cost of reading", figure: cost.currency.words(cost.ofReading),
-            meaning: "for \(Words.size(cost.writtenByteCount)) in \(cost.period.length)\(paid)")
+            meaning: "for \(Wording.decimalBytes(cost.writtenByteCount)) in \(cost.period.length)\(paid)")
     }
 }

@@ -2,6 +2,7 @@
 
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 // The lists of products.
 extension ProductPages {
@@ -35,7 +36,7 @@ extension ProductPages {
         }
         let head = PageHead(
             heading: query.tenant.map { "Products of \($0)" } ?? "Products",
-            note: Words.count(Int64(total), "product") + (isFiltered ? " found" : ""),
+            note: Wording.count(Int64(total), "product") + (isFiltered ? " found" : ""),
             buttons: [PageLink("Import a contract", ContractPath.importContract)]
                 + (visit.account.isPlatformAdmin ? [PageLink("What publishing needs", ProductPath.gate)] : []),
             mainAction: PageLink("Create product", ProductPath.new, icon: .plus))

@@ -2,6 +2,7 @@
 
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 extension TableView {
     /// Each SLO beside what was measured, and how much; nil if there is none.
@@ -20,9 +21,9 @@ extension TableView {
                 let (target, budget) = (objective.target, objective.budget)
                 let limits = [
                     target.lagMinutesMax.map {
-                        "\(target.group.map { "group \($0)" } ?? "each group") at most \(Words.count($0, "minute")) behind"
+                        "\(target.group.map { "group \($0)" } ?? "each group") at most \(Wording.count($0, "minute")) behind"
                     },
-                    target.silenceMinutesMax.map { "a new record within \(Words.count($0, "minute"))" },
+                    target.silenceMinutesMax.map { "a new record within \(Wording.count($0, "minute"))" },
                 ]
                 let terms = Words.capitalized(limits.compactMap(\.self).joined(separator: ", and "))
                 rows.append(
@@ -45,6 +46,6 @@ extension ErrorBudget {
             bad > allowed
             ? Tag("missed", .bad)
             : achieved.partsPerMillion < target.partsPerMillion ? Tag("at risk", .warning) : Tag("met", .good)
-        return [.init("\(achieved) %", tags: [verdict]), .init(Words.count(total, noun))]
+        return [.init("\(achieved) %", tags: [verdict]), .init(Wording.count(total, noun))]
     }
 }

@@ -99,7 +99,7 @@ extension RecordPanel.Details {
         let encrypted =
             record.encryptedFields.map { $0 == "*" ? "the value" : $0 }
             + record.encryptedKeyFields.map { $0 == "*" ? "the key" : "\($0) in the key" }
-        let size = record.hasMasks ? nil : Words.size(Int64(record.byteCount))
+        let size = record.hasMasks ? nil : Wording.decimalBytes(Int64(record.byteCount))
         self.init(
             moment: String(Text.TimeText.format(record.timestamp).replacing("T", with: " ").prefix { $0 != "Z" }),
             key: key.map { html.whole($0) } ?? RecordHTML.quiet("none"),
@@ -131,7 +131,7 @@ extension RecordPanel.Details {
 extension RecordPanel.Masking {
     fileprivate init(_ record: SeenRecord) {
         let names = record.fields?.all.filter(\.hasMask).map(\.name) ?? []
-        let title = names.isEmpty ? "Masks apply" : Words.count(Int64(names.count), "masked field")
+        let title = names.isEmpty ? "Masks apply" : Wording.count(names.count, "masked field")
         self.init(title: title, names: names.joined(separator: ", "))
     }
 }

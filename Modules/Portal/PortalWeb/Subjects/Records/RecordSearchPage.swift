@@ -5,6 +5,7 @@ internal import PortalService
 internal import Primitives
 internal import RecordSearch
 internal import Tenancy
+internal import Text
 
 /// Runs the search that the address of a Records page describes, and puts its results into the page.
 struct RecordSearchPage: Sendable {
@@ -106,17 +107,17 @@ struct RecordSearchPage: Sendable {
         let (scanned, all) = (progress.scannedCount, progress.scannedCount + found.remainingCount)
         let isLooking = isSearch && found.records.count < query.count
         if isLooking {
-            let part = found.next != nil ? "\(Words.grouped(scanned)) of " : found.hasLeftOut ? "" : "all "
-            let records = count == 0 ? "no record" : Words.count(count, "record")
-            results.status = "Found \(records). Searched \(part)\(Words.count(all, "offset"))."
+            let part = found.next != nil ? "\(Wording.grouped(scanned)) of " : found.hasLeftOut ? "" : "all "
+            let records = count == 0 ? "no record" : Wording.count(count, "record")
+            results.status = "Found \(records). Searched \(part)\(Wording.count(all, "offset"))."
         } else if count > 0 {
             let end = found.next == nil && !found.hasLeftOut ? " There are no more." : ""
-            results.status = "\(Words.count(count, "record")), \(order) first.\(end)"
+            results.status = "\(Wording.count(count, "record")), \(order) first.\(end)"
         }
         // Hits of an earlier scan show that the condition is sound.
         if let flaw = found.flaw, earlierCount == 0 {
             results.warnings.append(flaw.sentence)
-            if count == 0 { results.status = "Searched \(Words.count(scanned, "offset"))." }
+            if count == 0 { results.status = "Searched \(Wording.count(scanned, "offset"))." }
         }
         guard let next = found.next else {
             if count == 0 { results.emptyState = emptyState(after: found).html }
@@ -211,7 +212,7 @@ struct RecordSearchPage: Sendable {
         guard query.from == nil, let start = estimate.steps.first?.lowerBound, let end = estimate.steps.last?.upperBound
         else { return "in this period" }
         guard estimate.total < offsetCount else { return "in all" }
-        let length = Words.duration(milliseconds: end.rawValue + 1 - start.rawValue)
+        let length = Wording.duration(milliseconds: end.rawValue + 1 - start.rawValue)
         return "in \(length) from \(TimeText(start).exact)"
     }
 

@@ -34,12 +34,12 @@ extension RecordSummary {
     /// The matches of the part of the topic that has been searched.
     init(matches progress: SearchProgress, _ found: FoundRecords, of query: RecordQuery, at address: RecordAddress) {
         let count = progress.histogram.total
-        let matches = count == 0 ? "No matches" : "\(Words.grouped(count)) \(count == 1 ? "match" : "matches")"
-        let offsets = Words.count(progress.scannedCount + found.remainingCount, "offset")
+        let matches = count == 0 ? "No matches" : "\(Wording.grouped(count)) \(count == 1 ? "match" : "matches")"
+        let offsets = Wording.count(progress.scannedCount + found.remainingCount, "offset")
         if found.next == nil {
             self.init(heading: matches, note: "in \(offsets)")
         } else {
-            self.init(heading: "\(matches) so far", note: "in \(Words.grouped(progress.scannedCount)) of \(offsets)")
+            self.init(heading: "\(matches) so far", note: "in \(Wording.grouped(progress.scannedCount)) of \(offsets)")
         }
         covered = progress.scannedCount
         guard count > 0 else { return }
@@ -60,7 +60,7 @@ extension RecordSummary {
     ///
     /// - Parameter approximation: Says why the counts are not exact; nil if they are.
     init(records period: TimeHistogram, approximation: String?, of query: RecordQuery, at address: RecordAddress) {
-        let records = Words.count(period.total, "record")
+        let records = Wording.count(period.total, "record")
         self.init(heading: approximation == nil ? records : "About \(records)", note: approximation ?? "")
         isEstimate = approximation != nil
         histogram = Self.chart(period, named: "Records", unsearched: nil, of: query, at: address)

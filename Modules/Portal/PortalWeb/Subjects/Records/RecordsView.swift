@@ -2,6 +2,7 @@
 
 internal import Primitives
 internal import RecordSearch
+internal import Text
 
 /// The tab of a topic's records: the search bar, what the search has found, and the record that is open.
 struct RecordsView: PageContent {
@@ -108,7 +109,7 @@ extension RecordsView {
         case (nil, let to?): return ("Until \(to)", typed)
         case (let from?, nil):
             guard let age = DurationText.parse(from) else { return ("Since \(from)", typed) }
-            let words = Words.duration(milliseconds: age)
+            let words = Wording.duration(milliseconds: age)
             let exact = DurationText.parse(words) == age ? String(words.trimmingPrefix("1 ")) : from
             return ("Last \(exact)", "last \(from)")
         case (let from?, let to?):

@@ -3,6 +3,7 @@
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 /// The tab Copies.
 struct RegionPages: SubjectPages {
@@ -92,7 +93,7 @@ struct RegionPages: SubjectPages {
                     href: exists ? page : nil),
                 .init(copy.region.isEmpty ? "none named" : copy.region),
                 .init(copy.state.words, note: copy.trouble, isWarning: copy.trouble != nil || copy.state == .stopped),
-                .init(copy.lag, note: copy.lagRecords.flatMap { $0 > 0 ? Words.count($0, "record") : nil }),
+                .init(copy.lag, note: copy.lagRecords.flatMap { $0 > 0 ? Wording.count($0, "record") : nil }),
                 .init(
                     copy.request == nil ? "the link \(copy.link)" : "a request",
                     href: copy.request.map { RequestPath.page($0) }
@@ -125,6 +126,6 @@ extension CopyItem {
         guard let lagRecords, lagRecords > 0 || state == .copying else { return "unknown" }
         if lagRecords == 0 { return "up to date" }
         return lagMilliseconds < 1_000
-            ? "under a second behind" : "\(Words.duration(milliseconds: lagMilliseconds)) behind"
+            ? "under a second behind" : "\(Wording.duration(milliseconds: lagMilliseconds)) behind"
     }
 }

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 struct ResidencyPages: SubjectPages {
     let frame: PageFrame
@@ -27,7 +28,7 @@ struct ResidencyPages: SubjectPages {
         }
         let breaking = Panel(
             title: "Topics that break the rule",
-            text: "\(Words.count(Int64(rule.breakingCount), "topic")) got no such residency in the portal. "
+            text: "\(Wording.count(rule.breakingCount, "topic")) got no such residency in the portal. "
                 + "They stay as they are until their teams set one.",
             table: TableView(columns: [.text("Topic"), .text("Environment")], rows: rows))
         return .page(PageView(form.heading, at: .policies, Stack([form, rows.isEmpty ? nil : breaking])))

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 /// What a topic's page says about its retirement.
 struct RetirementBanner: Sendable {
@@ -21,7 +22,7 @@ struct RetirementPages: SubjectPages {
     /// What a retirement on the default schedule does.
     static var retirementSteps: String {
         let schedule = Retirement.Schedule()
-        func time(_ seconds: Int64) -> String { Words.duration(milliseconds: seconds * 1_000) }
+        func time(_ seconds: Int64) -> String { Wording.duration(milliseconds: seconds * 1_000) }
         return
             "The team, and all teams that use it, are told first. After \(time(schedule.askedSeconds)) the topic becomes read-only, "
             + "\(time(schedule.readOnlySeconds)) later it is hidden, and after \(time(schedule.hiddenSeconds)) more it "
@@ -122,10 +123,10 @@ struct RetirementPages: SubjectPages {
             query, columns: [.text("Resource"), .text("Kind"), .text("Team"), .figure("Idle for"), .figure("Action")],
             rows: query.page(of: idle), total: idle.count, empty: "")
         list.emptyState = EmptyState(
-            .clock, "Nothing has been idle for \(Words.count(dayCount, "day"))",
+            .clock, "Nothing has been idle for \(Wording.count(dayCount, "day"))",
             text: "An unused topic still costs money, and an unused key can still be stolen. Both appear here.")
         let periods = [1, 7, 30, 90].map {
-            PageLink(Words.count($0, "day"), visit.path.with("days", $0), isCurrent: $0 == dayCount)
+            PageLink(Wording.count($0, "day"), visit.path.with("days", $0), isCurrent: $0 == dayCount)
         }
         let head = PageHead(
             heading: "Idle resources of \(team ?? (account.isPlatformAdmin ? "all teams" : "your teams"))",
@@ -147,7 +148,7 @@ struct RetirementPages: SubjectPages {
                 thing.name, note: thing.evidence, href: page.map { href($0, in: environment) },
                 tags: environmentTags(environment)),
             .init(kind), .init(thing.tenant.isEmpty ? "no owner" : thing.tenant),
-            .init(Words.duration(milliseconds: thing.idleSeconds * 1_000)), action,
+            .init(Wording.duration(milliseconds: thing.idleSeconds * 1_000)), action,
         ]
     }
 

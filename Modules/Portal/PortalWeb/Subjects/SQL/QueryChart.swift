@@ -91,7 +91,7 @@ package struct QueryChart: Sendable {
 
     private static func draw(_ sums: Sums, isCount: Bool, isSplit: Bool, of answer: QueryAnswer) -> (Chart, String) {
         var remarks: [String] = []
-        if answer.isCut { remarks.append("Only the first \(Words.count(Int64(answer.rows.count), "row")) count.") }
+        if answer.isCut { remarks.append("Only the first \(Wording.count(answer.rows.count, "row")) count.") }
         if sums.hasAddedRows, !isCount { remarks.append("Rows with the same X are added up.") }
         var steps = sums.steps
         var axis = ChartAxis.categories(steps.prefix(categoryCountMax).map { String($0.prefix(nameLengthMax)) })
@@ -102,14 +102,14 @@ package struct QueryChart: Sendable {
             steps = timed.map(\.0)
             axis = .times(timed.map(\.1))
         } else if steps.count > categoryCountMax {
-            remarks.append("These are the first \(categoryCountMax) of \(Words.count(Int64(steps.count), "bar")).")
+            remarks.append("These are the first \(categoryCountMax) of \(Wording.count(steps.count, "bar")).")
             steps.removeLast(steps.count - categoryCountMax)
         }
         var names = sums.largestSeries(Chart.seriesCountMax)
         // Groups come in any order, and each is to keep its hue from run to run.
         if isSplit { names.sort() }
         if names.count < sums.names.count {
-            remarks.append("These are the \(names.count) largest of \(Words.grouped(Int64(sums.names.count))) series.")
+            remarks.append("These are the \(names.count) largest of \(Wording.grouped(sums.names.count)) series.")
         }
         let series = names.map { name in
             Chart.Series(String(name.prefix(nameLengthMax)), steps.map { sums.values[name]?[$0] })

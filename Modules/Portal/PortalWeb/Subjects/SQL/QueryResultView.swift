@@ -58,7 +58,7 @@ struct QueryResultView: PageContent {
         }
         let isCut = answer.isCut || shown.count < answer.rows.count
         status =
-            "\(isCut ? "First " : "")\(Words.count(Int64(shown.count), "row")) · \(Words.grouped(answer.milliseconds)) ms"
+            "\(isCut ? "First " : "")\(Wording.count(shown.count, "row")) · \(Wording.grouped(answer.milliseconds)) ms"
         rest = isCut ? "The query has more rows. A download has them all." : nil
 
         let lags = answer.tables.map { table in
@@ -66,11 +66,12 @@ struct QueryResultView: PageContent {
         }
         sources = zip(answer.tables, lags).map { table, lag in
             let progress =
-                lag.map { "Complete up to \(Words.duration(milliseconds: $0)) ago" }
+                lag.map { "Complete up to \(Wording.duration(milliseconds: $0)) ago" }
                 ?? "Older records are still being read"
             return Source(
                 name: table.name,
-                state: "\(progress) · \(Words.count(table.records, "row")) · \(Words.size(table.sizeBytes))",
+                state:
+                    "\(progress) · \(Wording.count(table.records, "row")) · \(Wording.decimalBytes(table.sizeBytes))",
                 tableHref: LakePath.table(of: table.topic).with("environment", environment))
         }
         freshness = Self.freshness(of: lags)
@@ -96,7 +97,7 @@ struct QueryResultView: PageContent {
     private static func freshness(of lags: [Int64?]) -> Tag? {
         guard !lags.contains(nil) else { return Tag("Still being filled", .warning, icon: .warn) }
         return lags.compactMap(\.self).max().map { lag in
-            let words = "\(Words.duration(milliseconds: lag)) behind the topic\(lags.count == 1 ? "" : "s")"
+            let words = "\(Wording.duration(milliseconds: lag)) behind the topic\(lags.count == 1 ? "" : "s")"
             return Tag(words, lag <= freshMillisecondsMax ? .good : .neutral, icon: .clock)
         }
     }

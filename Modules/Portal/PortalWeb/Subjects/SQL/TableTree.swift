@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The tables that the viewer may read, by namespace. The editor's script also completes names from it.
 package struct TableTree: PageContent {
     package static let template = Template("table-tree", PackageResources.table_tree_mustache)
@@ -45,8 +47,8 @@ package struct TableTree: PageContent {
             }
             return Namespace(namespace: namespace, tables: tables)
         }
-        total = Words.grouped(Int64(names.count))
-        omitted = found.count > shown.count ? Words.grouped(Int64(found.count - shown.count)) : nil
+        total = Wording.grouped(names.count)
+        omitted = found.count > shown.count ? Wording.grouped(Int64(found.count - shown.count)) : nil
         createHref = SQLPath.table.with("environment", environment)
         self.search = search
         self.environment = environment

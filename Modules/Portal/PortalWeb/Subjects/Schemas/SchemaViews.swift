@@ -42,7 +42,7 @@ struct SchemaTextView: Sendable {
             field.isMasked = mask.hides(field: isSpared ? [path[0]] : path)
             return field
         }
-        moreFields = all.count > fields.count ? Words.count(Int64(all.count - fields.count), "more field") : nil
+        moreFields = all.count > fields.count ? Wording.count(Int64(all.count - fields.count), "more field") : nil
         references = definition.references.map {
             "\($0.name) (version \($0.version) of \($0.subject))"
         }

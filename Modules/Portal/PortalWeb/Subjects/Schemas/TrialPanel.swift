@@ -5,6 +5,7 @@ internal import PortalService
 internal import Primitives
 internal import SchemaRegistry
 internal import Tenancy
+internal import Text
 
 /// What the forms that change a schema or its validation have for a trial on recent records.
 struct TrialPart: Sendable {
@@ -16,7 +17,7 @@ struct TrialPart: Sendable {
     init(of form: FormView) { trialAction = form.action.with("trial", 1).at("trial") }
 
     static func period(_ values: FormValues) -> FormField {
-        let newest = "The newest \(Words.grouped(Int64(TrialService.usualCount)))"
+        let newest = "The newest \(Wording.grouped(TrialService.usualCount))"
         return .choice(
             "from", "Records for a trial", values["from"],
             [
@@ -53,7 +54,7 @@ extension SchemaPages {
         let limits = trial.verdict.leftOut.map { Callout(Words.sentence($0.problem)) }
         let causes = TableView(
             ["Cause", "Records"],
-            rows: trial.causes.map { [.init(Words.capitalized($0.cause)), .init(Words.grouped(Int64($0.records)))] })
+            rows: trial.causes.map { [.init(Words.capitalized($0.cause)), .init(Wording.grouped(Int64($0.records)))] })
         let summary: [(any PageContent)?] = [Self.verdict(of: trial)] + doubts + limits + [causes]
         return Stack([
             Panel("Trial on recent records", text: intro, summary), examples(of: trial, in: topic),
@@ -62,7 +63,7 @@ extension SchemaPages {
     }
 
     private static func verdict(of trial: TrialBody) -> Callout {
-        let tried = Words.count(Int64(trial.records - trial.unjudged - trial.empty), "record")
+        let tried = Wording.count(Int64(trial.records - trial.unjudged - trial.empty), "record")
         var period = ""
         if let from = trial.from.map({ TimeText($0.timestamp).exact }),
             let to = trial.to.map({ TimeText($0.timestamp).exact })
@@ -72,7 +73,7 @@ extension SchemaPages {
         switch trial.verdict.result {
         case .passed: return Callout("Passed. None of \(tried)\(period) would fail.", .good)
         case .failed:
-            return Callout("Failed. \(Words.grouped(Int64(trial.failed))) of \(tried)\(period) would fail.", .bad)
+            return Callout("Failed. \(Wording.grouped(Int64(trial.failed))) of \(tried)\(period) would fail.", .bad)
         case .unknown:
             return Callout(
                 "Unknown. The trial has checked \(tried)\(period), and cannot vouch for the change.", .warning)
@@ -104,7 +105,7 @@ extension SchemaPages {
                 .init(
                     producer.id.map { "Producer id \($0)" } ?? "Producers without an id",
                     note: producer.transactionalID.map { "has the transactional id \($0)" }),
-                .init(Words.grouped(Int64(producer.failed))), .init(Words.grouped(Int64(producer.records))),
+                .init(Wording.grouped(Int64(producer.failed))), .init(Wording.grouped(Int64(producer.records))),
             ]
         }
         let writers = trial.writers.map { writer -> [TableView.Cell] in

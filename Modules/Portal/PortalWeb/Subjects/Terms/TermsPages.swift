@@ -3,6 +3,7 @@
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 /// The tab Terms of a product.
 struct TermsPages: SubjectPages {
@@ -93,7 +94,7 @@ struct TermsPages: SubjectPages {
                 ActionView(
                     csrf: csrf, does: "Announce the change",
                     consequence: "The readers are told now, and the portal makes the change in "
-                        + "\(Words.count(Int64(pending.noticeDays), "day")).",
+                        + "\(Wording.count(Int64(pending.noticeDays), "day")).",
                     button: "Notify readers", href: announcement, fields: [reason(change.id)]))
         }
         if details.role == .admin {
@@ -136,7 +137,7 @@ struct TermsPages: SubjectPages {
             }
             return TableView(columns: [.text(topic), .text("Promised")], rows: rows)
         }
-        let notice = "Readers are told \(Words.count(Int64(product.noticeDays), "day")) before they lose any of this."
+        let notice = "Readers are told \(Wording.count(Int64(product.noticeDays), "day")) before they lose any of this."
         return Panel("Version \(terms.version)", text: product.isOffered ? notice : "The product is retired.", tables)
     }
 

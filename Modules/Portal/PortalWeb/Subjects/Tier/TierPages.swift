@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 struct TierPages: SubjectPages {
     let frame: PageFrame
@@ -47,7 +48,7 @@ struct TierPages: SubjectPages {
                 .init(
                     TimeText(topic.deletedAt.timestamp).ago,
                     note: topic.deletedBy.isEmpty ? "outside the portal" : "by \(topic.deletedBy)"),
-                .init(TimeText(topic.restorableUntil.timestamp).exact), .init(Words.size(topic.sizeBytes)),
+                .init(TimeText(topic.restorableUntil.timestamp).exact), .init(Wording.decimalBytes(topic.sizeBytes)),
                 mayRestore ? .init("", button: restore) : .init("Ask an administrator of \(topic.tenant)"),
             ]
         }
@@ -104,18 +105,19 @@ extension LiveTopic {
         return TableView(
             ["Where", "Size"],
             rows: [
-                [.init("In the object store", note: "one copy"), .init(Words.size(tier.sizeBytes))],
+                [.init("In the object store", note: "one copy"), .init(Wording.decimalBytes(tier.sizeBytes))],
                 [
                     .init(
-                        "On the brokers’ disks", note: "\(time)in \(Words.count(Int64(replicationFactor), "replica"))"),
-                    .init(Words.size(byteCount)),
-                ], [waiting, .init(upload.map { Words.size($0.pendingByteCount) } ?? "not known")],
+                        "On the brokers’ disks", note: "\(time)in \(Wording.count(Int64(replicationFactor), "replica"))"
+                    ),
+                    .init(Wording.decimalBytes(byteCount)),
+                ], [waiting, .init(upload.map { Wording.decimalBytes($0.pendingByteCount) } ?? "not known")],
             ])
     }
 }
 
 extension StorageCost {
-    var summary: String { summary(size: Words.size, money: currency.words) }
+    var summary: String { summary(size: Wording.decimalBytes, money: currency.words) }
 }
 
 extension FormField {

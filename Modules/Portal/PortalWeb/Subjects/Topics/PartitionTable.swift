@@ -2,6 +2,7 @@
 
 package import PortalAPI
 internal import Primitives
+internal import Text
 
 /// The partitions of a topic, with their sums and their skew.
 package struct PartitionTable {
@@ -40,19 +41,19 @@ package struct PartitionTable {
         let troubled = partitions.count { $0.trouble != nil }
         let gap = logs.count < partitions.count ? "in \(logs.count) of \(partitions.count) partitions" : nil
         let factors = Set(partitions.map(\.replicas.count)).sorted().map { "\($0)" }.joined(separator: " to ")
-        let tiered = tieredByteCount.map { "the object store has \(Words.size($0))" }
+        let tiered = tieredByteCount.map { "the object store has \(Wording.decimalBytes($0))" }
         return [
             Fact(
-                fact: "Partitions", figure: Words.grouped(Int64(partitions.count)),
+                fact: "Partitions", figure: Wording.grouped(partitions.count),
                 meaning: "replication factor \(factors)"),
             Fact(
                 fact: "Healthy", figure: "\(partitions.count - troubled) of \(partitions.count)",
                 meaning: troubled == 0 ? "all replicas in sync" : "\(troubled) with a problem", isWarning: troubled > 0),
             Fact(
-                fact: "Offsets", figure: logs.isEmpty ? "–" : Words.grouped(logs.clampedSum(\.recordCount)),
+                fact: "Offsets", figure: logs.isEmpty ? "–" : Wording.grouped(logs.clampedSum(\.recordCount)),
                 meaning: gap ?? "with aborted records and markers"),
             Fact(
-                fact: "Size on disk", figure: logs.isEmpty ? "–" : Words.size(logs.clampedSum(\.sizeBytes)),
+                fact: "Size on disk", figure: logs.isEmpty ? "–" : Wording.decimalBytes(logs.clampedSum(\.sizeBytes)),
                 meaning: gap ?? tiered ?? "of the leaders"),
             Fact(
                 fact: "Skew", figure: skew(of: largestCount), meaning: "largest partition over the mean",
@@ -98,7 +99,7 @@ package struct PartitionTable {
         let share = Double(log.recordCount) / Double(max(1, largestCount))
         return cells + [
             .init(isEmpty ? "–" : "\(log.start)"), .init(isEmpty ? "–" : "\(log.end - 1)"),
-            .init(Words.grouped(log.recordCount)), .init(Words.size(log.sizeBytes)),
+            .init(Wording.grouped(log.recordCount)), .init(Wording.decimalBytes(log.sizeBytes)),
             .init(skew(of: log.recordCount), drawing: MeterBar(share, tone: isSkewed ? .warning : .good).html),
         ]
     }
@@ -121,7 +122,7 @@ package struct PartitionTable {
     private func skew(of recordCount: Int64) -> String {
         guard meanCount > 0 else { return "–" }
         let percent = Int64(((Double(recordCount) / meanCount - 1) * 100).rounded())
-        return "\(percent > 0 ? "+" : "")\(Words.grouped(percent))%"
+        return "\(percent > 0 ? "+" : "")\(Wording.grouped(percent))%"
     }
 
     private func isSkewed(_ recordCount: Int64) -> Bool {

@@ -3,6 +3,7 @@
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 /// The header and the tabs around every page of a topic or a product.
 ///
@@ -106,7 +107,7 @@ struct TopicFrame {
         let team = view?.topic.tenant ?? details?.product.tenant ?? ""
         let topics = view.map { [$0.topic] } ?? details?.topics.map(\.topic) ?? []
         var parts = [team.isEmpty ? "No owner" : "Team \(team)"]
-        if view == nil, !topics.isEmpty { parts.append(Words.count(Int64(topics.count), "topic")) }
+        if view == nil, !topics.isEmpty { parts.append(Wording.count(topics.count, "topic")) }
         if let topic = view?.topic.name, topic != name { parts.append("Topic \(topic)") }
         if let activity = service.topics.recentActivity(of: topics) {
             parts.append("\(Throughput(activity).text(of: "records")) on average")

@@ -6,6 +6,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// Whether the first record of a topic is there.
@@ -137,8 +138,8 @@ extension TopicPages {
         }
         let rows = cost.users.map { user -> [TableView.Cell] in
             let notes = [
-                user.writtenByteCount > 0 ? "wrote \(Words.size(user.writtenByteCount))" : nil,
-                user.readByteCount > 0 ? "read \(Words.size(user.readByteCount))" : nil,
+                user.writtenByteCount > 0 ? "wrote \(Wording.decimalBytes(user.writtenByteCount))" : nil,
+                user.readByteCount > 0 ? "read \(Wording.decimalBytes(user.readByteCount))" : nil,
                 user.payer == TenantFlow.unallocated ? "no team pays" : "\(user.payer) pays",
             ]
             return [
@@ -197,8 +198,8 @@ extension Fact {
 extension LiveTopic {
     fileprivate func sizeFact(detailsHref: PagePath?) -> Fact {
         Fact(
-            fact: "Size", figure: Words.size(max(byteCount, tier?.sizeBytes ?? 0)),
-            meaning: "in \(Words.count(Int64(partitionCount), "partition"))", detailsHref: detailsHref)
+            fact: "Size", figure: Wording.decimalBytes(max(byteCount, tier?.sizeBytes ?? 0)),
+            meaning: "in \(Wording.count(partitionCount, "partition"))", detailsHref: detailsHref)
     }
 
     fileprivate var retentionFact: Fact {

@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 // The form that creates a topic.
 extension TopicPages {
@@ -121,7 +122,7 @@ extension TopicOutlook {
             monthlyAmount > 0
             ? "Its partitions cost about \(currency.words(monthlyAmount)) a month, before traffic and storage."
             : "It costs what it carries and stores."
-        return "\(opening), with \(Words.count(Int64(partitionCount), "partition")), each with "
-            + "\(Words.count(Int64(replicationFactor), "replica")). It keeps \(kept)\(place). \(cost)"
+        return "\(opening), with \(Wording.count(partitionCount, "partition")), each with "
+            + "\(Wording.count(Int64(replicationFactor), "replica")). It keeps \(kept)\(place). \(cost)"
     }
 }

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 // The tab Settings.
@@ -227,7 +228,7 @@ extension TopicPages {
             impact == nil
             ? "The affected clients cannot be determined right now."
             : affected.isEmpty ? "No application was seen using it." : "These would break:"
-        let count = view.live?.recordCount.map { " It has up to \(Words.count($0, "record"))." } ?? ""
+        let count = view.live?.recordCount.map { " It has up to \(Wording.count($0, "record"))." } ?? ""
         var loss = "All its records and schemas are gone for everybody, and nobody can bring them back."
         if let time = view.live?.tier?.restorableMilliseconds, time > 0 {
             loss =
@@ -295,7 +296,7 @@ extension LiveTopic {
             return settings[name].map { (name, .init($0, isCode: true, tags: tags)) }
         }
         var panel = Panel("Kafka settings", [Properties(pairs)])
-        panel.note = "\(Words.count(Int64(partitionCount), "partition")), replication factor \(replicationFactor)"
+        panel.note = "\(Wording.count(partitionCount, "partition")), replication factor \(replicationFactor)"
         return panel
     }
 }

@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 
 struct TopicPages: SubjectPages {
     let frame: PageFrame
@@ -66,7 +67,7 @@ struct TopicPages: SubjectPages {
         }
         let head = PageHead(
             heading: query.tenant.map { "Topics of \($0)" } ?? "Topics",
-            note: Words.count(Int64(total), "topic") + (isFiltered ? " found" : ""),
+            note: Wording.count(Int64(total), "topic") + (isFiltered ? " found" : ""),
             buttons: [PageLink("Idle resources", RetirementPath.idle), PageLink("Deleted", TierPath.deletedTopics)],
             mainAction: PageLink("Create topic", TopicPath.new, icon: .plus))
         return .page(PageView(head, at: .topics, [table]))
@@ -100,7 +101,9 @@ struct TopicPages: SubjectPages {
                 topic.name, note: notes.isEmpty ? nil : notes.joined(separator: " · "), href: href(topic), tags: tags),
             .init(topic.tenant.isEmpty ? "No owner" : topic.tenant),
             .init(activity?.partitionCount.map { "\($0)" } ?? "–"), .init(rateOf: activity),
-            .init(activity?.size.map(Words.size) ?? "–", tags: activity?.tieredByteCount == nil ? [] : [Tag("Tiered")]),
+            .init(
+                activity?.size.map(Wording.decimalBytes) ?? "–",
+                tags: activity?.tieredByteCount == nil ? [] : [Tag("Tiered")]),
             .init(activity.map { "\($0.readerCount)" } ?? "–"), .init(lastWriteOf: activity),
         ]
     }

@@ -4,6 +4,7 @@ internal import Ledger
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 extension UsagePages {
     /// What each setting would save on a topic's traffic between zones; nil if there is nothing to save.
@@ -18,7 +19,7 @@ extension UsagePages {
             let requests: String? = added > 0 ? "with \(currency.words(added)) for the store’s requests" : nil
             return [
                 TableView.Cell(item.setting, note: item.summary, isCode: true),
-                TableView.Cell(Words.size(item.bytes), note: users),
+                TableView.Cell(Wording.decimalBytes(item.bytes), note: users),
                 TableView.Cell(item.verdict(money: { currency.words($0) }), note: requests),
             ]
         }

@@ -6,6 +6,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// What a team costs and uses.
@@ -125,13 +126,13 @@ struct UsagePages: SubjectPages {
         guard !quota.isUnlimited else {
             return Panel(title: "Quota", text: "The team has no quota. The platform’s administrators can set one.")
         }
-        let rate: (Int64) -> String = { "\(Words.size($0))/s" }
+        let rate: (Int64) -> String = { "\(Wording.decimalBytes($0))/s" }
         let limits: [(name: String, key: QuotaKey, limit: Int64?, words: (Int64) -> String)] = [
             ("Produce rate", .producerByteRate, quota.produced, rate),
             ("Consume rate", .consumerByteRate, quota.consumed, rate),
-            ("Storage", .storageBytes, quota.stored, Words.size),
-            ("Object store", .tieredBytes, quota.tiered, Words.size),
-            ("Partitions", .partitionCount, quota.partitions, Words.grouped),
+            ("Storage", .storageBytes, quota.stored, Wording.decimalBytes),
+            ("Object store", .tieredBytes, quota.tiered, Wording.decimalBytes),
+            ("Partitions", .partitionCount, quota.partitions, Wording.grouped),
         ]
         var rows: [[TableView.Cell]] = []
         for environment in service.environments {
@@ -182,7 +183,7 @@ extension Tenant {
     fileprivate var warnings: [String] {
         guard let slowedTo else { return [] }
         return [
-            "The budget is exceeded, so the team is throttled to \(Words.size(slowedTo))/s until the budget is "
+            "The budget is exceeded, so the team is throttled to \(Wording.decimalBytes(slowedTo))/s until the budget is "
                 + "raised or the month ends. No record is lost."
         ]
     }

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// How a chart writes its values.
 package struct ChartUnit: Sendable {
     package static let number = ChartUnit(words: { decimal($0) }, brief: { brief($0) })
-    package static let count = ChartUnit(whole: { Words.grouped($0) }, brief: { brief(Double($0)) })
-    package static let records = ChartUnit(whole: { Words.count($0, "record") }, brief: { brief(Double($0)) })
-    package static let bytes = ChartUnit(whole: { Words.size($0) })
+    package static let count = ChartUnit(whole: { Wording.grouped($0) }, brief: { brief(Double($0)) })
+    package static let records = ChartUnit(whole: { Wording.count($0, "record") }, brief: { brief(Double($0)) })
+    package static let bytes = ChartUnit(whole: { Wording.decimalBytes($0) })
     package static let milliseconds = ChartUnit(words: { "\(decimal($0)) ms" }, brief: { "\(brief($0)) ms" })
     package static let percent = ChartUnit(words: { "\(decimal($0)) %" }, brief: { "\(brief($0)) %" })
     package static let recordsPerSecond = ChartUnit(
@@ -39,7 +41,7 @@ package struct ChartUnit: Sendable {
         let units: [(seconds: Double, name: String)] = [(86_400, "d"), (3_600, "h"), (60, "min")]
         let unit = units.first { Double(most) >= 2 * $0.seconds } ?? (1, "s")
         return ChartUnit(
-            stepMin: unit.seconds, words: { Words.duration(milliseconds: whole($0 * 1_000)) },
+            stepMin: unit.seconds, words: { Wording.duration(milliseconds: whole($0 * 1_000)) },
             brief: { "\(decimal($0 / unit.seconds)) \(unit.name)" })
     }
 
@@ -59,7 +61,7 @@ package struct ChartUnit: Sendable {
         let (integer, rest) = whole(size * Double(scale)).quotientAndRemainder(dividingBy: scale)
         var fraction = String(scale + rest).suffix(decimalCount)
         while fraction.last == "0" { fraction.removeLast() }
-        return (value < 0 ? "−" : "") + Words.grouped(integer) + (fraction.isEmpty ? "" : ".\(fraction)")
+        return (value < 0 ? "−" : "") + Wording.grouped(integer) + (fraction.isEmpty ? "" : ".\(fraction)")
     }
 
     /// `2k`, `1.5M`

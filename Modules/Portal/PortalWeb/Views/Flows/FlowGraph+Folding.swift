@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 extension FlowGraph {
     /// The ids of the nodes that stand for the folded sources, and for all other folded nodes. With only one such node,
     /// a topic with many producers and many consumers would seem to be part of a cycle.
@@ -66,7 +68,7 @@ extension FlowGraph.Node {
     fileprivate init(id: String, folding nodes: [Self], href: PagePath?) {
         let warningCount = Int64(nodes.count { $0.warning != nil })
         self.init(
-            id: id, kind: .more, name: "\(Words.grouped(Int64(nodes.count))) more", caption: "See the table",
-            warning: warningCount > 0 ? Words.count(warningCount, "warning") : nil, href: href)
+            id: id, kind: .more, name: "\(Wording.grouped(nodes.count)) more", caption: "See the table",
+            warning: warningCount > 0 ? Wording.count(warningCount, "warning") : nil, href: href)
     }
 }

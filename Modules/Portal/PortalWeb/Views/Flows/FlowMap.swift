@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// A card that draws a flow graph: from left to right in a wide window, and from the top down in a narrow one.
 package struct FlowMap: PageContent {
     package static let template = Template("flow-map", PackageResources.flow_map_mustache)
@@ -66,7 +68,7 @@ package struct FlowMap: PageContent {
         let fewNodes = graph.withFewNodes(moreHref: moreHref)
         let wide = fewNodes.withFewFlows
         let omittedCount = Int64(fewNodes.flows.count - wide.flows.count)
-        omittedFlows = omittedCount > 0 ? "\(Words.count(omittedCount, "smaller flow")) in the table" : nil
+        omittedFlows = omittedCount > 0 ? "\(Wording.count(omittedCount, "smaller flow")) in the table" : nil
         self.teams = (teams ?? Self.mainTeams(of: wide)).prefix(Self.hueCount).enumerated().map { index, team in
             var team = team
             team.hue = "c\(index + 1)"

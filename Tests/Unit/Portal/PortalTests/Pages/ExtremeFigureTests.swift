@@ -5,6 +5,7 @@ import PortalAPI
 import PortalWeb
 import Primitives
 import Testing
+import Text
 import Usage
 
 @Suite("pages with extreme values")
@@ -15,7 +16,7 @@ struct ExtremeFigureTests {
         let values = (0..<4).map { _ in entropy.extreme(isSigned: true) }
         for value in values {
             let texts = [
-                Words.size(value), Words.duration(milliseconds: value), Words.share(value, of: values[0]),
+                Wording.decimalBytes(value), Wording.duration(milliseconds: value), Words.share(value, of: values[0]),
                 Currency.dollar.words(value), Moment(Timestamp(value)).text,
             ]
             #expect(!texts.contains(""))

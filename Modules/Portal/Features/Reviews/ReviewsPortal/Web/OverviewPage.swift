@@ -4,6 +4,7 @@ internal import PortalAPI
 internal import PortalWeb
 internal import ReviewsModel
 internal import Tenancy
+internal import Text
 
 /// A review's progress by team. Once the review is closed, this is the report's page.
 struct OverviewPage {
@@ -112,7 +113,7 @@ struct OverviewPage {
         guard review.state == .open, visit.account.isPlatformAdmin else { return nil }
         let count = review.counts?.notReviewed ?? 0
         let left =
-            count == 0 ? "" : " It shows \(Words.count(Int64(count), "item")) as not reviewed, and that access stays."
+            count == 0 ? "" : " It shows \(Wording.count(count, "item")) as not reviewed, and that access stays."
         let action = ActionView(
             csrf: visit.session.csrfToken, does: "Close the review",
             consequence: "No decision is taken afterwards, and the report cannot change.\(left)",
@@ -153,5 +154,5 @@ extension Tiles {
 }
 
 extension Int {
-    fileprivate var grouped: String { PortalWeb.Words.grouped(Int64(self)) }
+    fileprivate var grouped: String { Wording.grouped(self) }
 }

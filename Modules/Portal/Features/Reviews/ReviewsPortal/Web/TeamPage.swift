@@ -5,6 +5,7 @@ internal import PortalWeb
 internal import Primitives
 internal import ReviewsModel
 internal import Tenancy
+internal import Text
 
 /// One owner's items, with the form that keeps or revokes the selected ones.
 struct TeamPage {
@@ -49,7 +50,7 @@ struct TeamPage {
             submit: "Revoke", cancelHref: path, isPart: true)
         let table = TableView(columns: Self.columns.dropLast(), rows: entries.map { cells(of: $0, isChoice: false) })
         let head = PageHead(
-            heading: "Revoke \(Words.count(Int64(entries.count), "item"))",
+            heading: "Revoke \(Wording.count(entries.count, "item"))",
             intro: "A grant for a product ends after its notice period. All other access ends at once.")
         let warning = inUse == 0 ? nil : Callout("\(inUse) of them \(inUse == 1 ? "is" : "are") in use.", .warning)
         return PageView(head, at: .reviews, [warning, Panel(title: "Selected access", table: table), form])
@@ -59,7 +60,7 @@ struct TeamPage {
         guard let outcome else { return [] }
         let done =
             outcome.decided.isEmpty
-            ? nil : Callout("\(Words.count(Int64(outcome.decided.count), "item")) decided.", .good)
+            ? nil : Callout("\(Wording.count(outcome.decided.count, "item")) decided.", .good)
         return [done]
             + outcome.refused.map { refusal in
                 let holder = sheet.entries.first { $0.id == refusal.item }?.holder ?? refusal.item

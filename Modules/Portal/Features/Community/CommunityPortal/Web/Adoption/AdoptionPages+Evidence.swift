@@ -7,6 +7,7 @@ internal import PortalService
 internal import PortalWeb
 internal import Primitives
 internal import Tenancy
+internal import Text
 internal import Usage
 
 // The facts behind each figure and each check, and the goal of a figure.
@@ -85,7 +86,7 @@ extension AdoptionPages {
             filters: all.count > 10 || team != nil ? [.name("team", "Team", visit.values, help: "")] : [],
             empty: all.isEmpty ? "There are no facts yet." : "There is none that you may see.")
         let hiddenCount = Int64(all.count - visible.count)
-        let hidden = "Not listed: \(Words.count(hiddenCount, "fact")) that only the teams concerned may see."
+        let hidden = "Not listed: \(Wording.count(hiddenCount, "fact")) that only the teams concerned may see."
         return Stack([list, hiddenCount > 0 ? Callout(hidden) : nil])
     }
 

@@ -5,6 +5,7 @@ internal import Ledger
 internal import PortalService
 internal import PortalWeb
 internal import Tenancy
+internal import Text
 internal import Usage
 
 struct AdoptionPages: SubjectPages {
@@ -67,11 +68,11 @@ private struct AdoptionPage {
         }
         let count = Int64(report[figure].evidence.count)
         return switch figure {
-        case .activeTeams: "of \(Words.count(count, "team"))"
+        case .activeTeams: "of \(Wording.count(count, "team"))"
         case .links: "one team reads from another"
         case .products: "that other teams can ask for"
-        case .firstRecord: count == 0 ? "no team has begun lately" : "median of \(Words.count(count, "team"))"
-        case .firstRead: count == 0 ? "no new access was used lately" : "median of \(Words.count(count, "request"))"
+        case .firstRecord: count == 0 ? "no team has begun lately" : "median of \(Wording.count(count, "team"))"
+        case .firstRead: count == 0 ? "no new access was used lately" : "median of \(Wording.count(count, "request"))"
         default: "with traffic in production"
         }
     }
@@ -126,7 +127,7 @@ private struct AdoptionPage {
         let rows = links.prefix(Self.rowCountMax).map { link -> [TableView.Cell] in
             [
                 .init(link.from, href: TenantPath.page(link.from)), .init(link.to, href: TenantPath.page(link.to)),
-                .init(Words.size(link.byteCount)),
+                .init(Wording.decimalBytes(link.byteCount)),
             ]
         }
         var map = FlowMap(
@@ -135,7 +136,7 @@ private struct AdoptionPage {
         map.note = "A line leads from a team to one that reads its topics, and its width shows the bytes"
         map.listing = TableView(columns: [.text("From"), .text("Read by"), .figure("Volume")], rows: rows)
         if links.count > rows.count {
-            map.link = PageLink("All \(Words.count(Int64(links.count), "link"))", AdoptionPath.figure(.links))
+            map.link = PageLink("All \(Wording.count(links.count, "link"))", AdoptionPath.figure(.links))
         }
         return map
     }
@@ -161,7 +162,7 @@ private struct AdoptionPage {
         else {
             return nil
         }
-        let all = PageLink("All \(Words.count(Int64(report.standings.count), "team"))", AdoptionPath.figure(.stage))
+        let all = PageLink("All \(Wording.count(report.standings.count, "team"))", AdoptionPath.figure(.stage))
         return Panel("Teams", link: report.standings.count > rows.count ? all : nil, [table])
     }
 }

@@ -2,6 +2,7 @@
 
 internal import CommunityModel
 internal import PortalWeb
+internal import Text
 
 extension FlowGraph {
     /// A drawing has room for far fewer, so the smaller links need not even be sorted.
@@ -23,7 +24,8 @@ extension FlowGraph {
         }
         let flows = report.network.links.prefix(Self.linkCountMax).map { link in
             var flow = Flow(
-                from: link.from, to: link.to, volume: Double(link.byteCount), caption: Words.size(link.byteCount))
+                from: link.from, to: link.to, volume: Double(link.byteCount),
+                caption: Wording.decimalBytes(link.byteCount))
             flow.isCurrent = false
             return flow
         }

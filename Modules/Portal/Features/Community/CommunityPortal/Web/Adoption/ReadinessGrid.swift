@@ -3,6 +3,7 @@
 internal import CommunityModel
 internal import Ledger
 internal import PortalWeb
+internal import Text
 
 /// The three pillars side by side, each with its three categories. A category opens to show its checks.
 struct ReadinessGrid: PageContent {
@@ -73,6 +74,6 @@ extension ReadinessCheck {
 
     /// `39 of 40`; empty without facts.
     var tally: String {
-        evidence.isEmpty ? "" : "\(Words.grouped(Int64(holdingCount))) of \(Words.grouped(Int64(evidence.count)))"
+        evidence.isEmpty ? "" : "\(Wording.grouped(holdingCount)) of \(Wording.grouped(evidence.count))"
     }
 }

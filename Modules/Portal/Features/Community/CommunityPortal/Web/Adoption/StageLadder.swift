@@ -3,6 +3,7 @@
 internal import CommunityModel
 internal import Ledger
 internal import PortalWeb
+internal import Text
 internal import Usage
 
 /// The stage of the organisation among all stages, with the count of teams at each.
@@ -51,7 +52,7 @@ extension StageLadder {
         rungs = AdoptionStage.allCases.dropFirst().map { stage in
             Rung(
                 number: stage.rawValue, name: stage.name.asHeading, condition: stage.condition,
-                teams: Words.count(counts[stage.rawValue], "team"),
+                teams: Wording.count(counts[stage.rawValue], "team"),
                 teamsHref: AdoptionPath.figure(.stage).with("stage", stage.rawValue),
                 isReached: stage.rawValue <= reached.rawValue, isCurrent: stage == reached)
         }

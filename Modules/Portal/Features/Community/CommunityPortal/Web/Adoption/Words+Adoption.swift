@@ -4,6 +4,7 @@ internal import CommunityModel
 internal import Ledger
 internal import PortalWeb
 internal import Primitives
+internal import Text
 internal import Usage
 
 // The terms of adoption as the pages say them.
@@ -11,11 +12,11 @@ internal import Usage
 extension Quantity {
     func words(in currency: Currency) -> String {
         switch unit {
-        case .count: Words.grouped(number)
+        case .count: Wording.grouped(number)
         case .percent: "\(number) %"
         case .stage: AdoptionStage(rawValue: Int(number))?.words ?? "\(number)"
-        case .seconds: Words.duration(milliseconds: number.clampedTimes(1_000))
-        case .bytes: Words.size(number)
+        case .seconds: Wording.duration(milliseconds: number.clampedTimes(1_000))
+        case .bytes: Wording.decimalBytes(number)
         case .money: currency.roundWords(number)
         }
     }
@@ -53,7 +54,7 @@ extension Currency {
     func roundWords(_ amount: Int64) -> String {
         let unit = (0..<digitCount).reduce(Int64(1)) { unit, _ in unit * 10 }
         guard amount >= 100 * unit || amount % unit == 0 else { return words(amount) }
-        return "\(Words.grouped(amount.clampedPlus(unit / 2) / unit)) \(self)"
+        return "\(Wording.grouped(amount.clampedPlus(unit / 2) / unit)) \(self)"
     }
 }
 

@@ -6,6 +6,7 @@ internal import Metering
 internal import PortalService
 internal import PortalWeb
 internal import Tenancy
+internal import Text
 internal import Usage
 
 extension UseCasePages {
@@ -44,7 +45,7 @@ extension UseCasePages {
 
     private func topics(of useCase: ObservedUseCase) -> Panel? {
         func size(_ traffic: Traffic) -> TableView.Cell {
-            .init(traffic.byteCount > 0 ? Words.size(traffic.byteCount) : "–")
+            .init(traffic.byteCount > 0 ? Wording.decimalBytes(traffic.byteCount) : "–")
         }
         let rows = useCase.applications.flatMap(\.entries).filter(\.hasTraffic).map { entry -> [TableView.Cell] in
             let topic = TableView.Cell(

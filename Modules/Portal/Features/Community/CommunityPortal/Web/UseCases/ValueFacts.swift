@@ -4,6 +4,7 @@ internal import CommunityModel
 internal import Ledger
 internal import PortalWeb
 internal import Tenancy
+internal import Text
 
 /// The sums of a portfolio, as *Use cases* and *Adoption* both show them.
 struct ValueFacts {
@@ -34,7 +35,7 @@ struct ValueFacts {
         return Fact(
             priced.count == portfolio.running.count ? "Annual cost" : "Your teams’ annual cost",
             priced.costPerYear.map(portfolio.currency.roundWords), during: priced.period,
-            remark: youngCount > 0 ? "too early for \(Words.count(youngCount, "use case"))" : nil,
+            remark: youngCount > 0 ? "too early for \(Wording.count(youngCount, "use case"))" : nil,
             href: UseCasePath.list)
     }
 
@@ -42,7 +43,7 @@ struct ValueFacts {
         let openCount = useCases.unconfirmedCount
         return Fact(
             fact: label, figure: portfolio.currency.roundWords(useCases.confirmedValue),
-            meaning: "of \(Words.count(Int64(useCases.count - openCount), noun))"
+            meaning: "of \(Wording.count(Int64(useCases.count - openCount), noun))"
                 + (openCount > 0 ? "; without \(openCount) unconfirmed" : ""), detailsHref: href)
     }
 }
