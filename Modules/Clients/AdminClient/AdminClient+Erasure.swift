@@ -23,16 +23,14 @@ extension AdminClient {
             .erasures
     }
 
-    /// For each of `origins`, the latest order that has not erased its dead letters in `topic`; nil if the cluster
-    /// cannot tell.
+    /// For each of `origins`, the latest order that has not erased its dead letters in `topic`.
     public func erasures(
         sparingLettersOf origins: [String], in topic: String, areUnmarked: Bool
-    ) async throws(RPCError) -> [Admin.ErasureDescription]? {
+    ) async throws(RPCError) -> [Admin.ErasureDescription] {
         let request = Admin.ErasureListRequest.with {
             ($0.topics, $0.lettersTopic, $0.areLettersUnmarked, $0.knowsVerdicts) = (origins, topic, areUnmarked, true)
         }
-        let response = try await call(Admin.erasureList, request)
-        return response.isForLetters ? response.erasures : nil
+        return try await call(Admin.erasureList, request).erasures
     }
 
     /// A certified order with the text of its certificate.

@@ -63,6 +63,16 @@ public struct TableRows {
             database.cachedStatement(sql: "SELECT id FROM rows WHERE kind = ? ORDER BY id"), arguments: [kind])
     }
 
+    /// The next ids of a kind after `id`, of the rows whose JSON field has the filter's value if there is one.
+    public func ids(
+        _ kind: String, where filter: (member: String, value: String)?, after id: String, atMost count: Int
+    ) throws -> [String] {
+        let condition = filter.map { " AND \(Self.expression(of: $0.member)) = ?" } ?? ""
+        let sql = "SELECT id FROM rows WHERE kind = ? AND id > ?\(condition) ORDER BY id LIMIT ?"
+        let texts: [String] = [kind, id] + [filter?.value].compactMap(\.self)
+        return try String.fetchAll(database.cachedStatement(sql: sql), arguments: StatementArguments(texts) + [count])
+    }
+
     /// How many rows of a kind there are.
     public func count(_ kind: String) throws -> Int {
         try Int.fetchOne(

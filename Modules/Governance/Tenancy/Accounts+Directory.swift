@@ -21,9 +21,8 @@ extension Accounts<Draft> {
                 .notConfigured,
                 "the portal has no administrator yet: set myelin.portal.admins or myelin.portal.oidc.admin.groups")
         }
-        if let former { try remove(former, by: nil) } else { try draft.members.holdRoles(of: email) }
+        if let former { try remove(former, by: nil) }
         var account = Account(email: email, name: name, createdAt: now)
-        account.isClosedToOlderPortals = true
         try prove(&account, by: rules)
         return account
     }

@@ -38,8 +38,6 @@ public struct Account: Row {
     public var lastSeenAt: Timestamp?
     /// For `TeamToken.account`, the address of the token's creator; nil in every stored account.
     var teamTokenCreator: String?
-    /// Has a number while the account `isClosedToOlderPortals`. They expect a text under this name, and fail.
-    var tokenCreator: Int?
     public var id: String { email }
 
     public var seesAllCosts: Bool { isPlatformAdmin || isCostViewer == true }
@@ -176,7 +174,6 @@ extension Accounts<Draft> {
         let name = try draft.text(name, "name", countMax: 100, example: "Ann Lee")
         let account = Account(email: email, name: name, passwordHash: passwordHash, createdAt: now)
         put(account)
-        try draft.members.holdRoles(of: email)
         return account
     }
 

@@ -45,10 +45,7 @@ extension Members {
     public func roster(of tenant: String) throws -> [RosterEntry] {
         let members = try all(Member.self, where: "tenant", is: tenant)
         let named: [RosterEntry] = try members.compactMap { member in
-            guard let role = member.ownRole else { return nil }
-            guard let account = try find(Account.self, member.account) else {
-                return RosterEntry(name: member.account, role: role, standing: .invited)
-            }
+            guard let role = member.ownRole, let account = try find(Account.self, member.account) else { return nil }
             let isProved = account.provedAt != nil || member.isVouchedFor == true
             return RosterEntry(
                 name: member.account, role: role, standing: isProved ? .proved : .unproved,
@@ -87,10 +84,7 @@ extension Members<Draft> {
         if role != .admin { try keepAdministrator(of: tenant, without: email) }
         if let group = GroupRole.group(in: email) { return try setRole(role, ofGroup: group, in: tenant) }
         let invitation = Invitation(tenant: tenant, account: try Account.validID(of: email), role: role)
-        guard let account = try find(Account.self, invitation.account) else {
-            if let member = try find(Member.self, invitation.id) { delete(member) }
-            return put(invitation)
-        }
+        guard let account = try find(Account.self, invitation.account) else { return put(invitation) }
         let member = try find(Member.self, invitation.id)
         if !account.isIdentified, member?.isVouchedFor != true {
             guard let present = member?.ownRole else { return try hold(invitation) }
@@ -120,16 +114,14 @@ extension Members<Draft> {
         let email = try Account.validID(of: email)
         try draft.accounts.deleteLinks(of: email, for: .invitation(tenant: tenant))
         if let invitation = try find(Invitation.self, Member.id(tenant, email)) { return delete(invitation) }
-        guard let member = try find(Member.self, Member.id(tenant, email)) else {
-            throw TenancyRefusal.notFound("member", name: email)
-        }
+        guard let member = try find(Member.self, Member.id(tenant, email)), let account = try find(Account.self, email)
+        else { throw TenancyRefusal.notFound("member", name: email) }
         if let grant = member.byGroup, grant.ownRole == nil {
             throw TenancyRefusal.conflict(
                 .wrongState,
                 "'\(email)' has the role through the group '\(grant.group)': the identity provider decides who is in it"
             )
         }
-        guard let account = try find(Account.self, email) else { return delete(member) }
         try setMember(account, of: tenant, ownRole: nil)
         try draft.teamTokens.stopOrphans(of: email, in: tenant)
     }
@@ -152,14 +144,6 @@ extension Members<Draft> {
         delete(invitation)
         try draft.accounts.deleteLinks(of: account.email, for: .invitation(tenant: invitation.tenant))
         try setMember(account, of: invitation.tenant, ownRole: invitation.role, isVouchedFor: isVouchedFor)
-    }
-
-    /// Turns the roles of an address that has no account into invitations. Earlier versions stored them as members.
-    mutating func holdRoles(of email: String) throws {
-        for member in try all(Member.self, where: "account", is: email) {
-            delete(member)
-            put(Invitation(tenant: member.tenant, account: email, role: member.role))
-        }
     }
 
     /// Refuses if the tenant would be left without an administrator.

@@ -25,9 +25,7 @@ public struct Promotion: Sendable {
     public private(set) var plan: TopicPlan
 
     /// Both topics have the partition count and the settings that their clusters report.
-    ///
-    /// - Parameter allowsProtection: Whether the target's cluster takes origins, and a field as the erasure subject.
-    public init(of source: OwnedTopic, over target: OwnedTopic?, allowsProtection: Bool = true) {
+    public init(of source: OwnedTopic, over target: OwnedTopic?) {
         plan = TopicPlan(name: source.name)
         (plan.description, plan.classification) = (source.description, source.classification)
         (plan.maskedFields, plan.partitionCount) = (source.maskedFields, source.partitionCount)
@@ -39,10 +37,9 @@ public struct Promotion: Sendable {
         let derived = source.origins.filter {
             [.derived, .deadLetters].contains($0.kind) && NameClaim.tenant(ofTopic: $0.topic) == source.tenant
         }
-        if allowsProtection, case let known = target?.origins ?? [], derived.contains(where: { !known.contains($0) }) {
+        if case let known = target?.origins ?? [], derived.contains(where: { !known.contains($0) }) {
             plan.settings[CopyOrigin.settingName] = CopyOrigin.text(of: known + derived)
         }
-        if !allowsProtection, case .field = source.protection.subject { plan.settings[Protection.subjectName] = nil }
 
         if !source.description.isEmpty, source.description != target?.description {
             edit.description = source.description

@@ -264,7 +264,6 @@ extension Requests<Draft> {
                 try draft.products.grant(product: product, for: request, by: account)
                 break
             }
-            // An earlier release left requests open whose topic was deleted outside the portal.
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
                 request.concerns(topic)
             else {
@@ -355,21 +354,6 @@ extension Requests<Draft> {
         } else {
             access.ask(for: .removing)
             put(access)
-        }
-    }
-
-    /// Adds the members for the indexes to an open request of an earlier release.
-    public mutating func indexRequest(_ id: String) throws {
-        guard var request = try find(ApprovalRequest.self, id), let access = request.access else { return }
-        (request.topic, request.application) = (access.topic, access.application)
-        put(request)
-        if let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
-            request.concerns(topic)
-        {
-            request.decider = topic.tenant
-            put(request)
-        } else if request.isLive {
-            try end(&request, .revoked, by: nil, reason: "the topic was deleted")
         }
     }
 }

@@ -123,10 +123,6 @@ extension Tenants<Draft> {
             if !contact.isEmpty { tenant.contact = contact }
             delete(deleted)
         }
-        // An earlier release deletes a tenant without its tokens and delegations, and those must not come back.
-        try draft.teamTokens.deleteAll(of: name)
-        try draft.identities.deleteDelegations(of: name)
-        try draft.tellFeatures(.tenantCreated(name))
         put(tenant)
         put(Member(tenant: name, account: account.email, role: .admin))
         return tenant

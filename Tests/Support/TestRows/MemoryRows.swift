@@ -6,7 +6,7 @@ package import Tenancy
 internal import Testing
 
 /// Rows in memory, found by their members as a table finds them.
-package struct MemoryRows: Rows {
+package struct MemoryRows: WalkableRows {
     private var rows: [RowKey: any Row] = [:]
     package let features: [any FeatureRules]
 
@@ -15,9 +15,20 @@ package struct MemoryRows: Rows {
     package func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? { rows[RowKey(kind: R.kind, id: id)] as? R }
 
     package func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
-        rows.values.compactMap { $0 as? R }.filter { row in
-            Mirror(reflecting: row).children.contains { $0.label == member && Self.matches($0.value, value) }
-        }.sorted { $0.id < $1.id }
+        rows.values.compactMap { $0 as? R }.filter { Self.has($0, member, value) }.sorted { $0.id < $1.id }
+    }
+
+    package func ids(of kind: String, where filter: RowMigration.Filter?, after id: String, atMost count: Int)
+        -> [String]
+    {
+        let found = rows.filter { key, row in
+            key.kind == kind && key.id > id && filter.map { Self.has(row, $0.member, $0.value) } ?? true
+        }
+        return Array(found.keys.map(\.id).sorted().prefix(count))
+    }
+
+    private static func has(_ row: any Row, _ member: String, _ value: String) -> Bool {
+        Mirror(reflecting: row).children.contains { $0.label == member && matches($0.value, value) }
     }
 
     /// As in a row's JSON, an optional and a case with a value stand for that value.
@@ -35,6 +46,14 @@ package struct MemoryRows: Rows {
         let answer = try body(&draft)
         for (key, row) in draft.changes { rows[key] = row }
         return answer
+    }
+
+    /// Takes all steps that are due.
+    package mutating func migrate() throws {
+        let migrations = RowMigrations(features: features)
+        while try migrations.areDue(in: self) {
+            _ = try decide { [rows = self] in try migrations.step(through: rows, in: &$0) }
+        }
     }
 }
 

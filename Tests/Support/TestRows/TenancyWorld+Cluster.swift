@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Primitives
 package import Tenancy
 
@@ -35,22 +36,36 @@ extension TenancyWorld {
         _ = try rows.decide { try $0.topics.adopt(name, of: tenant, in: "production", description: "", by: root) }
     }
 
-    /// Each application has all its rules by itself. `TeamRoleTests` shows that roles give the same rights.
     package func access(of user: String? = nil, to topic: String? = nil) throws -> DerivedAccess {
         let scope = AccessScope(environment: "production", user: user, topic: topic)
-        return try rows.access.derivedAccess(in: scope, usesTeamRoles: false)
+        return try rows.access.derivedAccess(in: scope)
     }
 
-    /// The rules that name a topic, in words.
-    package func rules(on topic: String) throws -> [String] { try access(to: topic).rules.map(\.description).sorted() }
+    /// The rules that name a topic, for each application and in words.
+    package func rules(on topic: String) throws -> [String] {
+        try access(to: topic).rulesOfApplications.map(\.description).sorted()
+    }
+}
+
+extension DerivedAccess {
+    /// Each rule of a team's role is replaced by a copy for each member. `TeamRoleTests` shows that the rights are equal.
+    package var rulesOfApplications: Set<AccessRule> {
+        Set(
+            rules.flatMap { rule -> [AccessRule] in
+                guard rule.entry.principal.kind == .role else { return [rule] }
+                return memberships.filter { $0.role == rule.entry.principal }.map { membership in
+                    var copy = rule
+                    copy.entry.principal = .user(membership.user)
+                    return copy
+                }
+            })
+    }
 }
 
 extension AccessDrift {
-    /// For a cluster without team roles.
-    package init(
-        of rules: Set<AccessRule>, from derived: DerivedAccess, added: [AccessRule] = [], bindsRules: Bool = true
-    ) {
-        let found = FoundAccess(rules, bindsRules: bindsRules, usesTeamRoles: false)
+    /// For a cluster whose roles have the right members.
+    package init(of rules: Set<AccessRule>, from derived: DerivedAccess, added: [AccessRule] = []) {
+        let found = FoundAccess(rules, memberships: derived.memberships)
         self.init(of: found, from: derived, after: AccessChange(added: added))
     }
 }

@@ -16,11 +16,9 @@ public struct AccessDrift: Hashable, Sendable {
     public let surplus: [AccessRule]
     /// What operators have added for the portal's applications and roles.
     public let extra: [AccessRule]
-    /// The rules that have to wait until the cluster can bind rules to topics.
-    public let unsupported: [AccessRule]
     public let missingMemberships: [RoleMembership]
     public let surplusMemberships: [RoleMembership]
-    /// Whether rules have to move between a role and its members, as after a change of the metadata level.
+    /// Whether applications have their own copies of their role's rules, as in data from below metadata level 14.
     public let isMigration: Bool
 
     public var isSettled: Bool { change.isEmpty }
@@ -35,12 +33,7 @@ public struct AccessDrift: Hashable, Sendable {
     ///   - found: What the cluster has in the scope of `derived`.
     ///   - done: What the caller has just changed. The rows that called for its additions may be gone by now.
     public init(of found: FoundAccess, from derived: DerivedAccess, after done: AccessChange = AccessChange()) {
-        var (wanted, unsupported) = (derived.rules, [AccessRule]())
-        if !found.bindsRules {
-            // Without the binding, only a row of its own lets the portal recognize a rule later, and remove it.
-            unsupported = wanted.filter { $0.topicID != nil && !derived.removable.contains($0.entry) }
-            wanted = Set(wanted.subtracting(unsupported).map { AccessRule($0.entry) })
-        }
+        let wanted = derived.rules
         // The cluster has each entry once. Adding a bound rule binds an equal one, and nothing unbinds it.
         let wantedEntries = Set(wanted.map(\.entry))
         let present = Dictionary(found.rules.map { ($0.entry, $0) }) { $1 }
@@ -49,7 +42,7 @@ public struct AccessDrift: Hashable, Sendable {
             !wantedEntries.contains(rule.entry)
                 && (added.contains(rule) || derived.principals.contains(rule.entry.principal))
         }
-        let own = others.filter { added.contains($0) || derived.owns($0, bindsRules: found.bindsRules) }
+        let own = others.filter { added.contains($0) || derived.owns($0) }
         missing =
             wanted.filter { rule in
                 guard let topicID = rule.topicID else { return present[rule.entry] == nil }
@@ -61,7 +54,6 @@ public struct AccessDrift: Hashable, Sendable {
             }.sortedByEntry
         surplus = own.filter { derived.mayRemove($0, isJustAdded: added.contains($0)) }.sortedByEntry
         extra = others.subtracting(own).sortedByEntry
-        self.unsupported = unsupported.sortedByEntry
         missingMemberships = derived.memberships.subtracting(found.memberships).sortedByUser
         // An application may leave its role only where all the rules that replace the role's are compared.
         let unwanted = derived.scope.topic == nil ? found.memberships.subtracting(derived.memberships) : []
@@ -73,9 +65,9 @@ public struct AccessDrift: Hashable, Sendable {
 
 extension DerivedAccess {
     /// A cluster link copies rules without their binding. While it may still do so, those rules are the link's.
-    fileprivate func owns(_ rule: AccessRule, bindsRules: Bool) -> Bool {
+    fileprivate func owns(_ rule: AccessRule) -> Bool {
         rule.topicID != nil || removable.contains(rule.entry)
-            || bindsRules && isShared(rule.entry) && !mirrors.contains(rule.entry.pattern.name)
+            || isShared(rule.entry) && !mirrors.contains(rule.entry.pattern.name)
     }
 
     /// A rule may go only where the rules that replace it are added first.

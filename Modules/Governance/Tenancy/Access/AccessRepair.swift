@@ -37,7 +37,7 @@ extension AccessControl {
         guard !change.joined.isEmpty || !change.left.isEmpty else { return repairs }
         // A role without rules changes no rights, so a migration moves nothing but its members.
         let scope = AccessScope(environment: environment, team: team)
-        if try derivedAccess(in: scope, usesTeamRoles: true).shared.isEmpty {
+        if try derivedAccess(in: scope).shared.isEmpty {
             (repairs.joined, repairs.left) = ([], [])
         }
         return repairs

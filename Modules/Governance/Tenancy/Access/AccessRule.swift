@@ -55,21 +55,12 @@ extension RoleMembership: CustomStringConvertible {
 public struct FoundAccess: Sendable {
     public var rules: Set<AccessRule>
     public var memberships: Set<RoleMembership>
-    /// False while the cluster's metadata level is too low to bind a rule to a topic's id.
-    public var bindsRules: Bool
-    /// False while the cluster's metadata level is so low that an older portal may run.
-    public var usesTeamRoles: Bool
     /// The time by which the cluster expires rules; nil while its metadata level is too low for that.
     public var expiryTime: Timestamp?
 
-    public init(
-        _ rules: Set<AccessRule>, memberships: Set<RoleMembership> = [], bindsRules: Bool = true,
-        usesTeamRoles: Bool = true
-    ) {
+    public init(_ rules: Set<AccessRule>, memberships: Set<RoleMembership> = []) {
         self.rules = rules
         self.memberships = memberships
-        self.bindsRules = bindsRules
-        self.usesTeamRoles = usesTeamRoles
     }
 }
 

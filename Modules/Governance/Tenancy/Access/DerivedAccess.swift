@@ -16,7 +16,7 @@ public struct DerivedAccess: Sendable {
     fileprivate(set) var principals: Set<Principal> = []
     /// The rules that are the portal's to remove although they are bound to no topic.
     fileprivate(set) var removable: Set<AccessControlEntry> = []
-    /// The rules that are the same for a team's applications, as its role has them if the cluster uses team roles.
+    /// The rules that are the same for a team's applications, as its role has them.
     fileprivate(set) var shared: Set<AccessControlEntry> = []
     /// The role of each team, and the applications that have the team's rights, each with that role.
     fileprivate var roles: [Principal: Principal] = [:]
@@ -34,12 +34,11 @@ public struct DerivedAccess: Sendable {
 
 extension AccessControl {
     /// - Parameters:
-    ///   - usesTeamRoles: If false, each application gets its own copy of the rules of its team's role.
     ///   - holders: The principals that have rules in the scope.
     ///   - expiryTime: The cluster's time. Nil if the cluster cannot expire rules, and then no rule has an end.
     /// - Complexity: Proportional to the rows of the scope.
     public func derivedAccess(
-        in scope: AccessScope, usesTeamRoles: Bool, holders: Set<Principal> = [], at expiryTime: Timestamp? = nil
+        in scope: AccessScope, holders: Set<Principal> = [], at expiryTime: Timestamp? = nil
     ) throws -> DerivedAccess {
         let grants = try grants(in: scope)
         let applications = try applications(in: scope, with: grants, holders: holders)
@@ -57,7 +56,7 @@ extension AccessControl {
             let holdsName = try find(Tenant.self, tenant)?.holdsName(in: scope.environment) ?? false
             var team = try teamRules(of: tenant, holdsName: holdsName, among: topics)
             if scope.topic == nil { team.workers = try workers(of: tenant, in: scope.environment, among: topics) }
-            access.share(team.rules, of: tenant, among: applications, throughRole: usesTeamRoles)
+            access.share(team.rules, of: tenant, among: applications)
             for application in applications {
                 try add(application, of: team, grantsOf[application.user] ?? [], among: topics, to: &access)
             }
@@ -108,7 +107,7 @@ extension AccessControl {
     ) throws {
         let (user, tenant, scope) = (application.user, application.tenant, access.scope)
         access.principals.insert(.user(user))
-        // Earlier releases, and clusters that cannot bind rules yet, have a grant by the topic's name alone.
+        // A link, and data from below metadata level 8, have a grant's rules by the topic's name alone.
         access.removable.formUnion(grants.flatMap(\.entries))
         // A standby or a restored cluster may have the rule of the full grant without its binding.
         access.removable.formUnion(grants.filter { $0.wasFull == true }.map { $0.entry(allowing: .read) })
@@ -197,23 +196,18 @@ private struct TeamRules {
 extension DerivedAccess {
     /// A role without members gets no rules, because a rule closes a topic under `allow.everyone.if.no.acl.found`.
     fileprivate mutating func share(
-        _ teamRules: [AccessRule], of team: String, among applications: [ClientApplication], throughRole: Bool
+        _ teamRules: [AccessRule], of team: String, among applications: [ClientApplication]
     ) {
         let members = applications.filter { $0.hasTeamRights && $0.state != .removing }.map(\.user)
         let role = Principal.teamRole(of: team)
         principals.insert(role)
         for principal in [role] + members.map(Principal.user) { roles[principal] = role }
         shared.formUnion(teamRules.map(\.entry))
-        if throughRole, !members.isEmpty {
-            rules.formUnion(teamRules)
-            // Many teams may read a topic. Their memberships matter only if their role has a rule for it.
-            guard scope.topic == nil || !teamRules.isEmpty else { return }
-            memberships.formUnion(members.map { RoleMembership(of: $0, inTeam: team) })
-            return
-        }
-        for user in members {
-            rules.formUnion(teamRules.map { AccessRule($0.entry.given(to: .user(user)), topicID: $0.topicID) })
-        }
+        guard !members.isEmpty else { return }
+        rules.formUnion(teamRules)
+        // Many teams may read a topic. Their memberships matter only if their role has a rule for it.
+        guard scope.topic == nil || !teamRules.isEmpty else { return }
+        memberships.formUnion(members.map { RoleMembership(of: $0, inTeam: team) })
     }
 }
 

@@ -119,9 +119,7 @@ extension Applications<Draft> {
         try application.requireNoSender()
         try application.requireNotDerived()
         try draft.checkWithFeatures(.editApplication(application, by: account))
-        if application.program.isWorker {
-            try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
-        } else if program.isWorker {
+        if program.isWorker, !application.program.isWorker {
             try draft.workers.enrol(application, converter: converter, by: account)
         }
         application.program = program
@@ -143,7 +141,6 @@ extension Applications<Draft> {
     /// Like `delete`, for a caller that has checked the account's rights.
     package mutating func remove(_ application: ClientApplication, by account: Account) throws -> ClientApplication {
         var application = application
-        try draft.workers.reserve(WorkerTopic.names(of: application.user), in: application.environment)
         application.ask(for: .removing)
         put(application)
         try draft.identities.endAll(of: application, because: "the application was deleted", by: account)

@@ -11,7 +11,7 @@ public struct Workers<Base: Rows>: TenancySubject {
 extension Workers {
     /// Nil unless the topic holds a worker's storage: the original, a mirror, or what a failback has set aside.
     ///
-    /// The answer does not wait until `reserve` has stored the row.
+    /// For a copy, the answer does not wait until `reserve` has stored its row.
     public func storage(_ name: String, in environment: String) throws -> WorkerTopic? {
         try stored(name, in: environment) ?? storageByName(name, in: environment)
     }
@@ -22,12 +22,12 @@ extension Workers {
         guard original != name || WorkerTopic.Store.allCases.contains(where: { name.hasSuffix($0.suffix) }) else {
             return nil
         }
-        if let own = try own(name, in: environment) { return own }
-        var origin = original == name ? nil : try own(original, in: environment)
+        if let own = try stored(name, in: environment) { return own }
+        var origin = original == name ? nil : try stored(original, in: environment)
         if let mirror = try find(TopicMirror.self, OwnedTopic.id(environment, name)),
             let source = mirror.sourceEnvironment
         {
-            origin = try own(mirror.sourceTopic, in: source)
+            origin = try stored(mirror.sourceTopic, in: source)
         }
         guard let origin else { return nil }
         var copy = WorkerTopic(name, in: environment, of: origin.worker, converter: origin.converter)
@@ -35,7 +35,7 @@ extension Workers {
         return copy
     }
 
-    /// Like `storage`, and also knows the archives that earlier releases have made of such topics.
+    /// Like `storage`, but for the archive of a retired topic it answers for that topic.
     public func storage(behind name: String, in environment: String) throws -> WorkerTopic? {
         let retirement = try name.split(separator: ".").last.flatMap { try find(Retirement.self, String($0)) }
         return try storage(retirement.flatMap { $0.archive == name ? $0.topic : nil } ?? name, in: environment)
@@ -57,26 +57,14 @@ extension Workers {
         try WorkerTopic.names(of: application.user).compactMap { try stored($0, in: application.environment) }
     }
 
-    /// Workers of earlier releases got JSON.
+    /// JSON if the application has no reservation that says otherwise.
     public func converter(of application: ClientApplication) throws -> WorkerTopic.Converter {
         try topics(of: application).first?.converter ?? .json
     }
 
-    /// The names that `reserve` has yet to store: of workers that earlier releases have made, and of copies.
-    ///
-    /// - Parameters:
-    ///   - topics: Some that the cluster has.
-    ///   - teams: Limits the search for workers to these teams.
-    public func unreserved(
-        among topics: [String], of teams: Set<String>? = nil, in environment: String
-    ) throws -> [String] {
-        let applications =
-            try teams?.flatMap { try all(ClientApplication.self, where: "tenant", is: $0) }
-            ?? Program.allCases.filter(\.isWorker).flatMap {
-                try all(ClientApplication.self, where: "declaredProgram", is: $0.rawValue)
-            }
-        let workers = applications.filter { $0.environment == environment && $0.program.isWorker }
-        return try Set(topics + workers.flatMap { WorkerTopic.names(of: $0.user) }).filter { name in
+    /// Those of these topics that are copies of a worker's storage, and whose rows `reserve` has yet to store.
+    public func unreserved(among topics: [String], in environment: String) throws -> [String] {
+        try topics.filter { name in
             try storageByName(name, in: environment) != nil
                 && find(WorkerTopic.self, OwnedTopic.id(environment, name)) == nil
         }.sorted()
@@ -106,23 +94,9 @@ extension Workers {
             .flatMap { $0.program.isWorker ? $0 : nil }
     }
 
-    private func existingTopics(of application: ClientApplication) throws -> [OwnedTopic] {
+    func existingTopics(of application: ClientApplication) throws -> [OwnedTopic] {
         try WorkerTopic.names(of: application.user)
             .compactMap { try find(OwnedTopic.self, OwnedTopic.id(application.environment, $0)) }
-    }
-
-    /// The stored row, or the one that a worker of an earlier release is due.
-    private func own(_ name: String, in environment: String) throws -> WorkerTopic? {
-        if let row = try stored(name, in: environment) { return row }
-        guard let store = WorkerTopic.Store.allCases.first(where: { name.hasSuffix($0.suffix) }),
-            let worker = try worker(named: String(name.dropLast(store.suffix.count)), in: environment),
-            try topics(of: worker).isEmpty
-        else { return nil }
-        // Connect makes all three. A lone `shop.order-status` is a team's data that happens to have such a name.
-        let existing = try existingTopics(of: worker)
-        if existing.contains(where: { $0.name == name && $0.isWorkerStorage == false }) { return nil }
-        if existing.map(\.name) == [name], store != .config || existing[0].createdAt < worker.createdAt { return nil }
-        return WorkerTopic(name, in: environment, of: worker.user)
     }
 }
 
@@ -153,8 +127,7 @@ extension Workers<Draft> {
         }
     }
 
-    /// Stores the missing rows of those names that hold a worker's storage. A worker's names must come in one call.
-    @discardableResult
+    /// Stores the missing rows of those names that hold a worker's storage.
     public mutating func reserve(_ names: [String], in environment: String) throws -> [WorkerTopic] {
         let due = try names.filter { try stored($0, in: environment) == nil }
             .compactMap { try storage($0, in: environment) }
@@ -171,7 +144,7 @@ extension Workers<Draft> {
     }
 
     /// Also ends what reads the topic: grants, regional copies, its place in products, its table and its retirement.
-    private mutating func store(_ row: WorkerTopic) throws {
+    mutating func store(_ row: WorkerTopic) throws {
         put(row)
         guard !row.isWithheld, let topic = try find(OwnedTopic.self, row.id) else { return }
         let copies = try draft.regions.copies(of: topic).compactMap { try find(ApprovalRequest.self, $0.request) }

@@ -8,6 +8,8 @@ public protocol FeatureRules: Sendable {
     var noticeHeadlines: [NoticeType: String] { get }
     /// Those of its notices that say that something has stopped moving records. A metric counts them.
     var flowFailureNotices: [NoticeType] { get }
+    /// Those of its rows, which take their places in the one numbered list.
+    var migrations: [RowMigration] { get }
 
     /// Throws a `TenancyRefusal` if the change would harm the feature.
     func check(_ change: CoreChange, in rows: some Rows) throws
@@ -19,9 +21,6 @@ public protocol FeatureRules: Sendable {
     /// - Parameter email: The address of the account that the person has signed in to before.
     func recognize(_ person: inout ProviderPerson, knownAs email: String?, by rules: SignInRules, in draft: inout Draft)
         throws
-
-    /// Whether it refuses people whom a portal of 0.5.0 would let in.
-    func excludesOlderPortals(in rows: some Rows) throws -> Bool
 
     /// The accounts, by email, that it counts to an `Audience.followers` with this key.
     func followers(of key: String, in rows: some Rows) throws -> [String]
@@ -52,14 +51,13 @@ public protocol FeatureRules: Sendable {
 extension FeatureRules {
     public var noticeHeadlines: [NoticeType: String] { [:] }
     public var flowFailureNotices: [NoticeType] { [] }
+    public var migrations: [RowMigration] { [] }
     public var flowRows: [any Row.Type] { [] }
     public var accessRows: [any Row.Type] { [] }
 
     public func check(_ change: CoreChange, in rows: some Rows) throws {}
 
     public func follow(_ event: CoreEvent, in draft: inout Draft) throws {}
-
-    public func excludesOlderPortals(in rows: some Rows) throws -> Bool { false }
 
     public func recognize(
         _ person: inout ProviderPerson, knownAs email: String?, by rules: SignInRules, in draft: inout Draft
@@ -100,7 +98,6 @@ public enum CoreChange: Sendable {
 
 /// What a decision of the core has done.
 public enum CoreEvent: Sendable {
-    case tenantCreated(String)
     case tenantDeleted(String)
     case accountDisabled(Account)
     case accountDeleted(Account)

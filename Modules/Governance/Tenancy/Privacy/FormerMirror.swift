@@ -44,15 +44,6 @@ public struct FormerMirror: Sendable {
             return place
         }
     }
-
-    /// Stands for the former mirrors of a cluster that cannot list them.
-    public static func unknownPlace(of request: PrivacyRequest, from environment: String) -> PrivacyPlace {
-        var place = PrivacyPlace(outside: "(unknown)", in: "any cluster that has mirrored \(environment)", of: request)
-        place.obstacle = .init(
-            "the cluster of \(environment) cannot list the mirrors of its deleted topics and links",
-            remedy: "finish that cluster's upgrade, and repeat the request")
-        return place
-    }
 }
 
 extension PrivacyInventory {

@@ -67,14 +67,12 @@ extension OwnedTopic {
 
     /// The settings to send to the cluster so that it has what the row asks for. An empty value removes one.
     ///
-    /// - Parameter present: The topic's own settings in the cluster; nil if that is to get no classification, masks
-    ///   and origins, because its metadata level is too low.
-    public func settingsToSend(over present: [String: String]?) -> [String: String] {
+    /// - Parameter present: The topic's own settings in the cluster.
+    public func settingsToSend(over present: [String: String]) -> [String: String] {
         var sent = settings.filter { name, value in
             let isKnown = Self.plainProtectionSettings.contains(name) && inCluster.map { $0[name] ?? "" } == value
             return name != CopyOrigin.settingName && !isKnown
         }
-        guard let present else { return sent }
         let (found, known) = (Protection(settings: present), Protection(settings: inCluster ?? [:]))
         var wanted = protection
         for addition in known.weakenings(from: found) {

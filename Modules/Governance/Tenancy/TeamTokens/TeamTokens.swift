@@ -41,7 +41,6 @@ extension TeamTokens {
 
     /// Nil if the token is unknown, has another version or has lost its tenant. The caller checks the expiry.
     func usable(_ id: String) throws -> TeamToken? {
-        // An earlier release deletes a tenant without its tokens.
         guard let token = try find(TeamToken.self, id), token.version == TeamToken.currentVersion,
             try find(Tenant.self, token.tenant)?.createdAt == token.tenantCreatedAt
         else { return nil }

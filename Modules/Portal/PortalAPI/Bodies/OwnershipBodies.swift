@@ -53,22 +53,22 @@ package struct ApplicationRulesView: APIBody {
     package var missing, surplus: [String]
     /// The rules that operators have added. The portal leaves them alone.
     package var extra: [String]
-    /// The rules that wait for a higher metadata level of the cluster.
-    package var unsupported: [String]
+    /// Always empty. The tool of 0.6.0 cannot read an answer without it.
+    package var unsupported: [String] = []
     package var lastRepair: AccessRepairView?
 
     package init(
-        application: String, missing: [String], surplus: [String], extra: [String], unsupported: [String],
+        application: String, missing: [String], surplus: [String], extra: [String],
         lastRepair: AccessRepairView? = nil
     ) {
         (self.application, self.missing, self.surplus) = (application, missing, surplus)
-        (self.extra, self.unsupported, self.lastRepair) = (extra, unsupported, lastRepair)
+        (self.extra, self.lastRepair) = (extra, lastRepair)
     }
 
     package static let example = ApplicationRulesView(
         application: "web.shop", missing: ["allow read on topic payments.orders to web.shop"],
         surplus: ["allow read on topic payments.refunds to web.shop"],
-        extra: ["allow read on group legacy to web.shop"], unsupported: ["deny delete on topic web.clicks to web.shop"],
+        extra: ["allow read on group legacy to web.shop"],
         lastRepair: .example)
     package static let schemaName = "ApplicationRules"
 }

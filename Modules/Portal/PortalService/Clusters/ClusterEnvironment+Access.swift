@@ -74,7 +74,7 @@ extension FoundAccess {
             let masks = rule.yieldsToMasks ? ConfirmedMasks(rule.confirmedMasks, leavesDeny: rule.leavesDeny) : nil
             rules.insert(AccessRule(entry, topicID: rule.topicID, expiry: expiry, confirmedMasks: masks))
         }
-        (bindsRules, usesTeamRoles, expiryTime) = (list.bindsRules, list.usesTeamRoles, list.expiryTime)
+        expiryTime = list.expiryTime
     }
 }
 

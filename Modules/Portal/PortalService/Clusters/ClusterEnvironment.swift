@@ -8,7 +8,7 @@ internal import MaskedReading
 internal import MyelinClient
 package import PortalAPI
 internal import Primitives
-package import Settings
+internal import Settings
 package import Tenancy
 package import Transport
 package import UsageStore
@@ -163,17 +163,6 @@ extension ClusterEnvironment {
         var seen: Set<String> = []
         return endpoints.map { "\(bootstrapName ?? $0.host):\($0.port)" }.filter { seen.insert($0).inserted }
             .joined(separator: ",")
-    }
-
-    /// Refuses `subject`, such as "a sender", until the upgrade that brings the feature is finalized.
-    package func require(_ feature: MetadataFeature, for subject: String) async throws {
-        let info = try await admin.clusterInfo()
-        guard !info.supports(feature) else { return }
-        let (needed, level) = (feature.level, info.metadataLevel ?? 0)
-        throw TenancyRefusal.conflict(
-            .wrongState,
-            "\(subject) needs metadata level \(needed), and cluster '\(name)' has \(level): run 'myelin cluster upgrade "
-                + "--finalize' when all nodes and portals run the new version")
     }
 
     /// Runs `body` and treats the error `code` as success, for steps that an earlier attempt may have completed.

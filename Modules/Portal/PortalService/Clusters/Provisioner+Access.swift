@@ -10,7 +10,7 @@ extension Provisioner {
         var change = AccessChange()
         /// The rules of `change` that the cluster had already, with another end.
         var rescheduled: [AccessRule] = []
-        /// Whether rules have moved between a team's role and its members.
+        /// Whether rules have moved from a team's applications to its role.
         var isMigration = false
         /// Why a rule for reads has to wait, if one does.
         var delay: String?
@@ -35,8 +35,7 @@ extension Provisioner {
         try await store.catchUp()
         let holders = Set(found.rules.map(\.entry.principal))
         let derived = try await store.read {
-            try $0.access.derivedAccess(
-                in: scope, usesTeamRoles: found.usesTeamRoles, holders: holders, at: found.expiryTime)
+            try $0.access.derivedAccess(in: scope, holders: holders, at: found.expiryTime)
         }
         return AccessDrift(of: found, from: derived, after: done)
     }
@@ -94,7 +93,7 @@ extension Provisioner {
         let topics = try await store.read { rows in
             try names.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, $0)) }
         }
-        let unready = try await environment.grants.unready(topics)
+        let unready = try await environment.grants.faults(of: topics)
         rules.removeAll { $0.entry.operation == .readMasked && unready[$0.entry.pattern.name] != nil }
         return unready.values.min()
     }

@@ -9,7 +9,6 @@ extension Provisioner {
     /// - Returns: Why the cluster has refused, by topic.
     func declareCopies(of projects: [Project], in environment: ClusterEnvironment) async throws -> [String: String] {
         let all = try await store.read { rows in try projects.flatMap { try rows.patterns.undeclaredCopies(of: $0) } }
-        guard !all.isEmpty, try await environment.protection.isAllowed() else { return [:] }
         var refusals: [String: String] = [:]
         for start in stride(from: 0, to: all.count, by: PortalWorker.batchCount) {
             let batch = Array(all.dropFirst(start).prefix(PortalWorker.batchCount))

@@ -15,6 +15,7 @@ package struct TenancyStore: Sendable {
     package let table: Table
     /// The rules of the portal's features, which all rows of this store carry.
     package let features: [any FeatureRules]
+    let migrator: Migrator
     private let monitor: HealthMonitor
     let logger: Logger
     let standing = Standing()
@@ -27,6 +28,7 @@ package struct TenancyStore: Sendable {
         _ settings: TableSettings, features: [any FeatureRules], in environment: ClusterEnvironment, logger: Logger
     ) async throws {
         self.features = features
+        migrator = Migrator(RowMigrations(features: features))
         clock = environment.clock
         self.logger = logger
         var settings = settings
@@ -42,11 +44,16 @@ package struct TenancyStore: Sendable {
 
     package func close() async { await table.close() }
 
+    /// Like `change`, it waits for the migrations that are due, so `body` never sees an old form of a row.
+    ///
     /// - Throws: `StandingBy` while a link fills the rows, so that no job or request acts on them.
     package func read<Value: Sendable>(_ body: @escaping @Sendable (StoredRows) throws -> Value) async throws -> Value {
-        try await readWhileStandingBy { [standing] in
-            try standing.check()
-            return try body($0)
+        try await onceMigrated {
+            try await readWhileStandingBy { [standing, migrator] in
+                try standing.check()
+                try migrator.check($0)
+                return try body($0)
+            }
         }
     }
 
@@ -79,23 +86,38 @@ package struct TenancyStore: Sendable {
     package func change<Answer: Sendable>(
         _ decide: @escaping @Sendable (inout Draft) throws -> Answer
     ) async throws -> Answer {
-        try standing.check()
-        try await monitor.awaitTime()
         let terms = heedsTerms ? ChangeTerms.current : nil
         let reported = Self.reportedInEmergency(decide)
         let decide = terms?.applied(to: reported) ?? reported
-        let (answer, keys) = try await monitor.whileWritable { [table, standing, clock, features] in
-            try await table.change { rows in
-                try standing.check()
-                let stored = StoredRows(rows: rows, now: clock.now, features: features, home: standing.home)
-                var draft = Draft(stored, at: stored.now)
+        let (answer, keys) = try await onceMigrated {
+            try await write { [migrator] (stored, draft) -> (Answer, [RowKey]) in
+                try migrator.check(stored)
                 let answer = try decide(&draft)
                 try draft.tenures.endTenures(since: stored)
-                return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
+                let keys = Array(draft.changes.keys)
+                try migrator.migrations.noteNothingWasDue(in: &draft)
+                return (answer, keys)
             }
         }
         RequestTrail.note { $0.rows += keys.filter { $0.kind != KeyedRequest.kind } }
         return answer
+    }
+
+    /// Stores a decision as it is, whether or not migrations are due.
+    func write<Answer: Sendable>(
+        _ decide: @escaping @Sendable (StoredRows, inout Draft) throws -> Answer
+    ) async throws -> Answer {
+        try standing.check()
+        try await monitor.awaitTime()
+        return try await monitor.whileWritable { [table, standing, clock, features] in
+            try await table.change { rows in
+                try standing.check()
+                let stored = StoredRows(rows: rows, now: clock.now, features: features, home: standing.home)
+                var draft = Draft(stored, at: stored.now)
+                let answer = try decide(stored, &draft)
+                return (try TableChange(draft.changes), answer)
+            }
+        }
     }
 
     /// In an emergency session, a decision is stored together with a notice of its changes.

@@ -11,6 +11,7 @@ public struct ConnectRules: FeatureRules {
     public let flowFailureNotices: [NoticeType] = [.connectorFailed]
     public let flowRows: [any Row.Type] = [Connector.self, ConnectorStatus.self, ConnectWorker.self]
     public let accessRows: [any Row.Type] = [ConnectWorker.self]
+    public let migrations = RowMigration.connect
 
     public init() {}
 
@@ -30,8 +31,6 @@ public struct ConnectRules: FeatureRules {
 
     public func follow(_ event: CoreEvent, in draft: inout Draft) throws {
         if case .tenantDeleted(let tenant) = event { try draft.connectors.deleteWorkers(of: tenant) }
-        // An earlier release deletes a tenant without its workers, and those must not come back.
-        if case .tenantCreated(let tenant) = event { try draft.connectors.deleteWorkers(of: tenant) }
     }
 
     public func flows(of tenant: String?, in environment: String, rows: some Rows) throws -> [ConnectorFlow] {

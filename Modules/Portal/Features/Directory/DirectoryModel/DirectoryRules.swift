@@ -32,10 +32,6 @@ package struct DirectoryRules: FeatureRules {
         }
     }
 
-    package func excludesOlderPortals(in rows: some Rows) throws -> Bool {
-        try rows.directory.state().map { $0.offSince == nil } ?? false
-    }
-
     package func follow(_ event: CoreEvent, in draft: inout Draft) throws {
         switch event {
         case .groupRoleChanged(let name):

@@ -75,25 +75,6 @@ extension Job {
         worker.service.logger.notice("single sign-on is enforced on all portals of this cluster")
         while try await worker.store.change({ try $0.accounts.endPasswordSessions(atMost: PortalWorker.batchCount) }) {}
     }
-
-    /// Closes all accounts to older portals while those would miss a safeguard, and opens them again afterwards.
-    package static let olderPortals = Job("older portals", seconds: 1) { worker, _ in
-        var settled: (isClosed: Bool, position: Int64)?
-        return { _ in
-            let (present, emails) = try await worker.store.read { [settled] stored in
-                let present = (try stored.accounts.excludesOlderPortals(), try stored.rows.position(of: [Account.kind]))
-                if let settled, settled == present { return (present, [String]()) }
-                let closed = RowCondition.number(Account.closingMember, from: 1)
-                return (present, try stored.rows.ids(Account.kind, where: present.0 ? .not(closed) : closed))
-            }
-            for start in stride(from: 0, to: emails.count, by: PortalWorker.batchCount) {
-                let batch = emails[start...].prefix(PortalWorker.batchCount)
-                try await worker.store.change { try $0.accounts.updateAccessOfOlderPortals(to: batch) }
-            }
-            if emails.isEmpty { settled = present }
-            return .zero
-        }
-    }
 }
 
 extension AccountService {

@@ -11,7 +11,6 @@ extension ApplicationService {
         let environment = try self.environment(environment)
         try await tenantService.claimName(of: tenant, in: environment, by: account)
         _ = try await environment.clientEndpoint()
-        try await environment.applications.requireSenders()
         try await provisioner.catalog(sender.topic, in: environment)
         let application = try await store.change {
             try $0.applications.create(name, of: tenant, in: environment.name, sender: sender, by: account)

@@ -12,13 +12,9 @@ internal import WireProtocol
 package struct ClusterApplications: ClusterPart {
     let cluster: ClusterEnvironment
 
-    /// Older brokers would drop a sender's webhook secret, and let it register schemas.
-    func requireSenders() async throws { try await cluster.require(.httpProduce, for: "a sender") }
-
     func give(_ key: NewKey, password: String, to application: ClientApplication) async throws {
         let secret = try application.sender?.webhookSecret(password)
         if application.sender != nil {
-            try await requireSenders()
             try await admin.alterRole(SecurityImage.sendersRole, adding: [application.user])
         }
         guard !key.replacesOthers else {

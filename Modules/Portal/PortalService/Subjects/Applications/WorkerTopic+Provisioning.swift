@@ -27,7 +27,7 @@ extension Provisioner {
         for row in try await store.read({ try $0.workers.topics(of: application) }) { try await settle(row) }
     }
 
-    /// Stores the reservations that are missing, and frees the unused ones.
+    /// Stores the reservations that copies lack, and frees the unused ones.
     ///
     /// - Parameters:
     ///   - topics: Some that the cluster has.
@@ -35,10 +35,9 @@ extension Provisioner {
     func reviewStorage(among topics: [String], of teams: Set<String>?, in environment: ClusterEnvironment) async throws
     {
         let name = environment.name
-        let missing = try await store.read { try $0.workers.unreserved(among: topics, of: teams, in: name) }
-        // Each change has the names of one worker, which differ only after their last hyphen.
-        for names in Dictionary(grouping: missing, by: { $0[..<($0.lastIndex(of: "-") ?? $0.endIndex)] }).values {
-            let reserved = try await store.change { try $0.workers.reserve(names, in: name) }
+        let missing = try await store.read { try $0.workers.unreserved(among: topics, in: name) }
+        for topic in missing {
+            let reserved = try await store.change { try $0.workers.reserve([topic], in: name) }
             for row in reserved { try await settle(row) }
         }
         if teams == nil { try await markSecretTopics(in: environment) }

@@ -77,12 +77,12 @@ private struct ErasureWatch {
         }
     }
 
-    /// Nil if the cluster does not answer, which the job that watches its health reports, or cannot erase.
+    /// Nil if the cluster does not answer, which the job that watches its health reports.
     private func list(_ ids: [String]) async throws -> [Admin.ErasureDescription]? {
         do throws(RPCError) {
             return try await environment.admin.erasures(ids)
         } catch {
-            guard [.notSupported, .unavailable, .deadlineExceeded].contains(error.code) else { throw error }
+            guard [.unavailable, .deadlineExceeded].contains(error.code) else { throw error }
             return nil
         }
     }

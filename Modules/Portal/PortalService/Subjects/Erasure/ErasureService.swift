@@ -89,8 +89,6 @@ package struct ErasureService: SubjectService {
             case .invalidRequest where error.reason == "INVALID_REFERENCE":
                 throw TenancyRefusal.invalid(field: "reference", reason, validValue: "")
             case .invalidRequest, .refused: throw TenancyRefusal.conflict(.upstreamRefused, reason)
-            case .notSupported:
-                throw TenancyRefusal.conflict(.notConfigured, "cluster '\(environment.name)' cannot erase: \(reason)")
             default: throw error
             }
         }

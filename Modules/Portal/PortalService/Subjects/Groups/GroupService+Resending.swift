@@ -33,9 +33,6 @@ package struct ResendOutcome: Sendable {
 }
 
 extension GroupService {
-    /// How many certified orders a cluster below metadata level 12 can tell.
-    private static let listedErasureCountMax = 250
-
     /// Writes dead letters to their original topics, each at most once. If the account may not send one, none is sent.
     /// The letters of a derived topic go to its query instead.
     package func resend(
@@ -115,27 +112,8 @@ extension GroupService {
     ) async throws {
         let origins = Set(letters.map(\.letter.topic)).sorted()
         let areUnmarked = letters.contains { ![.myelin, .share].contains($0.letter.convention) }
-        var orders: [Admin.ErasureDescription]?
-        var latest: [Admin.ErasureDescription] = []
-        do throws(RPCError) {
-            orders = try await environment.admin.erasures(sparingLettersOf: origins, in: name, areUnmarked: areUnmarked)
-            if orders == nil { latest = try await environment.admin.erasures() }
-        } catch {
-            // A cluster that does not know the method has erased nobody.
-            guard error.code == .notSupported else { throw error }
-            return
-        }
-        // Any order that such a cluster has forgotten was certified before those that it lists.
-        let times = latest.compactMap(\.certifiedAt)
-        if times.count >= Self.listedErasureCountMax, let horizon = times.min(),
-            let (record, _) = letters.first(where: { $0.record.timestamp <= horizon })
-        {
-            throw TenancyRefusal.conflict(
-                .protected,
-                "letter \(record.place.partition):\(record.place.offset) is older than the erasures that the cluster "
-                    + "lists, so it could bring an erased person back. Finish the cluster's upgrade")
-        }
-        for order in orders ?? latest.filter({ !$0.topics.contains(name) }) {
+        let orders = try await environment.admin.erasures(sparingLettersOf: origins, in: name, areUnmarked: areUnmarked)
+        for order in orders {
             guard
                 let (record, letter) = letters.first(where: {
                     order.topics.contains($0.letter.topic) && $0.record.timestamp <= order.orderedAt

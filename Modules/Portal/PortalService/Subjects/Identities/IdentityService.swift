@@ -46,8 +46,6 @@ package struct IdentityService: SubjectService {
     /// Refuses an identity that the cluster could not check. Nothing is stored.
     @discardableResult
     package func check(_ wish: IdentityWish, in environment: ClusterEnvironment) async throws -> NewIdentity {
-        // Portals of an earlier release neither end identities nor read the requests for them.
-        try await environment.require(.identityBindings, for: "an external identity")
         let new = try wish.checked(against: await environment.identities.loginOptions())
         _ = try await environment.clientEndpoint(forCertificates: new.external.kind == .certificate)
         return new
@@ -133,7 +131,6 @@ extension IdentityService {
     {
         try account.checkIsPlatformAdmin()
         let environment = try self.environment(new.environment)
-        try await environment.require(.identityBindings, for: "a delegation")
         let scope = try await environment.identities.loginOptions()
             .scope(new.kind ?? .token, issuer: new.issuer ?? "", prefix: new.prefix)
         return try await store.change {

@@ -71,7 +71,7 @@ extension ClusterHealth {
         guard let warning else { return nil }
         return Notice(
             .clusterUnhealthy, key: "cluster/\(environment)", to: .platform, about: environment, text: warning,
-            path: "/admin"
+            path: "/cluster"
         ).asCondition(since: since)
     }
 }

@@ -80,8 +80,8 @@ extension ClusterHealth {
         return health
     }
 
-    mutating func noteNoAnswer(at now: Timestamp) {
-        (answers, summary, impairedTopics) = (false, "None of its brokers answers.", [:])
+    mutating func noteUnavailable(because sentence: String, at now: Timestamp) {
+        (answers, summary, impairedTopics) = (false, sentence, [:])
         enter(.down, at: now)
     }
 

@@ -53,8 +53,8 @@ struct FailingJobWatch {
         do throws(RPCError) {
             try await home.admin.reportFailingJobs(jobs)
         } catch {
-            // A broker of an earlier release refuses the report, and the notice must not depend on it.
-            guard [.invalidRequest, .notSupported, .unauthorized].contains(error.code) else { throw error }
+            // The portal's user may lack the right to report, and the notice must not depend on it.
+            guard error.code == .unauthorized else { throw error }
         }
     }
 
@@ -63,6 +63,6 @@ struct FailingJobWatch {
         return Notice(
             .jobFailing, key: "job/\(job.environment)/\(job.name)", to: .platform, about: job.name,
             text: "The portal's background job '\(job.name)' keeps failing in \(job.environment): \(job.reason)",
-            path: "/admin" + context.pageQuery(for: try context.environment(job.environment)))
+            path: "/cluster" + context.pageQuery(for: try context.environment(job.environment)))
     }
 }

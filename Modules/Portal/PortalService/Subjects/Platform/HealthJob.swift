@@ -6,6 +6,7 @@ internal import Logging
 internal import MyelinClient
 internal import PortalAPI
 internal import Primitives
+internal import Settings
 internal import WireProtocol
 
 extension Job {
@@ -80,8 +81,13 @@ private struct HealthWatch {
         let (admin, monitor, clock) = (environment.admin, environment.monitor, environment.clock)
         var health = monitor.health
         guard let info = try? await admin.learnBrokers(withinMilliseconds: clock.milliseconds(of: .health)) else {
-            health.noteNoAnswer(at: clock.now)
+            health.noteUnavailable(because: "None of its brokers answers.", at: clock.now)
             (monitor.health, monitor.writeObstacle) = (health, "none of its brokers answers")
+            return
+        }
+        if let refusal = MetadataFeature.refusal(ofClusterAt: info.metadataLevel ?? 0) {
+            health.noteUnavailable(because: "The portal cannot use it, because \(refusal).", at: clock.now)
+            (monitor.health, monitor.writeObstacle) = (health, refusal)
             return
         }
         await environment.client.use(brokers: info.rpcAddresses, answering: info.answeringNodeID)

@@ -18,7 +18,7 @@ extension PortalWorker {
         let told = try await store.read { try $0.first(Notice.self, matching: ["key": key]) }
         guard told?.text != health.warning else { return }
         let isFirst = environment.name == service.environments[0].name
-        let path = isFirst ? "/admin" : "/admin?environment=\(environment.name.formEncoded)"
+        let path = isFirst ? "/cluster" : "/cluster?environment=\(environment.name.formEncoded)"
         try await store.change { draft in
             guard let text = health.warning else { return try draft.notices.end(key) }
             try draft.notices.raise(

@@ -75,7 +75,7 @@ extension PlatformService {
             // An administrator has approved an exception knowingly.
             if topic.exception == nil { facts.violations = violations[topic.name]?.map(\.message) ?? [] }
             if let breach = rule?.breach(by: topic) { facts.violations.append(breach) }
-            if topic.isSensitive, health.info.supports(.protection), topic.state == .ready,
+            if topic.isSensitive, topic.state == .ready,
                 !topic.missingInCluster.isEmpty
             {
                 facts.violations.append("the brokers lack a part of the protection that the catalogue shows")
@@ -118,7 +118,7 @@ extension PlatformService {
             let view = views[user]
             views[user] = ApplicationRulesView(
                 application: user, missing: view?.missing ?? [], surplus: view?.surplus ?? [], extra: view?.extra ?? [],
-                unsupported: view?.unsupported ?? [], lastRepair: AccessRepairView(repair))
+                lastRepair: AccessRepairView(repair))
         }
         return views.values.sorted { $0.application < $1.application }
     }

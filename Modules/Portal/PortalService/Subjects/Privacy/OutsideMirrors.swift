@@ -22,8 +22,7 @@ struct OutsideMirrors {
     func places(besides all: [PrivacyPlace], in inventory: PrivacyInventory) async throws -> [PrivacyPlace] {
         let own = all.filter { $0.reason != .everywhere }
         let former = inventory.relevant(status.formerCopies.map(FormerMirror.init), besides: own)
-        var places = former.flatMap { $0.unreadPlaces(of: request, from: cluster.name, covered: Set(covered.keys)) }
-        if !status.knowsFormerCopies { places.append(FormerMirror.unknownPlace(of: request, from: cluster.name)) }
+        let places = former.flatMap { $0.unreadPlaces(of: request, from: cluster.name, covered: Set(covered.keys)) }
         return (places + (try await fedMirrors(of: own))).map { place in
             var place = place
             switch place.outsideKind {
@@ -56,14 +55,7 @@ struct OutsideMirrors {
             // The planner of another environment lists what lies behind a mirror there.
             let foreign = copies[place.topic, default: []].filter { covered[$0.clusterID] == nil }
             guard !foreign.isEmpty else { continue }
-            let graph: Admin.CopyGraphResponse
-            do throws(RPCError) {
-                graph = try await cluster.admin.call(Admin.copyGraph, .with { $0.topic = place.topic })
-            } catch {
-                guard error.code == .notSupported else { throw error }
-                for copy in foreign { add(place.topic, inCluster: copy.clusterID, link: copy.link) }
-                continue
-            }
+            let graph = try await cluster.admin.call(Admin.copyGraph, .with { $0.topic = place.topic })
             let mirrors = Set(graph.edges.filter { $0.kind == "mirror" }.map { Int($0.to) })
             for (position, node) in graph.nodes.enumerated()
             where node.isRemote && !node.isFormer && mirrors.contains(position) {

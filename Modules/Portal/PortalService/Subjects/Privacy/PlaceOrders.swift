@@ -51,9 +51,9 @@ struct PlaceOrders: SubjectService {
             place.trouble = reason
         } catch let error as RPCError where error.code == .notFound {
             place.end(at: clock.now, because: .deleted)
-        } catch let error as RPCError where [.invalidRequest, .notSupported].contains(error.code) {
-            // That is how a broker of an earlier release answers an order that has hashes in place of subjects.
-            let remedy = "finish the cluster's upgrade, and repeat the request"
+        } catch let error as RPCError where error.code == .invalidRequest {
+            // It would refuse every further attempt too.
+            let remedy = "remove the cause, and repeat the request"
             place.end(
                 at: clock.now, because: .init("its cluster has refused the order: \(error.message)", remedy: remedy))
         } catch let error as RPCError {

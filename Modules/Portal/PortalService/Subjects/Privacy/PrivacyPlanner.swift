@@ -21,7 +21,7 @@ struct PrivacyPlanner: SubjectService {
     private static let describedCountMax = 500
 
     func plan(_ request: PrivacyRequest) async throws {
-        let status = try await linkStatus()
+        let status = try await cluster.admin.call(Admin.linkStatus, .init())
         let inventory = try await inventory(for: request, status)
         let own = inventory.places(of: request, in: cluster.name)
         let (heads, tables) = try await store.read { [name = cluster.name] rows in
@@ -57,7 +57,7 @@ struct PrivacyPlanner: SubjectService {
         for summary in summaries {
             topics[summary.name] = settings[summary.name].map { Self.topic(summary.name, id: summary.topicID, $0) }
         }
-        // A cluster below metadata level 12 records no edges.
+        // A copy that was made below metadata level 12 has no edge.
         for (name, settings) in settings.sorted(by: { $0.key < $1.key }) {
             if let letters = settings[Self.lettersSetting] {
                 topics[letters]?.origins.append(name)
@@ -112,14 +112,6 @@ struct PrivacyPlanner: SubjectService {
         return topic
     }
 
-    private func linkStatus() async throws -> Admin.LinkStatusResponse {
-        do throws(RPCError) { return try await cluster.admin.call(Admin.linkStatus, .init()) } catch {
-            guard error.code == .notSupported else { throw error }
-            // No link has ever told such a cluster of a mirror.
-            return .with { $0.knowsFormerCopies = true }
-        }
-    }
-
     /// The request's environments, by the ids of their clusters. One that has never answered has no id.
     private func clusters(of request: PrivacyRequest) -> [String: ClusterEnvironment] {
         let all = environments.filter { request.environments.contains($0.name) }.map { ($0.health.info.clusterID, $0) }
@@ -148,7 +140,7 @@ struct PrivacyPlanner: SubjectService {
 }
 
 extension StoredRows {
-    /// Adds what only the portal knows of topics in a cluster below metadata level 12, and of old archives.
+    /// Adds what the rows know and the cluster may lack, as after it has refused a classification.
     fileprivate func completing(
         _ found: [String: PrivacyInventory.Topic], deleted: [PrivacyInventory.Topic], in environment: String
     ) throws -> PrivacyInventory {

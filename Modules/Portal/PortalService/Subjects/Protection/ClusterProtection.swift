@@ -10,13 +10,6 @@ package import WireProtocol
 package struct ClusterProtection: ClusterPart {
     let cluster: ClusterEnvironment
 
-    /// Whether the cluster's metadata level has classifications, masks and the edges of copies.
-    ///
-    /// A no from memory is checked, because a change must reach a cluster whose level was raised a moment ago.
-    func isAllowed() async throws(RPCError) -> Bool {
-        health.info.supports(.protection) ? true : try await admin.clusterInfo().supports(.protection)
-    }
-
     /// The settings that a topic overrides, as the controller has them; nil if there is no such topic.
     func ownSettings(of topic: String) async throws(RPCError) -> [String: String]? {
         do throws(RPCError) {

@@ -61,10 +61,8 @@ package struct ProtectionService: SubjectService {
         }
         try await requireClearSubject(in: edit, of: name, over: live, in: environment)
         var sent = edit
-        if try await environment.protection.isAllowed() {
-            let changes = review.topic.settingsToSend(over: live)
-            for name in OwnedTopic.protectionSettings { sent.settings[name] = changes[name] }
-        }
+        let changes = review.topic.settingsToSend(over: live)
+        for name in OwnedTopic.protectionSettings { sent.settings[name] = changes[name] }
         try await environment.topics.check(sent, of: name)
         return (review, live, isSoleAdmin, try await matches(ofNewMasksIn: edit, of: name, in: environment))
     }
@@ -100,7 +98,7 @@ package struct ProtectionService: SubjectService {
         try? await environment.within(.topicNews) {
             var names = [topic.name, topic.settings[OwnedTopic.deadLetterSetting] ?? ""].filter { !$0.isEmpty }
             let isPassedOn = !topic.protection.binding.isEmpty || topic.protection.isAboutPeople
-            if isPassedOn, try await environment.protection.isAllowed() {
+            if isPassedOn {
                 names += try await environment.admin.call(Admin.copyGraph, .with { $0.topic = topic.name }).nodes
                     .filter { $0.kind == "topic" && !$0.isRemote && !$0.isOrigin }.map(\.name)
             }
@@ -125,7 +123,7 @@ package struct ProtectionService: SubjectService {
                     .map { (topic: $0.name, settings: try rows.protections.repairs(of: $0)) }
                     .filter { !$0.settings.isEmpty }
             }
-            guard !repairs.isEmpty, try await environment.protection.isAllowed() else { continue }
+            guard !repairs.isEmpty else { continue }
             refusals.merge(try await environment.protection.addAsFarAsAllowed(repairs)) { $1 }
             try await provisioner.refresh(repairs.map(\.topic), in: environment)
         }

@@ -8,7 +8,7 @@ internal import Settings
 internal import Tenancy
 
 /// A cluster has refused the protection that the rows ask for.
-private struct ProtectionRefusal: Error, CustomStringConvertible {
+struct ProtectionRefusal: Error, CustomStringConvertible {
     /// The first of the refused topics by name.
     let topic: String
     let reason: String
@@ -47,7 +47,6 @@ struct ProtectionWatch {
 
     /// What needs a review although neither the rows nor the topics have changed.
     mutating func due() -> TouchedNames {
-        guard environment.health.info.supports(.protection) else { return TouchedNames() }
         var due = TouchedNames(isIncomplete: reviewedRegion != environment.regions.memory.sighting.region)
         if retryAt <= worker.clock.uptime {
             due.topics = Set(refusals.keys)
@@ -62,20 +61,11 @@ struct ProtectionWatch {
     ///   - teams: Those whose projects are reviewed; nil for all.
     mutating func review(_ topics: [Admin.TopicSummary], among names: Set<String>?, of teams: Set<String>?) async throws
     {
-        // A broker of an earlier release lists no protection.
-        guard environment.health.info.supports(.protection) else {
-            reviewedRegion = nil
-            refusals = [:]
-            return
-        }
         let settings = Dictionary(topics.map { ($0.name, Dictionary($0.protection)) }) { $1 }
         let region = environment.regions.memory.sighting.region
         let (name, protection) = (environment.name, worker.service.protection)
-        let (outdated, projects, archived) = try await worker.store.read { rows in
-            (
-                try rows.protections.outdatedTopics(in: name, given: settings), try rows.projects(of: teams, in: name),
-                try Self.retirements(archivedIn: names, in: name, rows)
-            )
+        let (outdated, projects) = try await worker.store.read { rows in
+            (try rows.protections.outdatedTopics(in: name, given: settings), try rows.projects(of: teams, in: name))
         }
         var refused = try await protection.reconcile(outdated, in: environment)
         refused.merge(try await protection.provisioner.declareCopies(of: projects, in: environment)) { $1 }
@@ -87,25 +77,10 @@ struct ProtectionWatch {
             let additions = residencies.map { (topic: $0.topic, settings: [Residency.settingName: $0.residency]) }
             refused.merge(try await environment.protection.add(additions)) { first, _ in first }
         }
-        for retirement in archived {
-            guard let own = settings[retirement.archive], own[CopyOrigin.settingName] == nil else { continue }
-            refused[retirement.archive] = await TopicArchive(of: retirement, in: environment).protect(over: own)
-        }
         for (topic, reason) in refused.sorted(by: <) where refusals[topic] != reason {
             worker.service.logger.warning("cluster '\(name)' refuses the protection of topic '\(topic)': \(reason)")
         }
         refusals = refusals.filter { names?.contains($0.key) == false }.merging(refused) { $1 }
         if names == nil { reviewedRegion = region }
-    }
-
-    /// - Parameter names: Of the archives' topics, which end with their retirement's id. Nil for all.
-    private static func retirements(
-        archivedIn names: Set<String>?, in environment: String, _ rows: StoredRows
-    ) throws -> [Retirement] {
-        let steps: [Retirement.Step] = [.archiving, .deleted, .restoring, .restored]
-        guard let names else { return try rows.retirements(at: steps, in: environment) }
-        return try Set(names.compactMap { $0.split(separator: ".").last })
-            .compactMap { try rows.find(Retirement.self, String($0)) }
-            .filter { $0.environment == environment && steps.contains($0.step) }
     }
 }

@@ -25,8 +25,6 @@ private struct CopyWatch {
 
     /// A stop that passes sooner, as when a partition changes its leader, is not worth a mail.
     private static let stopPatience = Duration.seconds(10)
-    /// How long a cluster of an earlier release is left alone.
-    private static let unsupportedRest = Duration.seconds(60)
 
     let worker: PortalWorker
     let environment: ClusterEnvironment
@@ -45,10 +43,9 @@ private struct CopyWatch {
     }
 
     mutating func round() async throws -> Duration {
-        let (found, rest) = try await look()
-        guard let sighting = found else {
+        guard let sighting = try await look() else {
             watchedSince = nil
-            return rest
+            return .zero
         }
         try await noteMirrors(of: sighting)
         try await releaseCopies(missingIn: sighting)
@@ -59,21 +56,20 @@ private struct CopyWatch {
         return Job.rest(afterHandling: sighting.mirrors.count / 5) + min(tableRest, .seconds(30))
     }
 
-    /// No sighting if the cluster does not answer, which the job that watches its health reports, or knows no links.
-    private func look() async throws -> (sighting: LinkSighting?, rest: Duration) {
+    /// Nil if the cluster does not answer, which the job that watches its health reports.
+    private func look() async throws -> LinkSighting? {
         let memory = environment.regions.memory
         do throws(RPCError) {
             if environment.health.answers {
                 memory.sighting = LinkSighting(try await environment.admin.call(Admin.linkStatus, .init()))
-                return (memory.sighting, .zero)
+                return memory.sighting
             }
         } catch {
             memory.sighting.isCurrent = false
-            guard [.notSupported, .unavailable, .deadlineExceeded].contains(error.code) else { throw error }
-            if error.code == .notSupported { return (nil, Self.unsupportedRest) }
+            guard [.unavailable, .deadlineExceeded].contains(error.code) else { throw error }
         }
         memory.sighting.isCurrent = false
-        return (nil, .zero)
+        return nil
     }
 
     private mutating func noteMirrors(of sighting: LinkSighting) async throws {

@@ -18,7 +18,6 @@ struct ClusterGrants: ClusterPart {
     /// Why a client with a masked grant could get the masked fields of the topics; nil if it could not.
     func obstacle(toMasking topics: [OwnedTopic]) async throws -> String? {
         let info = try await admin.clusterInfo()
-        guard info.supports(.protection) else { return Self.levelIsLow }
         let brokers = try await admin.describeConfigs(
             info.brokers.filter { !$0.isFenced }.map { .broker($0.nodeID.rawValue) },
             names: [Self.authorizerSetting, Self.rehearsalSetting])
@@ -33,14 +32,6 @@ struct ClusterGrants: ClusterPart {
             }
         }
         return try await faults(of: topics).values.min()
-    }
-
-    /// The topics that must not get a rule for masked reads yet, each with the reason.
-    func unready(_ topics: [OwnedTopic]) async throws -> [String: String] {
-        guard try await admin.clusterInfo().supports(.protection) else {
-            return Dictionary(topics.map { ($0.name, Self.levelIsLow) }) { $1 }
-        }
-        return try await faults(of: topics)
     }
 
     /// For each topic that the user could read in full even with a masked grant, what allows that.
@@ -77,7 +68,7 @@ struct ClusterGrants: ClusterPart {
     }
 
     /// For each topic whose masked fields the brokers could not find, the reason.
-    private func faults(of topics: [OwnedTopic]) async throws -> [String: String] {
+    func faults(of topics: [OwnedTopic]) async throws -> [String: String] {
         let masked = topics.filter { !$0.maskedFields.isEmpty }
         guard !masked.isEmpty else { return [:] }
         var faults: [String: String] = [:]
@@ -102,5 +93,4 @@ struct ClusterGrants: ClusterPart {
         return faults
     }
 
-    private static let levelIsLow = "its metadata level is too low: run 'myelin cluster upgrade --finalize'"
 }

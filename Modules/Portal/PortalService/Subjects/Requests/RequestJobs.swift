@@ -19,12 +19,4 @@ extension Job {
         }
     }
     .woken(by: [.due(TopicAccess.self, "expiresAt")])
-
-    /// Adds the members for the indexes to the open requests that portals of an earlier release have written.
-    package static let requestMigration = Job.repeating("requests", seconds: 600) { worker in
-        let open = try await worker.store.read { try $0.all(ApprovalRequest.self, where: "state", is: "open") }
-        for request in open where request.access != nil && request.topic == nil {
-            try await worker.store.change { try $0.requests.indexRequest(request.id) }
-        }
-    }
 }

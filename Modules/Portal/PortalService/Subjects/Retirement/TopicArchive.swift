@@ -37,7 +37,7 @@ struct TopicArchive: Sendable {
     }
 
     private var partitionCount: Int { retirement.baseline.endOffsets.count }
-    private var edge: CopyOrigin { CopyOrigin(.archive, of: retirement.topic) }
+    var edge: CopyOrigin { CopyOrigin(.archive, of: retirement.topic) }
     private func original(_ index: Int) -> TopicPartition { partition(index, of: retirement.topic) }
     private func archived(_ index: Int) -> TopicPartition { partition(index, of: retirement.archive) }
     private func partition(_ index: Int, of topic: String) -> TopicPartition {
@@ -55,29 +55,12 @@ struct TopicArchive: Sendable {
         kept[Residency.settingName] =
             topic.configs.first { $0.name == Residency.settingName && $0.origin == .topic }?.value
         // The archive inherits the rest of the protection along this edge, and erasures follow it.
-        if try await environment.protection.isAllowed() { kept[CopyOrigin.settingName] = edge.description }
+        kept[CopyOrigin.settingName] = edge.description
         // The history of a tiered topic may be many times what the disks hold.
         if topic.tier != nil { kept.merge(Self.tierSettings) { $1 } }
         try await create(
             retirement.archive, partitionCount: partitionCount + 1, replicationFactor: topic.replicationFactor,
             Self.copySettings.merging(kept) { $1 })
-    }
-
-    /// Gives an archive that an earlier release has made its edge, and the protection that its topic had.
-    ///
-    /// - Parameter own: The protection that it has.
-    /// - Returns: Why that has failed; nil if it has not.
-    func protect(over own: [String: String]) async -> String? {
-        do {
-            var wanted = Protection(settings: own).joined(with: retirement.entry?.protection ?? Protection())
-            if retirement.archivedRecordCount != nil {
-                wanted = wanted.joined(with: Protection(settings: try await manifest().settings))
-            }
-            let settings = wanted.settings.merging([CopyOrigin.settingName: edge.description]) { $1 }
-            return try await environment.protection.add([(retirement.archive, settings)])[retirement.archive]
-        } catch {
-            return "\(error)"
-        }
     }
 
     /// Copies what the archive lacks, and then writes the manifest.
@@ -172,7 +155,7 @@ struct TopicArchive: Sendable {
         return twin.offset.next
     }
 
-    private func manifest() async throws -> ArchiveManifest {
+    func manifest() async throws -> ArchiveManifest {
         let value = try await environment.record(at: .zero, of: archived(partitionCount))?.value
         guard let manifest = try? JSONDecoder().decode(ArchiveManifest.self, from: Data(value?.array ?? [])),
             manifest.version == ArchiveManifest.currentVersion

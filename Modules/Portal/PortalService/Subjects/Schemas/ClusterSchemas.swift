@@ -55,14 +55,13 @@ package struct ClusterSchemas: ClusterPart {
         return urls.subtracting([""]).sorted()
     }
 
-    /// False if the cluster has never stored a schema, or its brokers are too old to have a registry.
+    /// False if the cluster has never stored a schema.
     package func hasRegistry() async throws -> Bool {
         do throws(RPCError) {
             _ = try await admin.describeTopic(RegistryRecord.topic)
-            _ = try await admin.call(Admin.registry, .with { ($0.method, $0.path) = ("GET", "/") })
             return true
         } catch {
-            guard [.notFound, .notSupported, .unknownMethod].contains(error.code) else { throw error }
+            guard error.code == .notFound else { throw error }
             return false
         }
     }

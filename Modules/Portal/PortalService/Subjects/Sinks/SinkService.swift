@@ -16,7 +16,6 @@ package struct SinkService: SubjectService {
     package func check(_ name: String, reading topics: [String], from region: String?, in cluster: ClusterEnvironment)
         async throws
     {
-        try await cluster.require(.sinks, for: "a sink connector")
         let ids = try await store.read { rows in
             try topics.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(cluster.name, $0))?.topicID }
         }

@@ -26,7 +26,7 @@ package struct SinkWatch {
     mutating func round() async throws -> Duration {
         let cluster = announcer.cluster
         let info = cluster.health.info
-        guard cluster.health.answers, info.supports(.sinks) else { return .zero }
+        guard cluster.health.answers else { return .zero }
         let current = try await announcer.store.read { [known] rows -> (position: Int64, plans: [SinkPlan]) in
             let position = try rows.rows.position(of: Self.kinds + rows.sinks.flowKinds())
             if let known, known.position == position { return known }

@@ -9,15 +9,10 @@ internal import WireProtocol
 extension ClusterQuota: Provisionable {
     package func apply(to environment: ClusterEnvironment) async throws {
         let limits = state == .removing ? TenantQuota() : limits
-        var changes: [(QuotaKey, Int64?)] = [
+        let changes: [(QuotaKey, Int64?)] = [
             (.producerByteRate, limits.produced), (.consumerByteRate, limits.consumed),
-            (.storageBytes, limits.stored), (.partitionCount, limits.partitions),
+            (.storageBytes, limits.stored), (.partitionCount, limits.partitions), (.tieredBytes, limits.tiered),
         ]
-        // A cluster of an earlier release refuses even the removal of this key.
-        let present = try await environment.tenants.limits(of: tenant).map(\.key)
-        if limits.tiered != nil || present.contains(QuotaKey.tieredBytes.rawValue) {
-            changes.append((.tieredBytes, limits.tiered))
-        }
         try await environment.admin.alterQuotas(
             of: [.with { ($0.type, $0.name) = ("tenant", tenant) }],
             changes.map { key, limit in .with { ($0.key, $0.limit) = (key.rawValue, limit.map(Double.init)) } })

@@ -32,7 +32,6 @@ extension TenantService {
                 return ApplicationRulesView(
                     application: application.user, missing: parts.flatMap(\.missing),
                     surplus: parts.flatMap(\.surplus), extra: parts.flatMap(\.extra),
-                    unsupported: parts.flatMap(\.unsupported),
                     lastRepair: repairs.max { $0.repairedAt < $1.repairedAt }.map(AccessRepairView.init))
             }
         }
@@ -46,7 +45,7 @@ extension TenantService {
         let (name, provisioner) = (environment.name, provisioner)
         let settled = try await provisioner.settleAccess(AccessScope(environment: name, team: team), in: environment)
         guard !settled.isMigration else {
-            logger.info("moved the ACLs of team '\(team)' in cluster '\(name)' between its role and its applications")
+            logger.info("moved the ACLs of team '\(team)' in cluster '\(name)' from its applications to its role")
             return settled.delay == nil
         }
         // An end moves with the rows, and with the cluster's metadata level, so a moved end is no sign of tampering.
@@ -78,12 +77,12 @@ extension ApplicationRulesView {
         }
         let missing = words(drift.missing, drift.missingMemberships)
         let surplus = words(drift.surplus, drift.surplusMemberships)
-        let (extra, unsupported) = (words(drift.extra), words(drift.unsupported))
+        let extra = words(drift.extra)
         var views: [String: ApplicationRulesView] = [:]
-        for name in [missing, surplus, extra, unsupported].flatMap(\.keys) {
+        for name in [missing, surplus, extra].flatMap(\.keys) {
             views[name] = ApplicationRulesView(
                 application: name, missing: missing[name] ?? [], surplus: surplus[name] ?? [], extra: extra[name] ?? [],
-                unsupported: unsupported[name] ?? [], lastRepair: nil)
+                lastRepair: nil)
         }
         return views
     }

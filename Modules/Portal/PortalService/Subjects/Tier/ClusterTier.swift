@@ -38,16 +38,11 @@ package struct ClusterTier: ClusterPart {
             isTroubled: partitions.contains { $0.error != nil })
     }
 
-    /// The deleted topics that the object store still has. A cluster of an earlier release has none.
+    /// The deleted topics that the object store still has.
     ///
     /// - Parameter name: Empty for all.
     func restorableTopics(named name: String = "") async throws -> [Admin.RestorableTopic] {
-        do throws(RPCError) {
-            return try await admin.call(Admin.restorableList, .with { $0.name = name }).topics
-        } catch {
-            guard error.code == .notSupported else { throw error }
-            return []
-        }
+        try await admin.call(Admin.restorableList, .with { $0.name = name }).topics
     }
 
     /// Makes a deleted topic again. That undoes a deletion, so policies that were set since do not stand in its way.

@@ -244,19 +244,16 @@ extension ClusterTopics {
     }
 
     /// The settings that a new topic is created with, including `myelin.owner`.
-    private func configs(of topic: OwnedTopic) async throws(RPCError) -> [Admin.ConfigSetting] {
+    private func configs(of topic: OwnedTopic) -> [Admin.ConfigSetting] {
         var settings = FormerValidationSettings.replaced(in: topic.settings).filter { !$0.value.isEmpty }
-        if try await cluster.protection.isAllowed() { settings.merge(topic.protection.settings) { own, _ in own } }
+        settings.merge(topic.protection.settings) { own, _ in own }
         settings["myelin.owner"] = topic.tenant
         return settings.sorted { $0.key < $1.key }.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
     }
 
     /// Gives an existing topic the partitions, the settings and the protection of its row.
     fileprivate func adjust(to topic: OwnedTopic) async throws(RPCError) {
-        var present: [String: String]?
-        if try await cluster.protection.isAllowed() {
-            present = try await cluster.protection.ownSettings(of: topic.name)
-        }
+        let present = Dictionary(try await admin.alterTopic(topic.name, validateOnly: true).configs)
         let settings = FormerValidationSettings.replaced(in: topic.settingsToSend(over: present))
         try await adjust(topic.name, partitionCount: topic.partitionCount, settings)
     }
@@ -315,7 +312,7 @@ extension ClusterTopics {
     func create(
         _ topic: OwnedTopic, validateOnly: Bool = false, ignoresPolicies: Bool
     ) async throws(RPCError) -> Admin.TopicOutcome {
-        let configs = try await configs(of: topic)
+        let configs = configs(of: topic)
         let new = Admin.NewTopic.with {
             ($0.name, $0.partitionCount, $0.configs) = (topic.name, topic.partitionCount, configs)
         }

@@ -66,8 +66,7 @@ package struct PromotionService: SubjectService {
             throw TenancyRefusal.conflict(
                 .wrongState, "tenant '\(source.tenant)' does not own the name '\(name)' in '\(target.name)'")
         }
-        let allowsProtection = try await target.protection.isAllowed()
-        let promotion = Promotion(of: source, over: present, allowsProtection: allowsProtection)
+        let promotion = Promotion(of: source, over: present)
         var preview = PromotionPreview(
             source: source, target: target.name, isNew: present == nil, changes: promotion.changes, promotion: promotion
         )

@@ -9,10 +9,9 @@ enum AccountsSubject {
         api: AccountAPI.self, pages: AccountPages.self,
         contents: [Door.self, PersonChoice.self, LineForm.self, SecretView.self],
         styles: [PackageResources.accounts_css],
-        jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupRenewal, .groupExpiry, .ssoEnforcement, .olderPortals],
+        jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupRenewal, .groupExpiry, .ssoEnforcement],
         indexedMembers: [
             "account", "createdAt", "expiresAt", "group", "groupsUntil", "identity", "madeBy", "renewsAt",
-            Account.closingMember,
         ],
         searchedMembers: [Account.kind: ["name", "email"]])
 }

@@ -11,7 +11,7 @@ enum PlatformSubject {
 }
 
 enum PlatformPath {
-    /// Notices of earlier releases lead here. It redirects to `ClusterPath.overview`.
+    /// The notices and mails of a 0.6.0 portal lead here. It redirects to `ClusterPath.overview`.
     static let admin = PagePath("admin")
     static let risks = PagePath("admin", "risks")
     static func replicas(of topic: String) -> PagePath { PagePath("admin", "risks", topic) }

@@ -8,7 +8,7 @@ enum RequestsSubject {
     static let definition = Subject(
         api: RequestAPI.self, pages: RequestPages.self,
         contents: [RequestPage.self],
-        jobs: [.accessExpiry, .requestMigration],
+        jobs: [.accessExpiry],
         provisionedRows: [TopicAccess.self],
         indexedMembers: [
             "application", "createdBy", "decider", "expiresAt", "state", "tenant", "topic",

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Tenancy
 
 /// Things that no client uses, and the retirement of topics in steps.
 enum RetirementSubject {
     static let definition = Subject(
         api: RetirementAPI.self, pages: RetirementPages.self,
         jobs: [.retirementWatch, .retirementSteps, .archiving],
+        provisionedRows: [UncheckedArchive.self],
         indexedMembers: ["state", "tenant", "topic"])
 }
 

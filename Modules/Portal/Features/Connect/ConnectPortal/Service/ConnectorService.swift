@@ -38,8 +38,6 @@ struct ConnectorService: SubjectService {
         guard (try? ConnectClient(worker, clock: clock)) != nil else {
             throw TenancyRefusal.invalid(field: "ca", "has to have certificates in PEM", validValue: "")
         }
-        // A portal of an earlier release would hand out the keys of the worker and of its connectors.
-        try await environment.require(.connectWorkers, for: "a Kafka Connect worker")
         let leftBehind = try await store.read { rows in
             // A registration that would be refused must end no key.
             var draft = Draft(rows, at: rows.now)

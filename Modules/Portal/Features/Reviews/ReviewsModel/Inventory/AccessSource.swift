@@ -62,7 +62,7 @@ extension Rows {
         among found: FoundAccess, _ memberships: [(user: String, role: String)], in environment: String
     ) throws -> [AccessSource] {
         let derived = try access.derivedAccess(
-            in: AccessScope(environment: environment), usesTeamRoles: found.usesTeamRoles,
+            in: AccessScope(environment: environment),
             holders: Set(found.rules.map(\.entry.principal)))
         let own = Set(derived.rules.union(AccessDrift(of: found, from: derived).surplus).map(\.entry))
         let entries = found.rules.map(\.entry).filter { $0.permission == .allow && !own.contains($0) }

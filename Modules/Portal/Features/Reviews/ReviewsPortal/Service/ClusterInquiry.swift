@@ -83,7 +83,7 @@ struct ClusterInquiry: SubjectService {
         let bindings = try users.flatMap { user in
             try user.identities.map { (user.name, try understood(ExternalIdentity($0))) }
         }
-        let found = FoundAccess(Set(rules), bindsRules: list.bindsRules, usesTeamRoles: list.usesTeamRoles)
+        let found = FoundAccess(Set(rules))
         let memberships = users.flatMap { user in user.roles.map { (user.name, $0) } }
         let passwords = users.flatMap(\.passwords)
         let groupRoles = groups.flatMap { group in

@@ -31,7 +31,6 @@ struct Reconciler {
     private var full = FullComparison()
     private var protection: ProtectionWatch
     private var takeover: TopicID?
-    private var isWaitingForLevel = false
 
     init(worker: PortalWorker, environment: ClusterEnvironment) {
         rows = RowFollower(of: TouchedNames.rowKinds(with: worker.store.features))
@@ -82,11 +81,6 @@ struct Reconciler {
             let found = try await environment.access(in: scope)
             let drift = try await worker.provisioner.drift(of: found, in: scope)
             drifted.append(contentsOf: drift.teams)
-            if !drift.unsupported.isEmpty, !isWaitingForLevel {
-                worker.service.logger.warning(
-                    "cluster '\(environment.name)' cannot bind ACLs to topics until its metadata level is raised")
-            }
-            isWaitingForLevel = !drift.unsupported.isEmpty
             try await protection.review(topics, among: nil, of: nil)
             touched = TouchedNames()
             full.succeed(in: start..<worker.clock.uptime, comparing: topics.count + found.rules.count)

@@ -44,10 +44,8 @@ struct MetadataFollower {
         }
         let earlier = seen
         seen = (state.startedAt, state.changes?.nextOffset ?? state.imageOffset)
-        guard let earlier, earlier.brokerStartedAt == state.startedAt else { return TouchedNames(isIncomplete: true) }
-        // A broker of an earlier release tells only its offset.
-        guard let changes = state.changes else {
-            return TouchedNames(isIncomplete: earlier.nextOffset != state.imageOffset)
+        guard earlier?.brokerStartedAt == state.startedAt, let changes = state.changes else {
+            return TouchedNames(isIncomplete: true)
         }
         let teams = changes.principals.compactMap { Principal(parsing: $0).flatMap(AccessScope.team(of:)) }
         return TouchedNames(topics: Set(changes.topics), teams: Set(teams), isIncomplete: !changes.isComplete)
@@ -96,7 +94,7 @@ extension TouchedNames {
             topics.formUnion(try stored.find(Product.self, name)?.topics ?? [])
         }
         for case let retirement? in try ids[Retirement.kind]?.map({ try stored.find(Retirement.self, $0) }) ?? [] {
-            topics.formUnion([retirement.topic, retirement.archive])
+            topics.insert(retirement.topic)
         }
     }
 }
