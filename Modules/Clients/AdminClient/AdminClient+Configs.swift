@@ -59,8 +59,7 @@ extension AdminClient {
 
     /// The records that a change of configs would destroy; nil if there are none. Nothing is changed.
     ///
-    /// A broker of release 0.6.0 reports no loss.
-    /// - Throws: Also the reason why the change would be refused.
+    /// - Throws: Also the reason why the change would be refused, and `.notSupported` if the broker cannot count.
     public func loss(
         ofAltering resource: Admin.ConfigResource, _ alterations: [Admin.ConfigAlteration]
     ) async throws(RPCError) -> Admin.Flaw? {

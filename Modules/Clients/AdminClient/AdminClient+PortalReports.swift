@@ -5,10 +5,10 @@ public import WireProtocol
 
 extension AdminClient {
     package func reportFailingJobs(_ jobs: [Admin.FailingJob]) async throws(RPCError) {
-        _ = try await callApart(Admin.portalAnnounce, .with { $0.failingJobs = jobs })
+        try await call(Admin.portalAnnounce, .with { $0.failingJobs = jobs })
     }
 
     public func reportTables(_ report: Admin.TableReport) async throws(RPCError) {
-        _ = try await callApart(Admin.portalAnnounce, .with { $0.tables = report })
+        try await call(Admin.portalAnnounce, .with { $0.tables = report })
     }
 }

@@ -119,20 +119,6 @@ public final class AdminClient: Sendable {
         await ownGroup?.shutDown()
     }
 
-    /// Calls the current node over a connection of its own. An older node ends a connection at a method that it does
-    /// not know, and the other calls on it would fail too.
-    func callApart<Request: Message, Response: Message>(
-        _ method: UnaryMethod<Request, Response>, _ request: Request
-    ) async throws(RPCError) -> Response {
-        let client = connect(rpc.address)
-        let result: Result<Response, RPCError>
-        do throws(RPCError) {
-            result = .success(try await client.call(method, request, deadlineMilliseconds: deadlineMilliseconds))
-        } catch { result = .failure(error) }
-        await client.close()
-        return try result.get()
-    }
-
     /// Calls a method, as in `call(Admin.tierCheck, .init())`.
     @discardableResult
     public func call<Request: Message, Response: Message>(

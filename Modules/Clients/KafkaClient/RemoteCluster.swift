@@ -88,26 +88,31 @@ public final class RemoteCluster: Sendable {
     /// Whether the cluster serves `call`.
     public func isMyelin(withinMilliseconds milliseconds: Int64 = millisecondsDefault) async throws(RemoteFault) -> Bool
     {
-        try await withConnection(until: client.time(after: milliseconds)) { $1(.success($0.isMyelin)) }
+        try await withConnection(until: client.time(after: milliseconds)) { $1(.success($0.featureLevel != nil)) }
     }
 
     /// Calls an admin method of a Myelin cluster, with the rights of this client's login. The cluster serves only its
     /// `AdminService.methodsOfLinks` this way.
     ///
-    /// - Throws: `.callFailed` with the method's error, or `.unsupported` if the cluster is not Myelin.
+    /// - Throws: `.callFailed` with the method's error, which is `.notSupported` if the cluster's release lacks the
+    ///   method or a field of the request, or `.unsupported` if the cluster is not Myelin.
     public func call<Request, Response>(
         _ method: UnaryMethod<Request, Response>, _ request: Request, to broker: NodeID? = nil,
         withinMilliseconds milliseconds: Int64 = millisecondsDefault
     ) async throws(RemoteFault) -> Response {
-        let name = method.descriptor.name
+        let (descriptor, name, sent) = (method.descriptor, method.descriptor.name, Payload(request))
         let call = CarriedCall(
-            method: method.id.rawValue, timeoutMilliseconds: Int32(clamping: milliseconds),
-            message: Payload(request).message)
+            method: method.id.rawValue, timeoutMilliseconds: Int32(clamping: milliseconds), message: sent.message)
         let deadline = client.time(after: milliseconds)
         let answer: CarriedCall.Answer = try await withConnection(to: broker, until: deadline) { connection, reply in
-            guard connection.isMyelin else {
+            guard let level = connection.featureLevel else {
                 let message = "\(connection.address) is not a Myelin broker, so it does not serve \(name)"
                 return reply(.failure(RemoteFault(.unsupported, message)))
+            }
+            do throws(RPCError) {
+                try descriptor.check(sent, for: "the broker at \(connection.address)", at: level)
+            } catch {
+                return reply(.failure(RemoteFault(.callFailed(error), "\(error.message). \(error.remedy)")))
             }
             connection.exchange(
                 name, key: CarriedCall.apiKey, version: CarriedCall.version, headerVersion: 1, until: deadline,

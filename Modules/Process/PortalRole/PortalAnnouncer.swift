@@ -10,8 +10,6 @@ package import Transport
 import WireProtocol
 
 /// Sends the report of a portal or a lake worker to every broker, for `version`, `doctor` and an upgrade.
-///
-/// It has connections of its own, because an older broker ends a connection at a method that it does not know.
 package actor PortalAnnouncer {
     package enum Kind: Equatable, Sendable {
         case portal(exposures: [String])

@@ -8,7 +8,7 @@ public import WireProtocol
 /// The action is always done for all topics. An answer that exceeds a message lists some of them, and counts the rest.
 /// - SeeAlso: docs/contributing/formats/rpc.md, "Lists"
 public protocol AbridgedResponse: Message {
-    /// Keeps `count` topics, and says so in a field that older tools show, if it has one.
+    /// Keeps `count` topics, and counts the others.
     mutating func abridge(to count: Int)
 }
 

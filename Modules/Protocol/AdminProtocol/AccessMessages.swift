@@ -36,13 +36,13 @@ extension Admin {
         public var topicID: TopicID?  // field 8
         /// When the cluster removes a rule that allows a user something on one topic. Adding the rule again moves its
         /// end, or takes the end away. A filter ignores it, and so does a cluster below metadata level 15.
-        public var expiresAt: Timestamp?  // field 9
+        public var expiresAt: Timestamp?  // field 9 since 2
         /// Whether a deny of the same operation takes the rule's place when a time or a mask ends it.
-        public var leavesDeny = false  // field 10
+        public var leavesDeny = false  // field 10 since 2
         /// Whether a rule that allows a full read becomes a masked grant when its topic has a mask beyond
         /// `confirmedMasks`. It is ignored where `expiresAt` is.
-        public var yieldsToMasks = false  // field 11
-        public var confirmedMasks: [String] = []  // field 12
+        public var yieldsToMasks = false  // field 11 since 2
+        public var confirmedMasks: [String] = []  // field 12 since 2
         public init() {}
     }
 
@@ -67,14 +67,14 @@ extension Admin {
         public var rules: [AccessRule] = []  // field 1
         /// Whether the cluster enforces the rules, that is, whether `authorizer.class.name` is set.
         public var isEnforced = false  // field 2
-        /// Whether the cluster's metadata level lets it bind rules to topics. If not, it stores them unbound.
+        /// Always true. Portals of 0.6.0 read it.
         public var bindsRules = false  // field 3
         /// Whether another page follows.
         public var hasMore = false  // field 4
-        /// Whether the cluster's metadata level lets portals give a team's rules to its role.
+        /// Always true. Portals of 0.6.0 read it.
         public var usesTeamRoles = false  // field 5
         /// The time by which the cluster expires rules; nil while its metadata level is too low for that.
-        public var expiryTime: Timestamp?  // field 6
+        public var expiryTime: Timestamp?  // field 6 since 2
         public init() {}
     }
 
@@ -129,7 +129,7 @@ extension Admin {
         public var prefixes: [String] = []  // field 4
         /// Limits it to the users that have a role.
         public var hasRoles = false  // field 5
-        /// Asks for the groups that have a role, in place of the users. An earlier release ignores it.
+        /// Asks for the groups that have a role, in place of the users.
         public var ofGroups = false  // field 10
         /// Limits it to the users that have an external identity.
         public var hasIdentities = false  // field 6
@@ -175,7 +175,7 @@ extension Admin {
         public var removed: [String] = []  // field 3
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 4
-        /// Names of groups. An earlier release ignores them, and refuses a request that names no user.
+        /// Names of groups.
         public var addedGroups: [String] = []  // field 5
         public var removedGroups: [String] = []  // field 6
         public init() {}

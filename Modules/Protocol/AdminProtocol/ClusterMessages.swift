@@ -38,7 +38,7 @@ extension Admin {
         public var offlinePartitionCount: Int32 = 0  // field 10
         /// The node that sent this response.
         public var answeringNodeID = NodeID(0)  // field 11
-        /// Whether topics can be tiered: the metadata level allows it, and all brokers have the same object store.
+        /// Whether topics can be tiered: all brokers have the same object store.
         public var canTier = false  // field 12
         /// Tells the cluster from a lost one with the same id. Empty from an earlier release; use `lifeName`.
         public var life = ""  // field 13
@@ -78,11 +78,9 @@ extension Admin {
         public var error: RPCError?  // field 14
         /// Why the broker is unfit, such as `disk_full`; nil if it has no fault now.
         public var unfitReason: String?  // field 15
-        /// Nil from an earlier release.
         public var folder: BrokerFolder?  // field 16
         /// When the broker has got a `LakeClaim`, if that was in the last ten minutes.
         public var lakeClaimedAt: Timestamp?  // field 17
-        /// Nil from an earlier release.
         public var counters: BrokerCounters?  // field 18
         public init() {}
     }

@@ -169,9 +169,9 @@ extension Admin {
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 2
         /// Fills `loss`. It needs `validateOnly`.
-        public var countsLosses = false  // field 3
+        public var countsLosses = false  // field 3 since 2
         /// The caller is about to make the change, so a refusal is audited despite `validateOnly`.
-        public var precedesChange = false  // field 4
+        public var precedesChange = false  // field 4 since 2 ignorable
         public init() {}
     }
 
@@ -195,7 +195,7 @@ extension Admin {
         /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?  // field 2
         /// The records that the change would destroy; nil if there are none.
-        public var loss: Flaw?  // field 3
+        public var loss: Flaw?  // field 3 since 2
         public init() {}
     }
 

@@ -141,7 +141,7 @@ extension Admin {
         public var allowsDowngrade = false  // field 2
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 3
-        /// After a downgrade, the client waits until the portals have removed the roles of teams.
+        /// Unused. It keeps its number from being taken.
         public var awaitsTeamRoles = false  // field 4
         public init() {}
     }

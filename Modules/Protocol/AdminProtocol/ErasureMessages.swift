@@ -38,12 +38,12 @@ extension Admin {
         /// subject under it, both as `SubjectHash.bytes(of:)` writes them.
         public var hashKey = SharedBytes.empty  // field 7
         public var hashes = SharedBytes.empty  // field 8
-        /// False from a caller that would take a failed order for certified. It gets such an order without a stage.
+        /// Always true. Brokers of 0.6.0 read it.
         public var knowsVerdicts = false  // field 9
         /// With `hashes`, the hash of each subject's digest. Without them, tables do not find a masked subject.
         public var digestHashes = SharedBytes.empty  // field 10
         /// With `hashes`, those of the subjects in lower case. By them the order notices other letter case.
-        public var lowercaseHashes = SharedBytes.empty  // field 11
+        public var lowercaseHashes = SharedBytes.empty  // field 11 since 2 ignorable
         public init() {}
     }
 
@@ -72,7 +72,7 @@ extension Admin {
         public var ids: [String] = []  // field 1
         /// Empty means all.
         public var topics: [String] = []  // field 2
-        /// False from a caller that would take a failed order for certified. It gets such an order without a stage.
+        /// Always true. Brokers of 0.6.0 read it.
         public var knowsVerdicts = false  // field 3
         /// A topic with dead letters. If it is set, the call asks for the latest order of each of `topics` that has not
         /// erased its letters there, among all orders in `__erasures`.
@@ -85,7 +85,7 @@ extension Admin {
     public struct ErasureListResponse: Message {
         /// The oldest first, and without their certificates.
         public var erasures: [ErasureDescription] = []  // field 1
-        /// Whether these are the orders for `lettersTopic`. False if the broker cannot tell them.
+        /// Whether these are the orders for `lettersTopic`. Portals of 0.6.0 read it.
         public var isForLetters = false  // field 2
         public init() {}
     }
@@ -93,7 +93,7 @@ extension Admin {
     /// Asks for an order with its certificate. It fails, with the reasons, while the order has none.
     public struct ErasureCertificateRequest: Message {
         public var id = ""  // field 1
-        /// False from a caller that would take a failed order for certified. It gets such an order without a stage.
+        /// Always true. Brokers of 0.6.0 read it.
         public var knowsVerdicts = false  // field 2
         public init() {}
     }
@@ -197,7 +197,7 @@ extension Admin {
         public var awaitingIDs: [String] = []  // field 1
         /// A few of those that the target lacks, as in `__erasures`, but with only the topics that the link mirrors.
         public var orders: [String] = []  // field 2
-        /// False from an earlier release, which sends no `history`.
+        /// Always true. Brokers of 0.6.0 read it.
         public var hasHistory = false  // field 3
         /// The orders of the topics that the asking cluster mirrors or has taken over, or the reverse.
         public var history: [ErasureTrace] = []  // field 4
@@ -225,7 +225,7 @@ extension Admin {
         /// The target's own order, with its places and limits.
         public var erasure = ErasureDescription()  // field 4
         public var validateOnly = false  // field 5
-        /// Whether the caller reads Protobuf keys without a schema id and Connect's decimals, as of metadata level 13.
+        /// Always true. Brokers of 0.6.0 read it.
         public var readsUntaggedRecords = false  // field 6
         public init() {}
     }

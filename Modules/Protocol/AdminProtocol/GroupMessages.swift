@@ -180,7 +180,7 @@ extension Admin {
         public var timeLagMilliseconds: Int64 = 0  // field 5
         /// Why this id could not be described.
         public var error: RPCError?  // field 6
-        /// `classic`, `consumer` or `share`; empty from an older broker.
+        /// `classic`, `consumer` or `share`.
         public var groupType = ""  // field 7
         /// What keeps its members from their work, ascending by topic.
         public var obstacles: [GroupObstacle] = []  // field 8
@@ -279,7 +279,7 @@ extension Admin {
     public struct GroupOffsetResetResponse: Message {
         /// By topic, then index.
         public var partitions: [OffsetReset] = []  // field 1
-        /// `share` or `consumer`; empty from an older broker, which ignores the type in the request.
+        /// `share` or `consumer`.
         public var groupType = ""  // field 2
         /// Whether the reset creates the group.
         public var isNew = false  // field 3

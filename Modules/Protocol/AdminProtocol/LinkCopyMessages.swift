@@ -33,7 +33,7 @@ extension Admin {
     public struct MirroredGroup: Message {
         public var groupID = ""  // field 1
         public var offsets: [MirroredOffset] = []  // field 2
-        /// Set by keepers below metadata level 12, and no longer read.
+        /// Unused. It keeps its number from being taken.
         public var wasRewound = false  // field 3
         /// Whether the source has a share group of this name, or is known to have none any more. It has no other
         /// states than `shares`.
@@ -76,7 +76,7 @@ extension Admin {
         public var otherType = ""  // field 9
         /// The share states that the link has copied, in a group that the source has not listed.
         public var orphanCount: Int32 = 0  // field 10
-        /// False from a coordinator that is too old to look at `MirroredGroup.shares`.
+        /// Always true. Brokers of 0.6.0 read it.
         public var knowsShares = false  // field 11
         public init() {}
     }

@@ -36,7 +36,7 @@ extension Admin {
         public var copies: [TopicCopyInfo] = []  // field 4
         /// The mirrors that no link feeds any more, also those of deleted topics. Ascending by topic, cluster and name.
         public var formerCopies: [FormerCopy] = []  // field 5
-        /// False if there may be others: the broker is of an earlier build, or its metadata level keeps none.
+        /// Always true. Tools and portals of 0.6.0 read it.
         public var knowsFormerCopies = false  // field 6
         /// Whether another page follows. Only the first page has the links' `duties` and `verdict`.
         public var hasMore = false  // field 7
@@ -157,7 +157,7 @@ extension Admin {
         /// When the leader sent the last fetch that brought it to the source's end; none if no fetch of its own has.
         public var completeTime = Timestamp.none  // field 13
         /// Whether the source may have gone on since `sourceEndOffset`, without the leader hearing of it.
-        public var isSourceEndStale = false  // field 14
+        public var isSourceEndStale = false  // field 14 since 2
 
         public init() {}
 
@@ -206,7 +206,7 @@ extension Admin {
         public init() {}
     }
 
-    /// The mirror partitions that one broker leads, ascending by topic and index. An older broker does not sort them.
+    /// The mirror partitions that one broker leads, ascending by topic and index.
     public struct MirrorProgressResponse: Message {
         public var partitions: [MirrorPartition] = []  // field 1
         /// Whether another page follows.

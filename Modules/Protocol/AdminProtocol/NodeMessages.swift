@@ -22,7 +22,7 @@ extension Admin {
     /// Brokers, then controllers, then portals. A standalone node is one broker.
     public struct NodeListResponse: Message {
         public var nodes: [NodeReport] = []  // field 1
-        /// Apart from `nodes`, where an older tool would take them for portals.
+        /// These are not among `nodes`.
         public var lakeWorkers: [NodeReport] = []  // field 2
         /// Whether the cluster has a portal's data, and no portal runs inside the broker.
         public var expectsPortal = false  // field 3
@@ -52,7 +52,7 @@ extension Admin {
         public var wallClock = Timestamp(0)  // field 8
         /// All TLS material that it has loaded.
         public var material: [NodeMaterial] = []  // field 9
-        /// Why there is no current report. The code is `notSupported` if the node is too old to give one.
+        /// Why there is no current report.
         public var error: RPCError?  // field 10
         /// Why the process is not ready; empty if it is.
         public var obstacle = ""  // field 11
@@ -66,7 +66,7 @@ extension Admin {
         public var isLakeWorker = false  // field 15
         /// How long ago a broker first heard from a portal of this name.
         public var knownMilliseconds: Int64 = 0  // field 16
-        /// Nil if it was not asked for, or if the process or a broker on the way is too old to know it.
+        /// Nil if it was not asked for.
         public var health: NodeHealth?  // field 17
         public init() {}
     }
@@ -114,8 +114,8 @@ extension Admin {
         /// The node's advertised hosts that the certificate does not name.
         public var missingHosts: [String] = []  // field 6
         /// As in a `Revocation`. Both are empty for a revocation list, and from a node of release 0.6.0.
-        public var issuer = ""  // field 7
-        public var serialNumber = ""  // field 8
+        public var issuer = ""  // field 7 since 2
+        public var serialNumber = ""  // field 8 since 2
         public init() {}
     }
 
@@ -124,7 +124,7 @@ extension Admin {
         public var report: NodeReport?  // field 1
         /// May come without `report`, from a portal that has this cluster as any of its environments.
         public var tables: TableReport?  // field 2
-        /// A lake worker sends this instead of `report`, so that an older broker does not list it as a portal.
+        /// A lake worker sends this instead of `report`.
         public var lakeWorker: NodeReport?  // field 3
         /// May come without `report`, as from the portal of a standalone node.
         public var failingJobs: [FailingJob] = []  // field 4

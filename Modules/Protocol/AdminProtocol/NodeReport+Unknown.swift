@@ -19,7 +19,7 @@ extension Admin.NodeReport {
     /// Stands for a node that gave no report.
     package init(missing role: NodeRole, _ id: NodeID, because error: RPCError) {
         self.init()
-        (self.role, nodeID, self.error) = (role, id, error.meansOlderVersion ? .olderNode : error)
+        (self.role, nodeID, self.error) = (role, id, error)
     }
 
     /// `broker 2`, `portal p1.example.org:8080`. The plural stands for nodes that nobody could list.
@@ -29,23 +29,10 @@ extension Admin.NodeReport {
         let kind = isLakeWorker ? "lake-worker" : "portal"
         return port == 0 ? "\(kind) \(host)" : "\(kind) \(host.contains(":") ? "[\(host)]" : host):\(port)"
     }
-
-    /// Whether the report is missing because this node, or the broker that was asked, is too old to give it.
-    package var isOfOlderVersion: Bool { error?.meansOlderVersion == true }
-}
-
-extension RPCError {
-    package static var olderNode: RPCError {
-        RPCError(
-            .notSupported, "it runs an older version, which gives no report",
-            remedy: "Restart it with the new version.")
-    }
-
-    package var meansOlderVersion: Bool { code == .unknownMethod || code == .notSupported }
 }
 
 extension Hello {
-    /// The hello of a portal. An older portal names no software, and by that a broker knows that it will not report.
+    /// The hello of a portal. A broker of 0.6.0 expects reports only from a portal that names its software.
     package static var portal: Hello {
         var hello = Hello.node(.none, role: .portal, clusterID: "", wants: .broker)
         hello.software = "myelin-portal"

@@ -214,9 +214,6 @@ extension Admin.AccessListRequest: PagedRequest {
 
 extension Admin.AccessListResponse: PagedResponse {
     public static var rowsPath: WritableKeyPath<Self, [Admin.AccessRule]> { \.rules }
-
-    /// The metadata level may have changed since the first page.
-    public mutating func addNotes(of page: Self) { usesTeamRoles = page.usesTeamRoles }
 }
 
 extension Admin.AccessRule: PagedRow {

@@ -18,13 +18,13 @@ public protocol PagedRow: Sendable {
 public protocol PagedRequest: Message {
     associatedtype Row: PagedRow
 
-    /// Whether the caller asks for the next page while the response has `hasMore`. Older tools do not set it, and get
-    /// all pages in one response.
+    /// Whether the caller asks for the next page while the response has `hasMore`. Without it, all pages come in one
+    /// response.
     var isPaged: Bool { get set }
     /// The cursor of the previous page's last row.
     var after: Row.Cursor? { get set }
 
-    /// Applies those filters of the request that an older broker ignores.
+    /// Applies the filters of the request. The broker calls it for each page.
     func keepSelected(_ rows: inout [Row])
 }
 
@@ -84,15 +84,10 @@ extension ClusterPage {
 
 extension ClusterPage where Row.Cursor == String {
     /// Joins the rows of several coordinators. The result ends where the first of the pages ends that has more.
-    ///
-    /// - Parameter id: Where the pages were asked to begin. An older broker sends all of its rows regardless.
-    public init(merging pages: [Self], after id: String?) {
+    public init(merging pages: [Self]) {
         self.init()
         let end = pages.filter { $0.hasMore }.compactMap { $0.rows.last?.cursor }.min()
-        for page in pages {
-            let rest = page.rows.drop { row in id.map { row.cursor <= $0 } ?? false }
-            rows += rest.prefix { row in end.map { row.cursor <= $0 } ?? true }
-        }
+        for page in pages { rows += page.rows.prefix { row in end.map { row.cursor <= $0 } ?? true } }
         if pages.count > 1 { rows.sort { $0.cursor < $1.cursor } }
         hasMore = end != nil
     }

@@ -37,13 +37,11 @@ extension Admin {
         public var imageOffset = Offset(0)  // field 7
         /// Replicas that are open there, ascending by topic id, then index.
         public var partitions: [ReplicaState] = []  // field 8
-        /// Nil from an earlier release.
         public var folder: BrokerFolder?  // field 9
         /// When the broker has got a `LakeClaim`, if that was in the last ten minutes.
         public var lakeClaimedAt: Timestamp?  // field 10
-        /// Nil unless they were asked for, and from an earlier release.
+        /// Nil unless they were asked for.
         public var changes: MetadataChanges?  // field 11
-        /// Nil from an earlier release.
         public var counters: BrokerCounters?  // field 12
         public init() {}
     }
@@ -129,7 +127,6 @@ extension Admin {
         public var lastStableOffset = Offset(0)  // field 6
         /// The header that was asked for; empty if the leader's disk does not have that offset.
         public var batchHeader = SharedBytes.empty  // field 7
-        /// nil from a broker of an earlier release.
         public var logEndOffset: Offset?  // field 8
         public init() {}
     }

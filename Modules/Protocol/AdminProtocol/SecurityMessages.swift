@@ -49,9 +49,8 @@ extension Admin {
     public struct SecurityDescribeResponse: Message {
         public var safeguards: [SafeguardInfo] = []  // field 1
         public var revocations: [Revocation] = []  // field 2
-        /// False while the metadata level is too low to store either.
+        /// Always true. Tools and portals of 0.6.0 read it.
         public var isRemembered = false  // field 3
-        /// Nil from an earlier release.
         public var logins: AcceptedLogins?  // field 4
         public init() {}
     }
@@ -138,7 +137,7 @@ extension Admin {
         public var asksForCertificates = false  // field 2
         /// The issuers whose tokens are accepted.
         public var issuers: [AcceptedIssuer] = []  // field 3
-        /// Whether the cluster's metadata level lets it bind identities.
+        /// Always true. Tools and portals of 0.6.0 read it.
         public var bindsIdentities = false  // field 4
         /// Whether an external identity needs a binding to log in with the name of an application. Only brokers
         /// of 0.6.0 can answer false.

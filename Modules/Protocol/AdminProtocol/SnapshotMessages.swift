@@ -71,7 +71,7 @@ extension Admin {
         public var verdict = Verdict()  // field 4
         /// The flaws that the restore refuses until `accepted` names them. Empty after a real run.
         public var unaccepted: [String] = []  // field 5
-        /// The name of the lost cluster's life. Empty from an earlier release.
+        /// The name of the lost cluster's life.
         public var sourceLife = ""  // field 6
         /// An earlier call has finished the restore. This one has changed nothing, and names only the source.
         public var wasRestored = false  // field 7

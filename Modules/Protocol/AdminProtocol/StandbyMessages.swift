@@ -30,12 +30,13 @@ extension Admin {
         public var name = ""  // field 2
         /// Whether the mirror is tiered, or may be once it is created.
         public var isTiered = false  // field 3
-        /// What protects the mirror. An earlier release does not say.
+        /// Always true. Brokers of 0.6.0 read it.
         public var hasProtection = false  // field 4
+        /// What protects the mirror.
         public var protection = TopicProtection()  // field 5
         /// Where the mirror's records go from there, besides its own tier.
         public var places: [AnnouncedPlace] = []  // field 6
-        /// The name that the topic had at the source. An earlier release does not say.
+        /// The name that the topic had at the source.
         public var sourceTopic = ""  // field 7
         public init() {}
     }
@@ -64,7 +65,7 @@ extension Admin {
         /// How the topic's residency forbids the copy. Empty if the caller may not read the topic, or it is gone.
         public var residencyProblem = ""  // field 2
         /// Whether the copy is recorded, and may start once the source has a snapshot of that. `residencyProblem` then
-        /// says so, for a target of an earlier release.
+        /// says so too.
         public var awaitsSnapshot = false  // field 3
         public init() {}
     }

@@ -187,9 +187,9 @@ extension Admin {
     public struct LinkSupersedeResponse: Message {
         /// The name of the link back.
         public var link = ""  // field 1
-        /// Whether a failback there takes only a successor's `changedSettings`. Older versions take all.
+        /// Always true. Brokers of 0.6.0 read it.
         public var keepsOwnSettings = false  // field 2
-        /// Whether the source stores `attempt`. If not, any promotion that fails opens its topics.
+        /// Always true. Brokers of 0.6.0 read it.
         public var tracksAttempts = false  // field 3
         public init() {}
     }

@@ -56,12 +56,12 @@ extension Admin {
     /// The cluster that owns the object store, as one broker finds it.
     public struct StoreOwner: Message {
         public enum Standing: UInt32, MessageEnum {
-            /// The broker has not looked at the store, or runs an older version.
+            /// The broker has not looked at the store.
             case unknown = 0
             /// Nothing shows another owner, but the broker has no lease at present.
             case waiting = 1
             case owner = 2
-            /// The metadata level is below 12, so the cluster writes without an owner record.
+            /// Unused. It keeps its number from being taken.
             case unguarded = 3
             /// The cluster may only read.
             case reader = 4

@@ -320,7 +320,7 @@ extension Admin {
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 2
         /// Deletes a tiered topic although the object store lacks some of its records.
-        public var skipsUpload = false  // field 3
+        public var skipsUpload = false  // field 3 since 2 ignorable
         public init() {}
     }
 

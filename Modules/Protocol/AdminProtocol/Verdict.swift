@@ -5,7 +5,7 @@ public import WireProtocol
 extension Admin {
     /// The evidence behind "it is safe to go on", from a drill, a plan, a verification or the doctor.
     ///
-    /// A node that is too old to give a verdict leaves it empty, and an empty verdict is unknown.
+    /// A verdict without checks is unknown.
     /// - SeeAlso: docs/contributing/decisions/0041-verdicts.md
     public struct Verdict: Message {
         public var checks: [Check] = []  // field 1

@@ -48,7 +48,7 @@ public struct Catalogue: Sendable {
     mutating func add<Name: MessageEnum>(_ type: Name.Type) {
         guard described.insert(Name.typeName).inserted else { return }
         lines.append("enum \(Name.typeName)")
-        lines += Name.allCases.map { "  \($0.rawValue) \($0)" }
+        lines += Name.allCases.map { "  \($0.rawValue) \($0)" + ($0.since == .first ? "" : " since \($0.since)") }
     }
 }
 
@@ -58,21 +58,21 @@ private struct CatalogueReader: FieldVisitor {
     var reached: [(inout Catalogue) -> Void] = []
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: Since
     ) throws(DecodeError) { add(number, name, "\(Value.typeName)", Value.self, since) }
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: Since
     ) throws(DecodeError) { add(number, name, "\(Value.typeName)?", Value.self, since) }
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: Since
     ) throws(DecodeError) { add(number, name, "[\(Value.typeName)]", Value.self, since) }
 
     private mutating func add<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ type: String, _ value: Value.Type, _ since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ type: String, _ value: Value.Type, _ since: Since
     ) {
-        lines.append("  \(number) \(name) \(type) since \(since)")
+        lines.append("  \(number) \(name) \(type) since \(since.level)\(since.isIgnorable ? " ignorable" : "")")
         if let message = Value.self as? any Message.Type {
             reached.append { catalogue in catalogue.add(message) }
         } else if let name = Value.self as? any MessageEnum.Type {

@@ -164,13 +164,19 @@ extension FeatureLevel: FieldValue {}
 /// Case 0 must be `unspecified`. An absent field decodes to it, and so does a number that only a newer peer knows.
 public protocol MessageEnum: FieldValue, CaseIterable, RawRepresentable where RawValue == UInt32 {
     static var unspecified: Self { get }
+    /// The level that added this case. A request that has it is not sent to a peer below that level.
+    var since: FeatureLevel { get }
 }
 
 extension MessageEnum {
     public static var wireType: WireType { .varint }
     public static var typeName: String { String(describing: Self.self) }
     public static var zero: Self { .unspecified }
-    public func encode(to encoder: inout MessageEncoder) { encoder.writer.writeUnsignedVarint32(rawValue) }
+    public var since: FeatureLevel { .first }
+    public func encode(to encoder: inout MessageEncoder) {
+        encoder.need(since)
+        encoder.writer.writeUnsignedVarint32(rawValue)
+    }
     public init(from decoder: inout MessageDecoder) throws(DecodeError) {
         self = Self(rawValue: try decoder.reader.readUnsignedVarint32()) ?? .unspecified
     }

@@ -8,8 +8,9 @@ public import Primitives
 ///
 ///     public var topic = ""  // field 1
 ///     public var topicID = TopicID.zero  // field 2 as topicId since 3
+///     public var hint = ""  // field 3 since 3 ignorable
 ///
-/// `as` gives the catalogue another name than the property's, and `since` is the feature level that added the field.
+/// `as` gives the catalogue another name than the property's. `Since` explains the words that follow.
 ///
 /// Rules that keep N-1 and N talking: a number is never used twice nor given another type; a field is only ever added;
 /// a field that is absent on the wire reads as its type's zero (0, false, "", [], nil), which is therefore also what
@@ -38,17 +39,17 @@ extension Message {
 public protocol FieldVisitor {
     /// A field that is left out when it is zero.
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: Since
     ) throws(DecodeError)
 
     /// An optional field, for which absent differs from zero.
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: Since
     ) throws(DecodeError)
 
     /// A list, in the order given.
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: Since
     ) throws(DecodeError)
 }
 
@@ -67,16 +68,6 @@ extension FieldVisitor {
     public mutating func field<Value: FieldValue>(
         _ number: UInt32, _ name: StaticString, _ values: inout [Value]
     ) throws(DecodeError) { try field(number, name, &values, since: .first) }
-}
-
-/// The version of what our processes understand. A connection uses the lower level of its two ends.
-public struct FeatureLevel: Number {
-    public let rawValue: Int32
-    @inlinable public init(rawValue: Int32) { self.rawValue = rawValue }
-    /// The level of the first release.
-    public static let first = FeatureLevel(1)
-    /// The level of this build.
-    public static let current = FeatureLevel(1)
 }
 
 /// How the bytes of a field are delimited, so that a reader can skip a field it does not know.

@@ -47,19 +47,19 @@ public struct MessageDecoder: FieldVisitor {
     }
 
     public mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: Since
     ) throws(DecodeError) {
         value = try read(number, as: Value.self) ?? Value.zero
     }
 
     public mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: Since
     ) throws(DecodeError) {
         value = try read(number, as: Value.self)
     }
 
     public mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: Since
     ) throws(DecodeError) {
         values = []
         guard try find(number, .delimited) else { return }

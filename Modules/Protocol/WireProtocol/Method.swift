@@ -92,6 +92,8 @@ public struct Payload: Equatable, Sendable {
     public var message: SharedBytes
     /// Raw bytes after the message: one run when received; any number of runs, sent back to back, when sending.
     public var attachments: [SharedBytes]
+    /// The lowest level at which a peer understands the message. Only a payload that was encoded here knows it.
+    private(set) var levelNeeded = FeatureLevel.first
 
     public init(message: SharedBytes = .empty, attachments: [SharedBytes] = []) {
         self.message = message
@@ -100,7 +102,14 @@ public struct Payload: Equatable, Sendable {
 
     /// Encodes `message`.
     public init(_ message: some Message, attachments: [SharedBytes] = []) {
-        self.init(message: MessageEncoder.bytes(of: message), attachments: attachments)
+        var encoder = MessageEncoder(writer: ByteWriter())
+        encoder.body(of: message)
+        self.init(message: SharedBytes(encoder.writer.bytes), attachments: attachments)
+        levelNeeded = encoder.levelNeeded
+    }
+
+    public static func == (left: Payload, right: Payload) -> Bool {
+        left.message == right.message && left.attachments == right.attachments
     }
 
     /// Bytes of message and attachments together.

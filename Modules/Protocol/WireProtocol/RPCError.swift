@@ -22,7 +22,7 @@ public enum RPCErrorCode: UInt32, MessageEnum {
     case refused = 8
     /// The caller's identity may not do this.
     case unauthorized = 9
-    /// The method is known but this node does not serve it.
+    /// This node does not serve the method, or its release lacks the method or a field of the request.
     case notSupported = 10
     /// The node's own fault, logged there.
     case internalFault = 11

@@ -41,14 +41,14 @@ enum FieldsEmitter {
 
     /// One call of the visitor for each stored property, ascending by number.
     private static func calls(for body: ArraySlice<Substring>, at indent: String, of name: String) throws -> [String] {
-        let property = #/\s*public var (\w+)\b.*  // field (\d+)(?: as (\w+))?(?: since (\d+))?/#
+        let property = #/\s*public var (\w+)\b.*  // field (\d+)(?: as (\w+))?(?: since (\d+)( ignorable)?)?/#
         var calls: [Int: String] = [:]
         for line in body where line.hasPrefix(indent + "    public var ") && !line.contains("{") {
-            guard let (_, field, digits, alias, level) = line.wholeMatch(of: property)?.output,
+            guard let (_, field, digits, alias, level, ignorable) = line.wholeMatch(of: property)?.output,
                 let number = Int(digits),
                 number > 0, calls[number] == nil
             else { throw Refusal(description: "\(name): this property needs a field number of its own:\n\(line)") }
-            let since = level.map { ", since: FeatureLevel(\($0))" } ?? ""
+            let since = level.map { ", since: Since(\($0)\(ignorable == nil ? "" : ", isIgnorable: true"))" } ?? ""
             calls[number] = "try visitor.field(\(number), \"\(alias ?? field)\", &\(field)\(since))"
         }
         return calls.sorted { $0.key < $1.key }.map(\.value)

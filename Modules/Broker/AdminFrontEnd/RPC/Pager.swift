@@ -78,7 +78,7 @@ extension NodeHandle {
         let parts = try await ofEveryBroker(method, forwarded, localOnly: localOnly, { [$0] }) {
             [try await here(share)]
         }
-        var page = Response(merging: parts.items, after: forwarded.after)
+        var page = Response(merging: parts.items)
         page.unreachable = parts.unreachable
         return (page, parts.items)
     }

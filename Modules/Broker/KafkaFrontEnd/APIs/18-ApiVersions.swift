@@ -5,6 +5,7 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 internal import Shard
+internal import WireProtocol
 
 struct ApiVersionsHandler {
     let shard: BrokerShard
@@ -23,7 +24,10 @@ struct ApiVersionsHandler {
         var response = ApiVersionsResponse()
         response.apiKeys = Self.claimedVersions
         let condition = FeatureRange(name: ProduceRequest.conditionFeature, levelMin: 1, levelMax: 1)
-        response.supportedFeatures = (Features.supported + Features.implied + [condition]).map { feature in
+        let rpc = FeatureRange(
+            name: FeatureLevel.featureName, levelMin: Int16(FeatureLevel.first.rawValue),
+            levelMax: Int16(FeatureLevel.current.rawValue))
+        response.supportedFeatures = (Features.supported + Features.implied + [condition, rpc]).map { feature in
             var key = ApiVersionsResponse.SupportedFeatureKey()
             key.name = feature.name
             key.minVersion = feature.levelMin

@@ -6,6 +6,7 @@ internal import KafkaRouting
 internal import Primitives
 internal import Settings
 internal import Transport
+internal import WireProtocol
 
 /// The first requests of a connection: ApiVersions, the SASL login, and the check of the cluster's id.
 extension RemoteConnection {
@@ -29,7 +30,11 @@ extension RemoteConnection {
                     versions[api.apiKey] = api.minVersion...api.maxVersion
                 }
                 let level = response.metadataLevel
-                isMyelin = level != nil
+                if level != nil {
+                    // A broker of 0.6.0 does not announce its feature level.
+                    let announced = response.supportedFeatures.first { $0.name == FeatureLevel.featureName }
+                    featureLevel = announced.map { FeatureLevel(Int32($0.maxVersion)) } ?? .first
+                }
                 if terms.probedName != nil { return becomeReady() }
                 if let refusal = level.flatMap({ MetadataFeature.refusal(ofClusterAt: $0) }) {
                     return fail(RemoteFault(.outdated, "\(address) is too old: \(refusal)"))

@@ -4,6 +4,7 @@ internal import DequeModule
 internal import KafkaProtocol
 internal import Primitives
 internal import Transport
+internal import WireProtocol
 
 /// What all connections to one cluster have in common.
 struct ConnectionTerms: Sendable {
@@ -61,8 +62,8 @@ final class RemoteConnection: FrameHandler, @unchecked Sendable {
     let loop: ShardLoop
     /// The versions that the broker serves, by API key.
     var versions: [Int16: ClosedRange<Int16>] = [:]
-    /// Whether the broker serves `CarriedCall`.
-    var isMyelin = false
+    /// The level at which the broker serves `CarriedCall`; nil unless it is a Myelin broker.
+    var featureLevel: FeatureLevel?
     /// When the login is about to expire. From then on the pool gives new requests to a new connection.
     var retiresAt = Instant.distantFuture
     /// Runs while the login waits for a Kerberos ticket.

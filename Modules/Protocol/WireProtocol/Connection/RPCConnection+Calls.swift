@@ -7,8 +7,8 @@ extension RPCConnection {
     ///
     /// - Parameter deadline: when to give up; `distantFuture` for never.
     /// - Throws: `.unavailable` before the handshake or while leaving, `.overloaded` at the peer's limit of calls,
-    ///   `.deadlineExceeded` when it has passed already, `.notSupported` when the peer is too old for the method,
-    ///   `.invalidLength` when the request is too large. Nothing was sent.
+    ///   `.deadlineExceeded` when it has passed already, `.notSupported` when the peer's release lacks the method or a
+    ///   field of the request, `.invalidLength` when the request is too large. Nothing was sent.
     public mutating func open(
         _ method: MethodDescriptor, _ request: Payload, deadline: Instant = .distantFuture, at now: Instant
     ) throws(RPCError) -> StreamID {
@@ -20,12 +20,7 @@ extension RPCConnection {
         guard streams.count < Int(peer.streamCountMax) else {
             throw RPCError(.overloaded, "\(streams.count) calls are open, as many as the \(peer.peerName) takes")
         }
-        guard method.since <= featureLevel else {
-            throw RPCError(
-                .notSupported,
-                "\(method.name) needs feature level \(method.since); the \(peer.peerName) is at "
-                    + "\(peer.featureLevel)", remedy: "Upgrade that node first.")
-        }
+        try method.check(request, for: peer.peerName, at: featureLevel)
         try checkSize(request, of: method.name)
         let milliseconds = try remaining(until: deadline, at: now)
         let hasItems = method.shape == .clientStreaming || method.shape == .bidirectional
@@ -40,10 +35,12 @@ extension RPCConnection {
 
     /// Sends an item; false when it has to wait for `.writable`: nothing was sent then and nothing is kept.
     ///
-    /// - Throws: `.cancelled` when the call is over, `.invalidLength` when the item is too large for the peer.
+    /// - Throws: `.cancelled` when the call is over, `.invalidLength` when the item is too large for the peer,
+    ///   `.notSupported` when the server's release lacks a field of it.
     public mutating func send(_ item: Payload, on id: StreamID) throws(RPCError) -> Bool {
         guard var stream = streams[id] else { throw RPCError(.cancelled, "the call is over") }
         precondition(side == .server || !stream.clientHasEnded, "an item after the end mark of call \(id)")
+        if side == .client { try stream.method.check(item, for: peer?.peerName ?? "", at: featureLevel) }
         try checkSize(item, of: stream.method.name)
         guard canSend(on: stream) else {
             if !blocked.contains(id) { blocked.append(id) }

@@ -72,7 +72,7 @@ extension Replicas {
         public var byteCount: Int32 = 0  // field 13
         /// For `restart` in a tiered partition: the snapshot of the producers before the target offset.
         public var producers: SharedBytes?  // field 14
-        /// Absent if the log has nothing to do with compaction, and from an earlier release.
+        /// Absent if the log has nothing to do with compaction.
         public var compaction: CompactionState?  // field 15
         public init() {}
     }
@@ -140,5 +140,7 @@ extension Replicas {
         case failed = 5
         /// The follower keeps committed records that the leader lacks. `logEndOffset` is the first of them.
         case conflict = 6
+
+        public var since: FeatureLevel { self == .conflict ? FeatureLevel(2) : .first }
     }
 }

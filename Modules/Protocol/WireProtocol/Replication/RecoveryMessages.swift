@@ -45,9 +45,9 @@ extension Replicas {
         public var piece = SharedBytes.empty  // field 6
         /// The position up to which the broker has followed the metadata's history as a member, in this process or
         /// an earlier one; all 0 if that is unknown.
-        public var seenMarkStart: Int64 = 0  // field 7
-        public var seenToken: Int64 = 0  // field 8
-        public var seenEnd: Int64 = 0  // field 9
+        public var seenMarkStart: Int64 = 0  // field 7 since 2
+        public var seenToken: Int64 = 0  // field 8 since 2
+        public var seenEnd: Int64 = 0  // field 9 since 2
         public init() {}
     }
 }

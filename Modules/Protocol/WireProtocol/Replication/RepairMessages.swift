@@ -14,20 +14,20 @@ extension Replicas {
         /// The size limit of the response. The first batch is returned whole even if it is larger.
         public var byteCountMax: Int32 = 0  // field 5
         /// Further partitions, of which the caller only wants to know where their logs end.
-        public var others: [OtherLog] = []  // field 6
+        public var others: [OtherLog] = []  // field 6 since 2 ignorable
         public init() {}
     }
 
     public struct OtherLog: Message {
-        public var topicID = TopicID.zero  // field 1 as topicId
-        public var partitionIndex = PartitionIndex(0)  // field 2
+        public var topicID = TopicID.zero  // field 1 as topicId since 2
+        public var partitionIndex = PartitionIndex(0)  // field 2 since 2
         public init() {}
     }
 
     public struct OtherLogEnd: Message {
         /// Nil if the broker has no open log of the partition.
-        public var logEndOffset: Offset?  // field 1
-        public var latestEpoch = LeaderEpoch(0)  // field 2
+        public var logEndOffset: Offset?  // field 1 since 2
+        public var latestEpoch = LeaderEpoch(0)  // field 2 since 2
         public init() {}
     }
 
@@ -51,7 +51,7 @@ extension Replicas {
         public var producers: SharedBytes?  // field 8
         public var compaction: CompactionState?  // field 9
         /// In the order asked. Version 0.6.0 leaves it empty.
-        public var others: [OtherLogEnd] = []  // field 10
+        public var others: [OtherLogEnd] = []  // field 10 since 2
         public init() {}
     }
 

@@ -20,15 +20,15 @@ extension JSONValue {
 private struct DocumentWriter: FieldVisitor {
     var members: [JSONMember] = []
 
-    mutating func field(_: UInt32, _ name: StaticString, _ value: inout some FieldValue, since: FeatureLevel) {
+    mutating func field(_: UInt32, _ name: StaticString, _ value: inout some FieldValue, since: Since) {
         add(name, Self.document(of: value))
     }
 
-    mutating func field(_: UInt32, _ name: StaticString, _ value: inout (some FieldValue)?, since: FeatureLevel) {
+    mutating func field(_: UInt32, _ name: StaticString, _ value: inout (some FieldValue)?, since: Since) {
         add(name, value.map(Self.document) ?? .null)
     }
 
-    mutating func field(_: UInt32, _ name: StaticString, _ values: inout [some FieldValue], since: FeatureLevel) {
+    mutating func field(_: UInt32, _ name: StaticString, _ values: inout [some FieldValue], since: Since) {
         add(name, .array(values.map(Self.document)))
     }
 

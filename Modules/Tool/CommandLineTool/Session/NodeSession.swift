@@ -183,8 +183,10 @@ extension NodeAddress {
                     "The node's certificate must be signed by an authority in --ca, be valid now, and name the host in --cluster."
                 ])
         case .wrongRole: Failure("\(text): \(error.message)\(source)", advice: [Diagnosis.wantedPort])
-        case .notSupported, .unknownMethod:
-            Failure(error.message, advice: ["Compare the versions of tool and node: myelin version"])
+        case .notSupported:
+            Failure(
+                error.message,
+                advice: [error.remedy, "Compare the versions of tool and node: myelin version"].filter { !$0.isEmpty })
         default: Failure(error)
         }
     }

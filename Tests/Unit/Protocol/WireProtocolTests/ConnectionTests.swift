@@ -129,17 +129,6 @@ struct ConnectionTests {
         #expect(pair.client.takeOutput().isEmpty)
     }
 
-    @Test("a method newer than the peer is refused by the caller, with what to do")
-    func newerMethod() {
-        var pair = Pair.open()
-        let error = #expect(throws: RPCError.self) {
-            try pair.client.open(Pair.newer.descriptor, .text(""), at: pair.now)
-        }
-        #expect(error?.code == .notSupported)
-        #expect(error?.message == "Newer needs feature level 2; the broker 1 is at 1")
-        #expect(pair.client.takeOutput().isEmpty)
-    }
-
     @Test("a method outside the catalogue ends the connection")
     func unknownMethod() throws {
         var pair = Pair.open()

@@ -183,9 +183,10 @@ private struct Story {
         pair = Pair()
         let now = pair.now
         pair.client = RPCConnection(
-            .client, hello: .client(wants: .broker), methods: Admin.methods + Clients.methods, at: now)
+            .client, hello: Hello.client(wants: .broker).atFirstLevel, methods: Admin.methods + Clients.methods, at: now
+        )
         pair.server = RPCConnection(
-            .server, hello: .node(NodeID(1), role: .broker, clusterID: Samples.clusterID),
+            .server, hello: Hello.node(NodeID(1), role: .broker, clusterID: Samples.clusterID).atFirstLevel,
             methods: Admin.methods + Clients.methods,
             at: now)
     }

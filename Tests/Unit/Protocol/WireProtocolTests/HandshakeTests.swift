@@ -9,15 +9,15 @@ struct HandshakeTests {
     @Test("both ends learn who the other is and speak the lower level")
     func success() throws {
         var client = Hello.client(clusterID: Samples.clusterID, wants: .broker)
-        client.featureLevel = FeatureLevel(3)
+        client.featureLevel = FeatureLevel.current.next
         var pair = Pair(clientHello: client)
         pair.exchange()
         guard case .handshakeCompleted(let server)? = pair.clientEvents.first else { return #expect(Bool(false)) }
         #expect(server.nodeID == NodeID(1) && server.role == .broker)
         #expect(pair.serverEvents.count == 1)
         #expect(pair.server.peer?.role == .client)
-        #expect(pair.client.featureLevel == FeatureLevel(1))
-        #expect(pair.server.featureLevel == FeatureLevel(1))
+        #expect(pair.client.featureLevel == .current)
+        #expect(pair.server.featureLevel == .current)
     }
 
     @Test(
@@ -27,7 +27,8 @@ struct HandshakeTests {
             (Hello.client(wants: .controller), .wrongRole, "a controller was looked for; this is a broker"),
             (
                 Hello.client().with { ($0.featureLevel, $0.featureLevelMin) = (FeatureLevel(9), FeatureLevel(8)) },
-                .unsupportedVersion, "feature levels 8 to 9 of the client and 1 to 1 of the broker 1"
+                .unsupportedVersion,
+                "feature levels 8 to 9 of the client and 1 to \(FeatureLevel.current) of the broker 1"
             ),
         ])
     func refusal(hello: Hello, code: RPCErrorCode, sentence: String) {

@@ -83,15 +83,15 @@ struct ListTests {
         #expect(stated.subtracting(used).sorted() == [])
     }
 
-    @Test("merged pages end where the first coordinator's page ends, and skip what an older broker repeats")
+    @Test("merged pages end where the first coordinator's page ends")
     func merging() {
         func page(_ ids: String..., hasMore: Bool) -> Admin.TransactionListResponse {
             .with { ($0.transactions, $0.hasMore) = (ids.map { id in .with { $0.transactionalID = id } }, hasMore) }
         }
         let pages = [
-            page("c", "f", hasMore: true), page("d", "h", hasMore: true), page("a", "b", "e", "g", hasMore: false),
+            page("c", "f", hasMore: true), page("d", "h", hasMore: true), page("e", "g", hasMore: false),
         ]
-        let merged = Admin.TransactionListResponse(merging: pages, after: "b")
+        let merged = Admin.TransactionListResponse(merging: pages)
         #expect(merged.rows.map(\.transactionalID) == ["c", "d", "e", "f"])
         #expect(merged.hasMore)
     }

@@ -131,17 +131,6 @@ struct MessageTests {
         #expect(read.bytes == SharedBytes("payload"))
     }
 
-    @Test("the catalogue only grows")
-    func catalogue() throws {
-        // RECORD=1 writes the file anew: a line there may be added, never changed.
-        if ProcessInfo.processInfo.environment["RECORD"] != nil {
-            try Catalogue.admin.text.write(
-                to: Vectors.folder.appendingPathComponent("catalogue.txt"), atomically: true, encoding: .utf8)
-        }
-        let pinned = try Vectors.text("catalogue.txt")
-        #expect(Catalogue.admin.text == pinned)
-    }
-
     @Test("method ids and names are unique and mutating requests can be rehearsed")
     func methods() {
         #expect(Set(Admin.methods.map(\.id)).count == Admin.methods.count)

@@ -38,6 +38,14 @@ struct Pair {
         return pair
     }
 
+    /// An open pair whose server has the first feature level.
+    static func withOlderServer() -> Pair {
+        var pair = Pair(serverHello: Hello.node(NodeID(1), role: .broker, clusterID: Samples.clusterID).atFirstLevel)
+        pair.exchange()
+        (pair.clientEvents, pair.serverEvents) = ([], [])
+        return pair
+    }
+
     /// Delivers until neither end has anything to say, and collects events.
     mutating func exchange() {
         while true {
@@ -87,6 +95,14 @@ struct Pair {
     mutating func takeServerEvents() -> [RPCConnection.Event] {
         defer { serverEvents = [] }
         return serverEvents
+    }
+}
+
+extension Hello {
+    var atFirstLevel: Hello {
+        var hello = self
+        hello.featureLevel = .first
+        return hello
     }
 }
 

@@ -29,6 +29,8 @@ struct NewerSample: Message {
         case unspecified = 0
         case red = 1
         case violet = 2
+
+        var since: FeatureLevel { self == .violet ? FeatureLevel(2) : .first }
     }
 
     var name = ""
@@ -42,11 +44,11 @@ struct NewerSample: Message {
     mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
         try visitor.field(1, "name", &name)
         try visitor.field(2, "count", &count)
-        try visitor.field(3, "size", &size, since: FeatureLevel(2))
-        try visitor.field(4, "tags", &tags, since: FeatureLevel(2))
-        try visitor.field(5, "nested", &nested, since: FeatureLevel(2))
+        try visitor.field(3, "size", &size, since: Since(2))
+        try visitor.field(4, "tags", &tags, since: Since(2))
+        try visitor.field(5, "nested", &nested, since: Since(2))
         try visitor.field(6, "color", &color)
-        try visitor.field(7, "flag", &flag, since: FeatureLevel(2))
+        try visitor.field(7, "flag", &flag, since: Since(2))
     }
 }
 

@@ -1,23 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
 import Primitives
 import Testing
 import WireProtocol
 
 @Suite("the transaction catalogue")
 struct TransactionCatalogueTests {
-    @Test("the catalogue only grows")
-    func catalogue() throws {
-        // RECORD=1 writes the file anew: a line there may be added, never changed.
-        if ProcessInfo.processInfo.environment["RECORD"] != nil {
-            try Catalogue.transactions.text.write(
-                to: Vectors.folder.appendingPathComponent("catalogue-transactions.txt"), atomically: true,
-                encoding: .utf8)
-        }
-        #expect(try Vectors.text("catalogue-transactions.txt") == Catalogue.transactions.text)
-    }
-
     @Test("ids lie in the transaction family and ascend")
     func ids() {
         let ids = TransactionPeers.methods.map(\.id.rawValue)

@@ -15,16 +15,16 @@ private struct Filler: FieldVisitor {
 
     let leavesZeros: Bool
 
-    mutating func field(_ number: UInt32, _ name: StaticString, _ value: inout some FieldValue, since: FeatureLevel) {
+    mutating func field(_ number: UInt32, _ name: StaticString, _ value: inout some FieldValue, since: Since) {
         value = sample(number, name) ?? value
     }
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: Since
     ) { value = sample(number, name) }
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: Since
     ) { values = sample(number, name).map { [$0] } ?? [] }
 
     mutating func fill<Content: Message>(_ message: Content) -> Content {

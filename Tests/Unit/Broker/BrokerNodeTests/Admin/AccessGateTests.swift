@@ -65,18 +65,18 @@ private let aboutResources: Set = [
 /// Gives every text of a request the name `orders`, every list an element, and asks for a rehearsal.
 private struct Filler: FieldVisitor {
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value, since: Since
     ) throws(DecodeError) {
         // Super users alone may say so, whatever the rules.
         if "\(name)" != "ignoresPolicies" { value = try filled() }
     }
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: Since
     ) throws(DecodeError) { value = try filled() as Value }
 
     mutating func field<Value: FieldValue>(
-        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: FeatureLevel
+        _ number: UInt32, _ name: StaticString, _ values: inout [Value], since: Since
     ) throws(DecodeError) { values = [try filled()] }
 
     private mutating func filled<Value: FieldValue>() throws(DecodeError) -> Value {

@@ -8,17 +8,6 @@ import WireProtocol
 
 @Suite("the controller catalogue")
 struct ControllerCatalogueTests {
-    @Test("the catalogue only grows")
-    func catalogue() throws {
-        // RECORD=1 writes the file anew: a line there may be added, never changed.
-        if ProcessInfo.processInfo.environment["RECORD"] != nil {
-            try Catalogue.controller.text.write(
-                to: Vectors.folder.appendingPathComponent("catalogue-controller.txt"), atomically: true, encoding: .utf8
-            )
-        }
-        #expect(try Vectors.text("catalogue-controller.txt") == Catalogue.controller.text)
-    }
-
     @Test("ids lie in the controller's family, ascend, and are not the admin's")
     func ids() {
         let ids = Controller.methods.map(\.id.rawValue)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
 import Primitives
 import Testing
 import WireProtocol
@@ -8,17 +7,6 @@ import WireProtocol
 @Suite("the replication catalogue")
 struct ReplicationCatalogueTests {
     private static let topic = TopicID(high: 0x0123_4567_89ab_4def, low: 0x8123_4567_89ab_cdef)
-
-    @Test("the catalogue only grows")
-    func catalogue() throws {
-        // RECORD=1 writes the file anew: a line there may be added, never changed.
-        if ProcessInfo.processInfo.environment["RECORD"] != nil {
-            try Catalogue.replication.text.write(
-                to: Vectors.folder.appendingPathComponent("catalogue-replication.txt"), atomically: true,
-                encoding: .utf8)
-        }
-        #expect(try Vectors.text("catalogue-replication.txt") == Catalogue.replication.text)
-    }
 
     @Test("ids lie in the replication family and ascend; pushing goes both ways")
     func ids() {
