@@ -21,12 +21,7 @@ extension AdminClient {
     public func accessRules(
         of principals: [Principal], _ filter: Admin.AccessRule = Admin.AccessRule()
     ) async throws(RPCError) -> Admin.AccessListResponse {
-        var request = Admin.AccessListRequest.with {
-            ($0.filter, $0.principals) = (filter, principals.map(\.description))
-        }
-        // An older broker can filter by one principal.
-        if principals.count == 1, filter.principal.isEmpty { request.filter.principal = request.principals[0] }
-        return try await accessRules(matching: request)
+        try await accessRules(matching: .with { ($0.filter, $0.principals) = (filter, principals.map(\.description)) })
     }
 
     /// The access rules that pass all filters of a request, such as prefixes of principals and resources.
@@ -59,7 +54,7 @@ extension AdminClient {
 
     /// The groups that have a role.
     public func groupsWithRoles() async throws(RPCError) -> [Admin.UserInfo] {
-        try await call(Admin.userList, .with { ($0.ofGroups, $0.hasRoles) = (true, true) }).users.filter(\.isGroup)
+        try await call(Admin.userList, .with { ($0.ofGroups, $0.hasRoles) = (true, true) }).users
     }
 
     /// The user of this name; nil if it can neither log in nor has a role.
@@ -89,11 +84,6 @@ extension AdminClient {
         webhookSecret: WebhookSecret? = nil, validateOnly: Bool = false
     ) async throws(RPCError) {
         let present = try await self.user(named: user)?.credentials.first { $0.mechanism == mechanism.rawValue }
-        guard present?.salt.count != 0 else {
-            throw RPCError(
-                .notSupported, "the node is too old for a second password",
-                remedy: "Upgrade the cluster, or replace the password.")
-        }
         var credential = ScramCredential(
             password: password, salt: present?.salt.array ?? Self.newSalt(),
             iterations: present?.iterations ?? ScramCredential.iterationsMin, mechanism)

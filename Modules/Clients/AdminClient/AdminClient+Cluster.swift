@@ -35,11 +35,6 @@ extension AdminClient {
         if asksBroker {
             response = try await call(Admin.doctor, .with { ($0.checks, $0.mayWrite) = (ofBroker, mayWrite) })
         }
-        let readBack = Admin.Finding.readBackCheck
-        if mayWrite, checks.isEmpty, !response.checksRun.contains(readBack) {
-            let place = response.findings.firstIndex { $0.severity == .info } ?? response.findings.endIndex
-            response.findings.insert(.unknownToOlderVersion([readBack], of: "cluster"), at: place)
-        }
         guard !ofNodes.isEmpty else { return response }
         do throws(RPCError) {
             let list = try await nodeList(includingHealth: true)

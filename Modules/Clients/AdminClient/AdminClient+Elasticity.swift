@@ -6,16 +6,12 @@ public import WireProtocol
 
 extension AdminClient {
     /// Atomically raises or lowers feature levels, and returns all features as they are afterwards.
-    ///
-    /// - Parameter awaitsTeamRoles: Whether the caller waits after a downgrade until the roles of teams are gone.
     public func updateFeatures(
-        _ updates: [Admin.FeatureUpdate], allowsDowngrade: Bool = false, awaitsTeamRoles: Bool = false,
-        validateOnly: Bool = false
+        _ updates: [Admin.FeatureUpdate], allowsDowngrade: Bool = false, validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.FeatureInfo] {
         let request = Admin.FeatureUpdateRequest.with {
             $0.updates = updates
             $0.allowsDowngrade = allowsDowngrade
-            $0.awaitsTeamRoles = awaitsTeamRoles
             $0.validateOnly = validateOnly
         }
         return try await call(Admin.featureUpdate, request).features

@@ -24,9 +24,9 @@ extension AdminClient {
         try await call(Admin.userList, .with { ($0.prefixes, $0.hasIdentities) = (prefixes, true) }).users
     }
 
-    /// How clients can log in; nil if the broker runs an earlier release.
-    public func acceptedLogins() async throws(RPCError) -> Admin.AcceptedLogins? {
-        try await call(Admin.securityDescribe, .with { $0.omitsRevocations = true }).logins
+    /// How clients can log in.
+    public func acceptedLogins() async throws(RPCError) -> Admin.AcceptedLogins {
+        try await call(Admin.securityDescribe, .with { $0.omitsRevocations = true }).logins ?? .init()
     }
 }
 

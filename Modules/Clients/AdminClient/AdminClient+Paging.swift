@@ -12,19 +12,16 @@ extension AdminClient {
         var request = request
         request.isPaged = true
         var whole = try await send(method, request)
-        while whole.hasMore, let first = whole.rows.first, let last = whole.rows.last {
-            let page = try await send(method, request.continued(after: last))
-            guard !page.hasMore || !page.rows.isEmpty && !request.page(page.rows.suffix(1), repeatsAnyOf: [last]) else {
+        while whole.hasMore, let last = whole.rows.last {
+            let next = request.continued(after: last)
+            let page = try await send(method, next)
+            // Swift takes some different names for equal, so the cursors' bytes are compared.
+            let advances = page.rows.last.map { Payload(request.continued(after: $0)) != Payload(next) } ?? false
+            guard advances || !page.hasMore else {
                 throw RPCError(.internalFault, "the pages of \(method.descriptor.name) do not advance")
             }
-            // After a new connection the answer may come from an older broker, which sends the whole list.
-            if !page.hasMore, request.page(page.rows, repeatsAnyOf: [first, last]) {
-                whole = page
-            } else {
-                whole.append(page)
-            }
+            whole.append(page)
         }
-        request.keepSelected(&whole.rows)
         return whole
     }
 
@@ -40,17 +37,5 @@ extension AdminClient {
             answers += try await ask(Array(items[start...].prefix(Self.describedCountMax)))
         }
         return answers
-    }
-}
-
-extension PagedRequest {
-    fileprivate func page(_ rows: [Row], repeatsAnyOf known: [Row]) -> Bool {
-        known.contains { old in
-            let cursor = old.cursor
-            // Swift takes some different names for equal, so their bytes have the last word.
-            return rows.contains {
-                $0.cursor == cursor && Payload(continued(after: $0)) == Payload(continued(after: old))
-            }
-        }
     }
 }

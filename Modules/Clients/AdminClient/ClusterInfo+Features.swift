@@ -9,7 +9,4 @@ extension Admin.ClusterInfoResponse {
 
     /// False while the level is not known.
     package func supports(_ feature: MetadataFeature) -> Bool { metadataLevel ?? 0 >= feature.level }
-
-    /// Whether masks look for renamed columns. They also do so while the level is not known.
-    package var checksColumns: Bool { metadataLevel == nil || supports(.knownColumns) }
 }

@@ -41,7 +41,7 @@ package struct NodeChecks {
             $0.isUnknown || Admin.DoctorResponse.absenceChecks.contains($0.check)
         }
         let named = Set(absences.filter(\.isProblem).map(\.subject))
-        for report in unknown where report.isOfOlderVersion || !named.contains(report.name) {
+        for report in unknown where !named.contains(report.name) {
             response.findings.append(
                 .notChecked(
                     names, of: report.name, because: report.error?.message ?? "", remedy: report.error?.remedy ?? ""))
@@ -71,22 +71,11 @@ package struct NodeChecks {
         guard !names.isEmpty else { return [] }
         let checks = ProcessChecks(
             known + unknown, expectsPortal: expectsPortal, failingJobs: failingJobs, foundByBrokers: findings)
-        let older = known.filter { $0.health == nil }.map(\.name).joined(separator: ", ")
-        let olderGaps: [Admin.Finding] =
-            older.isEmpty
-            ? []
-            : [
-                Admin.Finding.notChecked(
-                    names, of: "cluster", because: "an older version has left out the facts of \(older)",
-                    remedy: "Run the doctor again after the upgrade."
-                ).caused(byCheck: Admin.NodeReport.buildsCheck, of: "cluster")
-            ]
-        findings += olderGaps
         return names.map { name in
             let outcome = checks.run(name)
             findings += outcome.findings
             let check = result(of: name, outcome.findings.filter { !$0.isUnknown }, count: outcome.count, outcome.items)
-            guard let gap = (olderGaps + outcome.findings).first(where: \.isUnknown) else { return check }
+            guard let gap = outcome.findings.first(where: \.isUnknown) else { return check }
             return Admin.Check(
                 name, unknownBecause: "\(gap.subject): \(gap.summary)", remedy: gap.remedy, flaws: check.flaws)
         }

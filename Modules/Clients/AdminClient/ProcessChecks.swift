@@ -53,7 +53,7 @@ struct ProcessChecks {
     private var portals: [Admin.NodeReport] { reports.filter { $0.role == .portal && !$0.isLakeWorker } }
 
     private var missingPortal: [Admin.Finding] {
-        guard expectsPortal, !portals.contains(where: { $0.error == nil || $0.isOfOlderVersion }) else { return [] }
+        guard expectsPortal, !portals.contains(where: { $0.error == nil }) else { return [] }
         return [
             Admin.Finding(
                 check: Admin.NodeReport.processesCheck, .error, "portals",
@@ -64,7 +64,7 @@ struct ProcessChecks {
 
     /// The brokers' own checks report silent brokers and controllers.
     private var silent: [Admin.Finding] {
-        reports.filter { $0.role == .portal && !$0.isOfOlderVersion }.compactMap { report in
+        reports.filter { $0.role == .portal }.compactMap { report in
             guard let error = report.error else { return nil }
             let finding = Admin.Finding(
                 check: Admin.NodeReport.processesCheck, .warning, report.name,

@@ -41,7 +41,6 @@ package struct ClusterLogins: Sendable {
                 var authorizer = try await admin.authorizer(
                     knowing: .with { $0.resourceType = ResourceKind.cluster.word })
             else { return nil }
-            guard try await admin.acceptedLogins() != nil else { return authorizer }
             for user in try await admin.usersWithIdentities() {
                 for identity in user.identities.compactMap(ExternalIdentity.init) {
                     authorizer.image.replay(.identityBound(identity, user: user.name))

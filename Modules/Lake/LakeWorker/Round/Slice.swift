@@ -182,11 +182,7 @@ struct Slice {
                 try await noteMissingSchema(in: index, fetchedUntil: end.offset)
                 throw MissingSchema()
             }
-            if case .unknownColumn = rows.end {
-                guard try await !round.source.brokers.clusterInfo().checksColumns else { throw UnknownColumn() }
-                writer.knownColumns = nil
-                continue
-            }
+            if case .unknownColumn = rows.end { throw UnknownColumn() }
             guard hasMoved else {
                 throw ClientError(.malformedAnswer, "offset \(rows.nextOffset) of partition \(index) cannot be read")
             }

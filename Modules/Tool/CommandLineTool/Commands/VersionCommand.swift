@@ -13,7 +13,7 @@ struct VersionCommand: ParsableCommand, ToolCommand {
         commandName: "version", abstract: "Shows the versions of the tool and of every node.",
         discussion: """
             Lists brokers, controllers and portals. A version ends with the commit of its build. A node that does not \
-            answer, or is too old to report, is listed as unknown with the reason.
+            answer is listed as unknown with the reason.
 
             EXAMPLES:
               myelin version

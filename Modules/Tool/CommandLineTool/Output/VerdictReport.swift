@@ -43,7 +43,7 @@ extension Admin.Verdict: Report {
     }
 
     func table(on terminal: Terminal, failed: String = "failed") -> [String] {
-        guard !checks.isEmpty else { return ["unknown: the broker runs an older version, which gives no verdict"] }
+        guard !checks.isEmpty else { return ["unknown: nothing was checked"] }
         var table = Table([.text("CHECK"), .text("RESULT"), .text("EVIDENCE")])
         for check in checks {
             let first = checksWithReason(of: check).first ?? check

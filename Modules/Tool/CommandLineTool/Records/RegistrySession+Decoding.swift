@@ -32,8 +32,6 @@ extension RegistrySession {
             guard let definition = try await definition(tag, for: subject) else { return .unknown }
             let schema = try await client.parse(definition, in: context)
             return .schema(schema, EncryptedFields(of: schema, definition))
-        } catch let error as RPCError where [.unknownMethod, .notSupported].contains(error.code) {
-            return .unknown
         } catch {
             try Task.checkCancellation()
             // A registry that the user named has to answer. The cluster's own never keeps records from being read.

@@ -19,7 +19,7 @@ package struct Profile: Equatable, Sendable {
     /// Set by a portal login that has made the profile, and has found no node at the default address.
     package var isPortalOnly = false
 
-    /// False while `cluster` is only the default that a portal login has filled in, as earlier releases need it.
+    /// False while `cluster` is only the default that a portal login has filled in.
     var namesCluster: Bool { !isPortalOnly || cluster != NodeAddress.builtIn || login != Login() }
 
     package init(name: String, cluster: String, login: Login = Login()) {

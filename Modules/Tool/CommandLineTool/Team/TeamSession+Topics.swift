@@ -25,10 +25,7 @@ extension TeamSession {
 
     func listTopics(prefixes: [String], includingInternal: Bool) async throws -> Admin.TopicListResponse {
         let topics = try await ownTopics(counted: true)
-        // A topic that the cluster does not have yet has no counts. An older portal has none at all.
-        if topics.contains(where: { $0.state == .ready }), topics.allSatisfy({ $0.counts == nil }) {
-            throw Failure("the portal at \(portal.url) does not count topics", advice: ["Try: myelin topic search"])
-        }
+        // A topic that the cluster does not have yet has no counts.
         return .with { $0.topics = topics.compactMap { topic in topic.counts.map { .init(topic.name, $0) } } }
     }
 

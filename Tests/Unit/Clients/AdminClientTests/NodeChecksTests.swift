@@ -4,7 +4,6 @@ import AdminClient
 import AdminProtocol
 import Primitives
 import Testing
-import Transport
 import WireProtocol
 
 @Suite("the checks of all nodes' reports")
@@ -37,13 +36,13 @@ struct NodeChecksTests {
         #expect(response.findings.first?.summary.contains("1+b on \(role) ") == true)
     }
 
-    @Test("a node without a report makes both checks unknown", arguments: [RPCErrorCode.unknownMethod, .unreachable])
-    func missing(code: RPCErrorCode) {
-        let silent = Admin.NodeReport(missing: .controller, NodeID(2), because: RPCError(code, "no route"))
+    @Test("a node without a report makes both checks unknown")
+    func missing() {
+        let silent = Admin.NodeReport(missing: .controller, NodeID(2), because: RPCError(.unreachable, "no route"))
         let response = doctor([report(.broker), silent])
         #expect(response.verdict.checks.map(\.result) == [.unknown, .unknown])
         #expect(response.findings.map(\.subject) == ["controller 2"] && response.findings[0].isUnknown)
-        #expect(response.findings[0].summary.contains(code == .unreachable ? "no route" : "older version"))
+        #expect(response.findings[0].summary.contains("no route"))
     }
 
     @Test("certificates and authorities are told a week ahead, a revocation list only when it is late")
@@ -58,28 +57,5 @@ struct NodeChecksTests {
         var refused = item("certificate", days: 90)
         refused.refusal = "f has no key"
         #expect(severities(refused) == [.error])
-    }
-
-    @Test("behind a broker that does not know the method, every node is unknown and other calls go on")
-    func olderBroker() async throws {
-        var service = RPCService()
-        service.on(Admin.clusterInfo) { _, _ in
-            .with {
-                $0.brokers = [.with { ($0.nodeID, $0.version) = (NodeID(1), "0.1.0") }]
-                $0.controllers = [.with { ($0.nodeID, $0.isVoter) = (NodeID(2), true) }]
-            }
-        }
-        let group = ShardLoopGroup(count: 1)
-        let server = try await RPCServer.bind(
-            host: "127.0.0.1", port: 0, group: group, hello: .node(NodeID(1), role: .broker, clusterID: "c"),
-            service: service, catalogue: [Admin.clusterInfo.descriptor])
-        let client = try AdminClient(address: "\(server.address)")
-        let reports = try await client.nodeReports()
-        #expect(reports.map(\.name) == ["broker 1", "controller 2", "portals"])
-        #expect(reports.allSatisfy { $0.isOfOlderVersion } && reports[0].version == "0.1.0")
-        #expect(try await client.doctor(checks: ["builds"]).verdict.result == .unknown)
-        await client.close()
-        await server.drain(withinMilliseconds: 0)
-        await group.shutDown()
     }
 }

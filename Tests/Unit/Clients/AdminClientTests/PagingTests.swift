@@ -9,7 +9,7 @@ import WireProtocol
 
 @Suite("Admin client: pages", .serialized, .timeLimit(.minutes(5)))
 struct PagingTests {
-    private static let names = ["pay.a", "shop.a", "shop.b", "shop.c", "shop.d"]
+    private static let names = ["shop.a", "shop.b", "shop.c", "shop.d"]
 
     /// Lists the users with the prefix `shop.` from a node that gives these answers.
     private func users(
@@ -31,18 +31,7 @@ struct PagingTests {
             let rest = Self.names.filter { $0 > after ?? "" }
             return (Array(rest.prefix(2)), rest.count > 2)
         }
-        #expect(found == Array(Self.names.dropFirst()))
-    }
-
-    @Test("the client filters for an older broker")
-    func olderBroker() async throws {
-        #expect(try await users { _ in (Self.names, false) } == Array(Self.names.dropFirst()))
-    }
-
-    @Test("no row comes twice if an older broker answers in the middle of a listing")
-    func olderBrokerLater() async throws {
-        let found = try await users { $0 == nil ? (Array(Self.names.prefix(3)), true) : (Self.names, false) }
-        #expect(found == Array(Self.names.dropFirst()))
+        #expect(found == Self.names)
     }
 
     @Test("pages that do not advance are an error", arguments: [["shop.a"], []])

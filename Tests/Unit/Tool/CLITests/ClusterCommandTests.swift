@@ -362,20 +362,21 @@ struct ClusterCommandTests {
         }
     }
 
-    @Test("a controller that is too old to report holds no upgrade up, but is named in place of --finalize")
-    func olderController() async throws {
+    @Test("a cluster below the lowest metadata level is not restarted, but can be finalized")
+    func lowLevel() async throws {
         try await ScriptedNode.with { node in
             node.change {
-                $0.cluster.controllers.removeLast(2)
-                $0.controllerReport.error = .olderNode
+                $0.cluster.features = [
+                    .with { ($0.name, $0.finalizedLevel, $0.supportedLevelMax) = ("myelin.metadata", 13, 14) }
+                ]
             }
-            let run = await tool([
-                "cluster", "upgrade", "--only", "controllers", "--yes", "--restart-command", "true", "--cluster",
-                node.address,
-            ])
-            #expect(run.status == .success, "\(run.errors)")
-            #expect(run.output.contains("unknown whether the command has restarted controller 1: it runs an older"))
-            #expect(run.output.contains("builds unknown: controller 1") && !run.output.contains("--finalize"))
+            for options in [["--dry-run"], ["--only", "brokers", "--yes"]] {
+                let run = await tool(["cluster", "upgrade", "--cluster", node.address] + options)
+                #expect(run.status == .failure && run.errors.contains("the cluster has level 13"), "\(run.errors)")
+            }
+            #expect(node.read(\.stopped).isEmpty)
+            let finalized = await tool(["cluster", "upgrade", "--finalize", "--yes", "--cluster", node.address])
+            #expect(finalized.status == .success, "\(finalized.errors)")
         }
     }
 
@@ -476,7 +477,7 @@ struct ClusterCommandTests {
             let run = await tool(["cluster", "upgrade", "--finalize", "--yes", "--cluster", node.address])
             #expect(run.status == .success, "\(run.errors)")
             let request = try #require(node.read { $0.levels.last })
-            #expect(request.updates.map(\.level) == [3])
+            #expect(request.updates.map(\.level) == [16])
             #expect(!request.allowsDowngrade && !request.validateOnly)
         }
     }
@@ -487,13 +488,13 @@ struct ClusterCommandTests {
             let arguments = ["cluster", "upgrade", "--rollback", "--yes", "--cluster", node.address]
             let refused = await tool(arguments)
             #expect(refused.status == .failure)
-            #expect(refused.errors.contains("myelin.metadata: there is a second broker"), "\(refused.errors)")
+            #expect(refused.errors.contains("myelin.metadata: an ACL has an end"), "\(refused.errors)")
             #expect(node.read(\.levels).isEmpty)
-            node.change { $0.cluster.features[0].finalizedLevel = 3 }
+            node.change { $0.cluster.features[0].finalizedLevel = 16 }
             let run = await tool(arguments)
             #expect(run.status == .success, "\(run.errors)")
             let request = try #require(node.read { $0.levels.last })
-            #expect(request.updates.map(\.level) == [2])
+            #expect(request.updates.map(\.level) == [15])
             #expect(request.allowsDowngrade && !request.validateOnly)
         }
     }
@@ -556,9 +557,8 @@ struct UpgradePlanTests {
         #expect(evidence(after) == .restarted)
         after.obstacle = "no rows"
         #expect(evidence(after) == .pending("portal p1:8080 is not ready: no rows"))
-        let older = Admin.NodeReport(missing: .portal, .none, because: .olderNode)
-        #expect(evidence(older) == .unknown(RPCError.olderNode.message))
-        #expect(UpgradePlan.portals(in: [older]).isEmpty)
+        let silent = Admin.NodeReport(missing: .portal, .none, because: RPCError(.unreachable, "no route"))
+        #expect(UpgradePlan.portals(in: [silent]).isEmpty)
     }
 
     @Test("a host that a shell would take for more than a host is put into no command")

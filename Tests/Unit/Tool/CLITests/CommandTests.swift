@@ -203,11 +203,6 @@ struct CommandTests {
             let run = await tool(["doctor", "--cluster", node.address, "-o", "json"])
             #expect(run.status == .success)
             #expect(run.json?["isWell"] as? Bool == true)
-            // A broker of an older version leaves this check out.
-            node.change { $0.checksRun = ["disk-space"] }
-            let older = await tool(["doctor", "--cluster", node.address])
-            #expect(older.status == .failure)
-            #expect(older.output.contains("read-back not checked") && !older.output.contains("all is well"))
         }
     }
 

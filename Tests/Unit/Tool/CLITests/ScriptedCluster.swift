@@ -32,7 +32,9 @@ extension Admin.ClusterInfoResponse {
         }
         info.features = [
             .with {
-                ($0.name, $0.finalizedLevel, $0.supportedLevelMin, $0.supportedLevelMax) = ("myelin.metadata", 2, 1, 3)
+                ($0.name, $0.finalizedLevel, $0.supportedLevelMin, $0.supportedLevelMax) = (
+                    "myelin.metadata", 15, 14, 16
+                )
             }
         ]
     }
@@ -91,10 +93,10 @@ extension SharedState {
         }
     }
 
-    /// Level 1 is refused, as where there are several brokers.
+    /// Level 14 is refused, as where something needs level 15.
     private func updateFeatures(_ request: Admin.FeatureUpdateRequest) throws -> Admin.FeatureUpdateResponse {
-        if let update = request.updates.first(where: { $0.level < 2 }) {
-            throw RPCError(.refused, "\(update.name): there is a second broker")
+        if let update = request.updates.first(where: { $0.level < 15 }) {
+            throw RPCError(.refused, "\(update.name): an ACL has an end")
         }
         return mutex.withLock { state in
             state.levels.append(request)

@@ -13,7 +13,6 @@ final class ScriptedNode: Sendable {
         var deleted: [String] = []
         var resets: [Admin.GroupOffsetResetRequest] = []
         var findings: [Admin.Finding] = []
-        var checksRun = ["disk-space", "read-back"]
         var cluster = Admin.ClusterInfoResponse.threeBrokers
         var moves: [Admin.PartitionMoveProgress] = []
         var moved: [Admin.PartitionMove] = []
@@ -123,7 +122,7 @@ final class SharedState: Sendable {
         }
         service.on(Admin.topicDelete) { [self] request, _ in topicDelete(request) }
         service.on(Admin.doctor) { [self] _, _ in
-            .with { ($0.findings, $0.checksRun) = mutex.withLock { ($0.findings, $0.checksRun) } }
+            .with { ($0.findings, $0.checksRun) = (mutex.withLock { $0.findings }, ["disk-space", "read-back"]) }
         }
         service.on(Admin.groupLag) { _, _ in .with { $0.groups = [.billing] } }
         service.on(Admin.groupOffsetReset) { [self] request, _ in reset(request) }

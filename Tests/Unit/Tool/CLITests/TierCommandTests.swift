@@ -84,7 +84,6 @@ struct TierCommandTests {
             #expect(verify.status == .failure)
             #expect(verify.output.hasPrefix("topic orders: 2 pieces, 0 B, 1 object lost\n  p is missing\n\n"))
             #expect(verify.output.contains("not checked: leaders: orders-0: the store is away"))
-            #expect(verify.output.contains("not checked: ownership: the broker runs an older version"))
         }
     }
 

@@ -78,7 +78,7 @@ struct InputSample: Sendable {
         async throws -> [Batch]
     {
         let bytes = SharedBytes(joining: stored.map(\.bytes))
-        let knownColumns = cluster.health.info.checksColumns ? topic.knownColumns : nil
+        let knownColumns = topic.knownColumns
         var masked: MaskedBatches
         repeat {
             try await masking.resolve()

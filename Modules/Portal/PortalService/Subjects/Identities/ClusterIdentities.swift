@@ -11,8 +11,7 @@ package struct ClusterIdentities: ClusterPart {
     let cluster: ClusterEnvironment
 
     package func loginOptions() async throws -> ClusterLogins {
-        // A broker of an earlier release does not tell, and binds no identities.
-        guard let accepted = try await admin.acceptedLogins() else { return ClusterLogins(passwords: true) }
+        let accepted = try await admin.acceptedLogins()
         // Without a SASL listener there are no mechanisms, and `clientEndpoint` has the better remedy.
         var options = ClusterLogins(
             passwords: accepted.mechanisms.contains(SaslMechanism.scramSHA512.rawValue)

@@ -38,7 +38,6 @@ struct ColumnWatch {
     }
 
     mutating func round() async throws -> Duration {
-        guard environment.health.info.checksColumns else { return .zero }
         try await followCatalogue()
         let start = worker.clock.uptime
         let due = watched.values.filter { $0.dueAt <= start }

@@ -33,7 +33,7 @@ struct RecordMasks: Sendable {
         reader = MaskedReader(masking)
         sievesReader = MaskedReader(masking)
         self.cluster = cluster
-        knownColumns = cluster.health.info.checksColumns ? topic.knownColumns : nil
+        knownColumns = topic.knownColumns
     }
 
     mutating func add(_ tagged: [String]) {

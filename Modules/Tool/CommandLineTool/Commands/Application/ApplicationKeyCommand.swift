@@ -30,9 +30,7 @@ struct ApplicationKeyList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let view = try await portal.call(application.call(ApplicationEndpoints.application))
-        // An older portal knows one key at most, and gives only its date.
-        let keys = view.keys
-        try context.show(KeyListReport(application: view.name, keys: keys), as: common.output)
+        try context.show(KeyListReport(application: view.name, keys: view.keys), as: common.output)
     }
 }
 

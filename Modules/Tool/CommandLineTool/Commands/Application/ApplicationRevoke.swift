@@ -25,12 +25,7 @@ struct ApplicationRevoke: ParsableCommand, PortalCommand {
         if isReal {
             let loss = "\(target.name) cannot log in any more until it gets a new password or identity."
             try context.confirm([loss], "Continue?", unless: confirmation.yes)
-            if let answer = try await portal.callIfServed(target.call(ApplicationEndpoints.revoke)) {
-                ended = answer
-            } else {
-                // A portal of an earlier release has only this route, and knows no identities.
-                try await portal.perform(target.call(ApplicationEndpoints.revokeKey))
-            }
+            ended = try await portal.call(target.call(ApplicationEndpoints.revoke))
         }
         let document: JSONValue = [
             "name": .string(target.name), "revoked": .boolean(isReal),

@@ -3,8 +3,6 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
-import ClusterSecurity
-import Settings
 import Text
 import WireProtocol
 
@@ -13,11 +11,12 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
         commandName: "features", abstract: "Shows, upgrades or downgrades feature levels.",
         discussion: """
             A level is finalized for the whole cluster when every node supports it; 'myelin cluster upgrade \
-            --finalize' raises all of them. Lowering one is refused where it would lose what is stored.
+            --finalize' raises all of them. Lowering one is refused where it would lose what is stored. \
+            The lowest level of myelin.metadata is 14.
 
             EXAMPLES:
               myelin cluster features
-              myelin cluster features --set myelin.metadata=3 --dry-run
+              myelin cluster features --set myelin.metadata=14 --allow-downgrade --dry-run
             """)
 
     @Option(
@@ -45,7 +44,7 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
             return try context.show(FeatureListReport(features: features), as: common.output)
         }
         var features = try await node.client.updateFeatures(
-            updates, allowsDowngrade: allowDowngrade, awaitsTeamRoles: true, validateOnly: true)
+            updates, allowsDowngrade: allowDowngrade, validateOnly: true)
         let list = set.map { "\($0.key) to level \($0.value)" }.joined(separator: ", ")
         if confirmation.validateOnly {
             context.console.note("would set \(list)".printable)
@@ -53,40 +52,9 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
             try context.confirm(
                 ["This sets \(list), for every node of the cluster."], "Change the levels?", unless: confirmation.yes)
             features = try await node.client.updateFeatures(
-                updates, allowsDowngrade: allowDowngrade, awaitsTeamRoles: true)
+                updates, allowsDowngrade: allowDowngrade)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
-        if allowDowngrade, !confirmation.validateOnly { try await node.awaitEndOfTeamRoles(features, in: context) }
-    }
-}
-
-extension NodeSession {
-    /// How long the portals may take to move another team's ACLs.
-    private static let teamRolePatience = Duration.seconds(120)
-
-    /// After a downgrade, waits until the portals have moved the ACLs of teams' roles back to the applications. An
-    /// earlier portal would never revoke what a role allows.
-    func awaitEndOfTeamRoles(_ features: [Admin.FeatureInfo], in context: CommandEnvironment) async throws {
-        let metadata = features.first { $0.name == MetadataFeature.levelName }
-        let needed = MetadataFeature.teamRoles.level
-        guard let metadata, metadata.finalizedLevel < needed, metadata.supportedLevelMax >= needed else { return }
-        let progress = Progress("waiting for the portal", on: context)
-        defer { progress.finish() }
-        let request = Admin.AccessListRequest.with { $0.principalPrefix = Principal.teamRole(of: "").description }
-        var (leastCount, lastProgress) = (Int.max, ContinuousClock.now)
-        while case let count = try await client.accessRules(matching: request).rules.count, count > 0 {
-            if count < leastCount { (leastCount, lastProgress) = (count, .now) }
-            let left = "teams' roles still have \(Units.count(Int64(count), "ACL"))"
-            guard ContinuousClock.now - lastProgress < Self.teamRolePatience else {
-                throw Failure(
-                    "the level is lowered, but \(left), which an earlier release would never revoke",
-                    advice: [
-                        "Leave a portal of this release running until 'myelin role list' shows no myelin-team role."
-                    ])
-            }
-            progress.update(nil, left)
-            try await Task.sleep(for: .seconds(1))
-        }
     }
 }
 

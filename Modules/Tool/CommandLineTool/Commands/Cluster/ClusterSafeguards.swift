@@ -98,9 +98,6 @@ private struct SafeguardReport: Report {
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        guard security.isRemembered else {
-            return ["the cluster remembers no safeguards until: myelin cluster upgrade --finalize"]
-        }
         var table = Table([.text("SAFEGUARD"), .text("BROKERS"), .text("CONTROLLERS")])
         for ofBrokers in security.safeguards where ofBrokers.role == "broker" {
             let ofControllers = security.safeguards.first { $0.name == ofBrokers.name && $0.role == "controller" }

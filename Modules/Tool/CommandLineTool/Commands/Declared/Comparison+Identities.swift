@@ -58,11 +58,8 @@ extension Comparison {
     }
 
     private func checked(_ identity: DeclaredState.Identity) throws -> NewIdentity {
-        guard let options = known.loginOptions else {
-            throw impossible(identity.place, "the portal runs an earlier release, which has no identities")
-        }
         do throws(TenancyRefusal) {
-            return try identity.wish.checked(against: options)
+            return try identity.wish.checked(against: known.loginOptions)
         } catch {
             switch error {
             case .invalid(let field, let rule, _): throw impossible(identity.place, "'\(field)' \(rule)")
@@ -108,10 +105,9 @@ extension PortalSession {
     func addLogins(for declared: DeclaredState, to known: inout KnownState) async throws {
         let tenants = declared.applications.filter { !$0.identities.isEmpty }.map(\.name.tenant)
         guard !tenants.isEmpty else { return }
-        known.loginOptions = try await callIfServed(
+        known.loginOptions = try await call(
             PortalCall(IdentityEndpoints.loginOptions, query: ["environment": known.environment]))
-        known.delegations = try await found(tenants) {
-            try await listIfServed(PortalCall(IdentityEndpoints.delegations, $0))
-        }
+        let existing = tenants.filter { known.tenants[$0] != nil }
+        known.delegations = try await found(existing) { try await list(IdentityEndpoints.delegations, $0) }
     }
 }

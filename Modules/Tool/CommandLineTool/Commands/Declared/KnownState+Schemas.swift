@@ -17,7 +17,7 @@ extension PortalSession {
     typealias SchemaSubject = DeclaredState.Schema.Subject
 
     func latestSchema(of subject: SchemaSubject, in environment: String) async throws -> VersionBody? {
-        try await callIfServed(
+        try await find(
             PortalCall(
                 SchemaEndpoints.subject, subject.topic, subject.part.rawValue,
                 query: ["environment": environment, "limit": "1"])

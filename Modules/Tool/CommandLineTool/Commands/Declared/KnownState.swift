@@ -54,7 +54,7 @@ package struct KnownState: Sendable {
     /// How the access rules in the cluster differ from those that the portal wants, by application.
     var rules: [String: ApplicationRulesView] = [:]
     /// These two are known only if the files declare identities. The delegations are by tenant.
-    var loginOptions: ClusterLogins?
+    var loginOptions = ClusterLogins(passwords: true)
     var delegations: [String: [DelegationView]] = [:]
 
     func partitionQuota(of tenant: String) -> Int64? {
@@ -100,8 +100,7 @@ extension PortalSession {
             try await tenant($0, in: environment, features: features)
         }
         known.newTenants = try await found(declared.tenants.map(\.name).filter { known.tenants[$0] == nil }) {
-            try await callIfServed(PortalCall(TenantEndpoints.checkTenant, body: NewTenant(name: $0)))
-                ?? TenantCheck(violations: [])
+            try await call(PortalCall(TenantEndpoints.checkTenant, body: NewTenant(name: $0)))
         }
         let limited = Set(declared.topics.map(\.owner)).filter { known.partitionQuota(of: $0) != nil }
         let topics =
@@ -131,7 +130,7 @@ extension PortalSession {
         of tenants: some Sequence<String>, in environment: String
     ) async throws -> [String: ApplicationRulesView] {
         let views = try await found(tenants) { tenant -> AccessRulesView? in
-            try await callIfServed(
+            try await find(
                 PortalCall(TenantEndpoints.accessRules, tenant, query: ["environment": environment]))
         }
         return Dictionary(views.values.flatMap(\.applications).map { ($0.application, $0) }) { first, _ in first }
@@ -143,8 +142,7 @@ extension PortalSession {
         guard let facts = try await find(PortalCall(TenantEndpoints.tenant, name)) else { return nil }
         let applications = try await list(ApplicationEndpoints.applications, name)
         let topics = try await list(TopicEndpoints.topics, query: ["tenant": name])
-        let products: [ProductView] = try await listIfServed(
-            PortalCall(ProductEndpoints.products, query: ["tenant": name]))
+        let products = try await list(ProductEndpoints.products, query: ["tenant": name])
         let query: KeyValuePairs<String, String?> = ["environment": environment]
         var ofFeatures: [(stage: DeclaredStage, known: any KnownFeature)] = []
         for feature in features {
@@ -158,13 +156,7 @@ extension PortalSession {
             topics: topics.filter { $0.environment == environment }.map(\.name),
             products: products.filter { $0.environment == environment && $0.state != .retired },
             applicationNames: applications.map(\.name), features: ofFeatures,
-            derivedTopics: try await listIfServed(PortalCall(DerivedEndpoints.list, name, query: query)))
-    }
-
-    /// All items of a list; empty if the portal is too old to have the route.
-    package func listIfServed<Item>(_ call: PortalCall<List<Item>>) async throws -> [Item] {
-        let first = try await callIfServed(call)
-        return first?.next == nil ? first?.items ?? [] : try await items(of: call)
+            derivedTopics: try await list(DerivedEndpoints.list, name, query: query))
     }
 
     func requests(of tenant: String, in environment: String) async throws -> [RequestView] {

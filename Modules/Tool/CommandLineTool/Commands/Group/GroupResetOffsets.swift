@@ -70,9 +70,6 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
         }
         let selection = topic.map(\.message)
         let planned = try await reset(cluster, selection, target, validateOnly: true)
-        guard type == nil || planned.groupType == type else {
-            throw Failure("the group's coordinator is too old for --type", advice: ["Finish the upgrade first."])
-        }
         let plan = planned.partitions
         // An offset beyond the log moves the group to the end, so a timestamp without its @ would skip the backlog.
         if target.kind == .offset, target.offset.rawValue >= 1_000_000_000_000,

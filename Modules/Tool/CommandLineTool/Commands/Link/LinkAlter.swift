@@ -88,7 +88,6 @@ struct LinkAlter: ParsableCommand, NodeCommand {
                 ($0.addedParts, $0.removedParts) = (with.items, without.items)
                 ($0.addedMirrorSettings, $0.removedMirrorSettings) = (set.map { "\($0.key)=\($0.value)" }, unset)
             })
-        try change.link.checkHas(set)
         let report = LinkChangeReport(change: change, verb: ("change", "changed"), validateOnly: validateOnly)
         try context.show(SuggestingReport(report, node.connection), as: common.output)
     }

@@ -69,7 +69,6 @@ struct LinkCreate: ParsableCommand, NodeCommand {
                 ($0.omittedParts, $0.includesPortal, $0.validateOnly) = (without.items, portal, validateOnly)
                 $0.mirrorSettings = set.map { "\($0.key)=\($0.value)" }
             })
-        try change.link.checkHas(set)
         let report = LinkChangeReport(change: change, verb: ("create", "created"), validateOnly: validateOnly)
         try context.show(SuggestingReport(report, node.connection), as: common.output)
     }
@@ -100,16 +99,6 @@ struct LinkChangeReport: Report {
             lines.append("\(count) with \(Units.count(partitionCount, "partition")): \(names)")
         }
         return lines.map(\.printable) + change.findings.lines(on: terminal)
-    }
-}
-
-extension Admin.LinkStatus {
-    /// An older broker passes over the settings of a request.
-    func checkHas(_ settings: [Assignment]) throws {
-        guard !settings.isEmpty, mirrorSettings.isEmpty else { return }
-        throw Failure(
-            "the broker is too old for --set, and has done the rest of the command without it",
-            advice: ["Upgrade the cluster, or set the values on each mirror with 'myelin topic alter'."])
     }
 }
 

@@ -121,9 +121,6 @@ struct LinkForget: ParsableCommand, NodeCommand {
             ($0.areDeleted, $0.topics) = (deleted, topics.items)
         }
         var answer = try await node.client.call(Admin.linkForget, request)
-        guard topics.isEmpty || Set(request.topics).isSuperset(of: answer.copies.map(\.topic)) else {
-            throw Failure("the broker is too old for --topics, and would forget other copies too")
-        }
         if !confirmation.validateOnly {
             try context.confirm(
                 ["This forgets \(phrase(answer)). Erasures will neither reach them nor wait for them."],

@@ -32,7 +32,7 @@ extension Admin.LinkStatusResponse {
         [
             "clusterId": .string(clusterID), "region": .unlessEmpty(region), "links": .array(links.map(\.document)),
             "copies": .array(copies.map(\.document)),
-            "formerCopies": knowsFormerCopies ? .array(formerCopies.map(\.copy.document)) : .null,
+            "formerCopies": .array(formerCopies.map(\.copy.document)),
         ]
     }
 }

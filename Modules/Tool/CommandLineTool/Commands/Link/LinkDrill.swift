@@ -64,11 +64,7 @@ private struct DrillReport: Report {
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        let details =
-            drill.verdict.checks.isEmpty
-            ? drill.checks.lines(on: terminal, showsAll: false) + drill.verdict.lines(on: terminal)
-            : drill.verdict.lines(on: terminal)
         let outcome = drill.hasPassed ? "passed: this cluster could take over" : "failed"
-        return details + ["", "The drill of link \(name) has \(outcome).".printable]
+        return drill.verdict.lines(on: terminal) + ["", "The drill of link \(name) has \(outcome).".printable]
     }
 }

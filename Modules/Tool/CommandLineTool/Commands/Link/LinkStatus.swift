@@ -231,8 +231,7 @@ extension Admin.LinkStatus {
         let stoppedCount = Int64(mirrors.count { $0.trouble != nil })
         if stoppedCount > 0 { return Cell("\(state), \(Units.count(stoppedCount, "mirror")) stopped", .bad) }
         guard state == .active else { return Cell("\(state)", state == .paused ? .warning : .plain) }
-        // An older broker gives no verdict.
-        let lacking = verdict.checks.isEmpty ? duties.filter { !$0.isComplete }.map(\.duty) : checks(.failed)
+        let lacking = checks(.failed)
         guard lacking.isEmpty else { return Cell("active, lacks \(lacking.joined(separator: ", "))", .warning) }
         return verdict.result == .passed ? Cell("active", .good) : Cell("active, not all checked", .warning)
     }

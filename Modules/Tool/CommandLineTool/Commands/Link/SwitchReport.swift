@@ -56,7 +56,7 @@ struct SwitchReport: Report {
         let rows = table.lines(on: terminal) + (more > 0 ? ["and \(Units.count(more)) more"] : []) + [""]
         let plan = kind == .failover ? outcome.verdict.losses(on: terminal) : outcome.verdict.lines(on: terminal)
         let lead = kind == .failover ? [completeness, ""] : []
-        // The broker repeats losses as warnings, for older tools.
+        // The broker repeats losses as warnings.
         let told = outcome.verdict.checks.flatMap { [$0.evidence] + $0.flaws.map(\.problem) }
         let others = outcome.warnings.filter { warning in !told.contains { warning.hasSuffix($0) } }
         return (shown.isEmpty ? [] : lead + rows + plan + [""]) + others.map { Self.sentence($0).printable }

@@ -15,7 +15,7 @@ struct BrowserLogin: ParsableArguments {
             return false
         }
         if browser { return true }
-        // An earlier portal lacks the route. If no portal answers, the login by password reports that.
+        // If no portal answers, the login by password reports that.
         return (try? await portal.call(PortalCall(AccountEndpoints.signInMethods))).map {
             $0.hasSSO || !$0.hasPasswords
         }

@@ -121,13 +121,6 @@ package struct PortalSession: Sendable {
         return try decode(checked(answer, to: call)) as Answer
     }
 
-    /// Like `call`, but returns nil if the portal is too old to have the route.
-    package func callIfServed<Answer: Decodable>(_ call: PortalCall<Answer>) async throws -> Answer? {
-        let answer = try await answer(to: call)
-        if [404, 405].contains(answer.status) { return nil }
-        return try decode(checked(answer, to: call)) as Answer
-    }
-
     /// Fetches all items of a list, page by page.
     package func list<Item>(
         _ endpoint: Endpoint<NoContent, List<Item>>, _ names: String..., query: KeyValuePairs<String, String?> = [:]
@@ -202,8 +195,7 @@ package struct PortalSession: Sendable {
         if call.body != nil { headers["content-type"] = "application/json" }
         let retry = call.operation.retry
         if retry.takesKey { headers["idempotency-key"] = UUID().uuidString }
-        // If a request may run at most once, the refusal of its retry would hide the cause of the failure, and a portal
-        // of an earlier release would run it again.
+        // If a request may run at most once, the refusal of its retry would hide the cause of the failure.
         let mayRepeat = retry != .unprotected && retry != .atMostOnce
         try Task.checkCancellation()
         guard let location = HTTPLocation("\(url)/api/v1/\(call.path)") else {

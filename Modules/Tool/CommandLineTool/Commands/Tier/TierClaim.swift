@@ -43,7 +43,7 @@ struct TierClaim: ParsableCommand, NodeCommand {
         var claim =
             places.contains(.store)
             ? try await node.client.call(Admin.tierClaim, .with { $0.validateOnly = true }) : .init()
-        let isOwner = [.owner, .unguarded].contains(claim.former.standing) && claim.former.graceEnd == nil
+        let isOwner = claim.former.standing == .owner && claim.former.graceEnd == nil
         let claimsStore = !confirmation.validateOnly && places.contains(.store) && !isOwner
         let claimsLake = !confirmation.validateOnly && places.contains(.lake)
         let lakeWarnings = places.contains(.lake) ? [Self.lakeWarning] : []
@@ -76,14 +76,8 @@ struct TierClaim: ParsableCommand, NodeCommand {
 
     private func places(of node: NodeSession) async throws -> [Place] {
         if let only { return [only] }
-        do throws(RPCError) {
-            let found = try await node.client.call(Admin.lakeClaim, .with { $0.validateOnly = true })
-            return !found.hasTables ? [.store] : found.hasStore ? [.store, .lake] : [.lake]
-        } catch {
-            // The broker is of an earlier release.
-            guard error.code == .unknownMethod else { throw error }
-            return [.store]
-        }
+        let found = try await node.client.call(Admin.lakeClaim, .with { $0.validateOnly = true })
+        return !found.hasTables ? [.store] : found.hasStore ? [.store, .lake] : [.lake]
     }
 }
 
@@ -97,9 +91,8 @@ extension Admin.StoreOwner {
         switch standing {
         case .owner where graceEnd != nil:
             "deletions pause, because this cluster may be a clone of the store's owner; see 'myelin doctor'"
-        case .unknown, .owner: nil
+        case .unknown, .owner, .unguarded: nil
         case .waiting: "waiting for the store's lease; uploads pause until then"
-        case .unguarded: "nothing keeps a copy of this cluster from the store until 'myelin cluster upgrade --finalize'"
         case .reader where hasSameID:
             "read-only: another copy of this cluster's data folders, or an earlier life, owns the store; see 'myelin doctor'"
         case .reader:

@@ -106,8 +106,7 @@ struct TierVerifyReport: Report {
         topics[name]?.byteCount += answer.byteCount
         for flaw in answer.flaws { topics[name]?.flawsByObject[flaw.object] = flaw }
         byteCount += answer.byteCount
-        let older = Admin.Check("ownership", unknownBecause: "the broker runs an older version, which gives no verdict")
-        for check in answer.verdict.checks.isEmpty ? [older] : answer.verdict.checks { add(check, of: name) }
+        for check in answer.verdict.checks { add(check, of: name) }
     }
 
     var document: JSONValue {

@@ -60,13 +60,9 @@ struct TopicRestore: ParsableCommand, NodeCommand {
             ($0.replicationFactor, $0.configs, $0.removedConfigs) = (replicationFactor ?? 0, set.map(\.setting), unset)
             ($0.accepted, $0.isReadOnly) = (losses.accept, readOnly)
         }
-        if confirmation.validateOnly || !confirmation.yes || readOnly {
+        if confirmation.validateOnly || !confirmation.yes {
             request.validateOnly = true
             let plan = RestoreReport(restore: try await node.client.call(Admin.topicRestore, request), isDone: false)
-            // An older broker would ignore the option, and take the topic from its cluster.
-            guard !readOnly || !plan.restore.verdict.checks.isEmpty else {
-                throw RPCError(.notSupported, "the broker runs an older version, which cannot restore read-only")
-            }
             if confirmation.validateOnly || !plan.restore.unaccepted.isEmpty {
                 try context.show(plan, as: common.output)
                 guard plan.restore.unaccepted.isEmpty else { throw UnhealthyResult() }

@@ -98,21 +98,19 @@ struct RoleChangeOptions: ParsableArguments {
 
     func validate() throws {
         if users.isEmpty, userGroup.isEmpty { throw ValidationError("Name at least one user or --user-group") }
-        // An earlier release would change the users and ignore the groups.
-        if !users.isEmpty, !userGroup.isEmpty { throw ValidationError("Name users or groups, not both at once") }
         if let group = users.compactMap({ Principal(parsing: $0) }).first(where: { $0.kind == .group }) {
             throw ValidationError("'\(group)' is the principal of an ACL: write --user-group \(group.name)")
         }
     }
 
     func apply(granting: Bool, by client: AdminClient) async throws {
-        guard userGroup.isEmpty else {
-            return try await client.alterRole(
-                role, addingGroups: granting ? userGroup : [], removingGroups: granting ? [] : userGroup,
-                validateOnly: validateOnly)
+        var request = Admin.RoleAlterRequest.with { ($0.role, $0.validateOnly) = (role, validateOnly) }
+        if granting {
+            (request.added, request.addedGroups) = (users, userGroup)
+        } else {
+            (request.removed, request.removedGroups) = (users, userGroup)
         }
-        try await client.alterRole(
-            role, adding: granting ? users : [], removing: granting ? [] : users, validateOnly: validateOnly)
+        try await client.call(Admin.roleAlter, request)
     }
 
     func report(_ verb: String, _ conditional: String) -> Sentence {

@@ -73,9 +73,7 @@ struct UserIdentityAdd: ParsableCommand, NodeCommand {
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        guard let logins = try await node.client.acceptedLogins() else {
-            throw Failure("the broker is too old for external identities", advice: ["Upgrade the cluster."])
-        }
+        let logins = try await node.client.acceptedLogins()
         let identity = try binding.identity(among: logins)
         try await node.client.alterIdentities(of: binding.user, adding: [identity], validateOnly: binding.validateOnly)
         try context.show(binding.report("bound", "would bind", identity, "to"), as: common.output)
@@ -103,7 +101,7 @@ struct UserIdentityRemove: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let own = try await node.users(named: [binding.user]).flatMap(\.identities).compactMap(ExternalIdentity.init)
-        let identity = try binding.identity(among: own, issuers: try await node.client.acceptedLogins()?.issuers ?? [])
+        let identity = try binding.identity(among: own, issuers: try await node.client.acceptedLogins().issuers)
         try await node.client.alterIdentities(
             of: binding.user, removing: [identity], validateOnly: binding.validateOnly)
         try context.show(binding.report("unbound", "would unbind", identity, "from"), as: common.output)

@@ -30,8 +30,7 @@ package struct DeclaredUseCases: DeclaredFeature {
     package static func known(of tenant: String, in environment: String, at portal: PortalSession) async throws
         -> KnownUseCases
     {
-        let call = PortalCall(UseCaseEndpoints.useCases, query: ["tenant": tenant])
-        return KnownUseCases(useCases: try await portal.listIfServed(call))
+        KnownUseCases(useCases: try await portal.list(UseCaseEndpoints.useCases, query: ["tenant": tenant]))
     }
 
     package func changes(in comparison: Comparison, noting failures: inout Failures) -> [Change] {

@@ -36,7 +36,7 @@ package struct DeclaredConnect: DeclaredFeature {
         -> KnownConnect
     {
         let query: KeyValuePairs<String, String?> = ["environment": environment]
-        let worker = try await portal.callIfServed(PortalCall(ConnectorEndpoints.worker, tenant, query: query))
+        let worker = try await portal.find(PortalCall(ConnectorEndpoints.worker, tenant, query: query))
         let connectors = worker == nil ? [] : try await portal.list(ConnectorEndpoints.connectors, tenant, query: query)
         return KnownConnect(worker: worker, connectors: connectors.filter(\.isManaged))
     }

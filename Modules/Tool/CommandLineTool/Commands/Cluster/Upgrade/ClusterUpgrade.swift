@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Settings
 import WireProtocol
 
 struct ClusterUpgrade: ParsableCommand, NodeCommand {
@@ -22,6 +23,9 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
 
             At the end it compares the builds of all nodes. When they run the new one, --finalize raises the features. Until then, going back is installing the old \
             version and running the command again; --rollback lowers features as far as nothing that is stored is lost.
+
+            A cluster must have level 14 of myelin.metadata, as a finalized cluster of 0.6.0 has. Upgrade one that is \
+            older to 0.6.0 first, or stop all its nodes and start them with the new version.
 
             EXAMPLES:
               myelin cluster upgrade --dry-run
@@ -62,6 +66,9 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
         if finalize || rollback { return try await changeLevels(info, node, context) }
+        if let refusal = info.metadataLevel.flatMap({ MetadataFeature.refusal(ofClusterAt: $0) }) {
+            throw Failure(refusal)
+        }
         var nodes = UpgradePlan.nodes(of: info).filter { only?.includes($0.role) ?? true }
         // Without a command the brokers can still be restarted, and the verdict names the portals that stay behind.
         if only == .portals || only == nil && (restartCommand != nil || confirmation.validateOnly) {
@@ -108,7 +115,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         }
         let list = updates.map { "\($0.name) to level \($0.level)" }.joined(separator: ", ")
         var features = try await node.client.updateFeatures(
-            updates, allowsDowngrade: rollback, awaitsTeamRoles: true, validateOnly: true)
+            updates, allowsDowngrade: rollback, validateOnly: true)
         if confirmation.validateOnly {
             context.console.note("would set \(list)".printable)
         } else {
@@ -116,10 +123,9 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             try context.confirm(
                 ["This sets \(list) for the whole cluster.\(consequence)"], "Change the levels?",
                 unless: confirmation.yes)
-            features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback, awaitsTeamRoles: true)
+            features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
-        if rollback, !confirmation.validateOnly { try await node.awaitEndOfTeamRoles(features, in: context) }
     }
 
     /// The lowest level of each feature that the cluster accepts. Prints which features cannot be lowered, and why.
@@ -152,7 +158,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
     {
         do throws(RPCError) {
             _ = try await node.client.updateFeatures(
-                [update], allowsDowngrade: true, awaitsTeamRoles: true, validateOnly: true)
+                [update], allowsDowngrade: true, validateOnly: true)
             return nil
         } catch {
             guard error.code == .refused else { throw error }

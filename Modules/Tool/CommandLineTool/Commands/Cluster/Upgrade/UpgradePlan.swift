@@ -30,7 +30,7 @@ package enum RestartEvidence: Equatable, Sendable {
     case restarted
     /// With a clause that names the node.
     case pending(String)
-    /// Waiting would not tell more. An upgrade goes on, or none could begin at a version without reports.
+    /// Waiting would not tell more. The upgrade goes on.
     case unknown(String)
 }
 
@@ -82,15 +82,10 @@ package enum UpgradePlan {
         of node: UpgradeNode, before: [Admin.NodeReport], after: [Admin.NodeReport]
     ) -> RestartEvidence {
         let old = before.first { $0.name == node.description }
-        // A portal that was rolled back to a version without reports comes back under another name.
-        let older = after.first { node.role == .portal && $0.role == .portal && $0.isOfOlderVersion }
-        let isNewlyOlder = older != nil && !before.contains { $0.name == older?.name }
-        guard let new = after.first(where: { $0.name == node.description }) ?? (isNewlyOlder ? older : nil) else {
+        guard let new = after.first(where: { $0.name == node.description }) else {
             return .pending("\(node) has not started again")
         }
-        if let error = new.error {
-            return new.isOfOlderVersion ? .unknown(error.message) : .pending("\(node): \(error.message)")
-        }
+        if let error = new.error { return .pending("\(node): \(error.message)") }
         guard let old, old.error == nil else { return .unknown("it gave no report before the restart") }
         guard new.startedAt != old.startedAt else { return .pending("\(node) has not started again") }
         return new.obstacle.isEmpty || !old.obstacle.isEmpty
