@@ -643,7 +643,7 @@ let clients: [Target] = [
     tests(
         "MyelinClient",
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "KafkaRouting", "WireProtocol", "AdminProtocol",
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
             "AdminClient",
             "MyelinClient", "TestNode",
         ]),

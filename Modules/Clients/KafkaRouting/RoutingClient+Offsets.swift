@@ -16,7 +16,7 @@ extension RoutingClient {
     ) async throws(Fault) -> [TopicPartition: Offset] {
         let deadline = time(after: milliseconds)
         let names = Set(partitions.map(\.topic)).sorted()
-        var backoff = Backoff()
+        var backoff = Backoff.kafkaRequests
         var obstacle: Fault?
         while true {
             // The cache may lack a partition that exists by now.

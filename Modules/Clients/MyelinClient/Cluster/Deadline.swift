@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaRouting
+internal import Primitives
 
 /// The time at which the client gives up an operation.
 struct Deadline: Sendable {
@@ -27,7 +28,7 @@ func retrying<Value>(
     afterFailure: (ClientError) async -> Void = { _ in },
     _ body: () async throws(ClientError) -> Value
 ) async throws(ClientError) -> Value {
-    var backoff = Backoff()
+    var backoff = Backoff.kafkaRequests
     while true {
         do throws(ClientError) {
             return try await body()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import KafkaProtocol
-import KafkaRouting
 import MyelinClient
 import Primitives
 import RecordBatch
@@ -186,17 +185,5 @@ struct CoreTests {
             (batch(9, at: 9), true),
         ]
         #expect(log.map { filter.takes($0.0) } == log.map(\.1))
-    }
-
-    // MARK: Waiting
-
-    @Test("waits double up to a bound, and chance moves each by a fifth at most")
-    func backoff() {
-        var even = Backoff()
-        let waits = (0..<10).map { _ in even.nextMilliseconds(chance: 0.5) }
-        #expect(waits == [20, 40, 80, 160, 320, 640, 1_000, 1_000, 1_000, 1_000])
-        var (low, high) = (Backoff(), Backoff())
-        #expect(low.nextMilliseconds(chance: 0) == 16)
-        #expect(high.nextMilliseconds(chance: 0.999_999) == 23)
     }
 }

@@ -115,7 +115,7 @@ package struct ApplicationCalls: Sendable {
         _ request: Request, version: Int16, at target: RequestTarget, errorCode: (Request.Response) -> Int16?
     ) async throws -> Request.Response {
         let deadline = runtime.now + Self.patience
-        var backoff = Backoff()
+        var backoff = Backoff.kafkaRequests
         while true {
             do throws(ClientError) {
                 let response = try await brokers.send(request, version: version, to: target)
