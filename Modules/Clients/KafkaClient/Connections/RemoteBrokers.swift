@@ -3,6 +3,7 @@
 public import KafkaProtocol
 internal import KafkaRouting
 public import Primitives
+internal import Settings
 public import Transport
 
 /// A pool of connections to each broker of another cluster.
@@ -59,9 +60,12 @@ public final class RemoteBrokers: @unchecked Sendable {
     public static func addresses(in texts: [String]) throws(RemoteFault) -> [NetworkAddress] {
         let words = texts.flatMap { $0.split { $0 == "," || $0.isWhitespace } }
         guard !words.isEmpty else { throw RemoteFault(.misconfigured, "the source has no address") }
+        let port = 9092
         return try words.map { word throws(RemoteFault) in
-            let bare = word.firstRange(of: "://").map { word[$0.upperBound...] } ?? word
-            guard let address = NetworkAddress(parsing: String(bare), portDefault: 9092), address.isPlausible else {
+            let listener = ListenerAddress.read("\(word)") ?? ListenerAddress.read("\(word):\(port)")
+            let parsed = listener.map { NetworkAddress(host: $0.host, port: Int($0.port)) }
+            guard let address = parsed ?? NetworkAddress(parsing: "\(word)", portDefault: port), address.isPlausible
+            else {
                 throw RemoteFault(.misconfigured, "'\(word)' is not an address of the form HOST:PORT")
             }
             return address

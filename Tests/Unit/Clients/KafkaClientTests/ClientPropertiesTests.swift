@@ -199,9 +199,9 @@ struct ClientPropertiesTests {
 
     @Test("addresses are read as Kafka's clients read them")
     func addresses() throws {
-        let read = try RemoteBrokers.addresses(in: ["a:1, SASL_SSL://b:2", "[::1]:3 c"])
-        #expect(read.map(\.description) == ["a:1", "b:2", "[::1]:3", "c:9092"])
-        for text in ["", "a:0", "a:b", "bü:1", String(repeating: "a", count: 300)] {
+        let read = try RemoteBrokers.addresses(in: ["a:1, SASL_SSL://b:2", "[::1]:3 c SSL://d"])
+        #expect(read.map(\.description) == ["a:1", "b:2", "[::1]:3", "c:9092", "d:9092"])
+        for text in ["", "a:0", "SSL://a:0", "SSL://:1", "a:b", "bü:1", String(repeating: "a", count: 300)] {
             #expect(throws: RemoteFault.self) { try RemoteBrokers.addresses(in: [text]) }
         }
     }
