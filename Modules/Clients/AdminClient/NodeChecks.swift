@@ -2,13 +2,13 @@
 
 package import AdminProtocol
 internal import Primitives
+internal import Text
 internal import WireProtocol
 
 /// The checks that read the reports of all processes, whatever their role.
 package struct NodeChecks {
-    private static let dayMilliseconds: Int64 = 86_400_000
     /// As in the alert `MyelinCertificateEnds`.
-    private static let noticeMilliseconds = 7 * dayMilliseconds
+    private static let noticeMilliseconds = 7 * Milliseconds.day
 
     private let known: [Admin.NodeReport]
     private let unknown: [Admin.NodeReport]
@@ -131,18 +131,19 @@ package struct NodeChecks {
         _ item: Admin.NodeMaterial, of node: Admin.NodeReport, _ add: (Admin.Severity, String, String) -> Void
     ) {
         let left = item.endsAt.rawValue.clampedMinus(node.wallClock.rawValue)
+        let span = Wording.duration(milliseconds: Int64(clamping: left.magnitude))
         let what = "'\(item.subject)' in \(item.file)"
         if item.kind == "revocations" {
             // Authorities issue lists every few days, so only a late one is worth telling.
             if left < 0 {
                 add(
-                    .warning, "The revocation list of \(what) was due for an update \(span(left)) ago.",
+                    .warning, "The revocation list of \(what) was due for an update \(span) ago.",
                     "Put the authority's current list in its place: this one may lack revocations.")
             }
         } else if left < noticeMilliseconds {
             add(
                 left < 0 ? .critical : .warning,
-                "The \(item.kind) \(what) " + (left < 0 ? "expired \(span(left)) ago." : "expires in \(span(left))."),
+                "The \(item.kind) \(what) " + (left < 0 ? "expired \(span) ago." : "expires in \(span)."),
                 item.kind == "authority"
                     ? "Add a new authority to the file, issue new certificates, then remove this one."
                     : "Renew it and replace the file: the node loads it without a restart.")
@@ -158,11 +159,5 @@ package struct NodeChecks {
                 .info, "The certificate \(what) does not name \(item.missingHosts.joined(separator: ", ")).",
                 "Issue one for each host that the node advertises, or clients that check the name cannot connect.")
         }
-    }
-
-    /// Whole days, or hours below two days.
-    private static func span(_ milliseconds: Int64) -> String {
-        let hours = milliseconds.magnitude / 3_600_000
-        return hours >= 48 ? "\(hours / 24) days" : hours >= 2 ? "\(hours) hours" : "less than 2 hours"
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import Text
 internal import WireProtocol
 
 /// The doctor's check `zones`: whether the loss of one zone would stop writes, and whether readers have racks.
@@ -28,7 +29,7 @@ struct ZoneCheck {
         let lostCount = voters.count { $0.zone == zone }
         var harms: [String] = []
         if partitionCount > 0 {
-            let partitions = partitionCount == 1 ? "1 partition" : "\(partitionCount) partitions"
+            let partitions = Wording.count(partitionCount, "partition")
             harms.append("\(partitions) would have fewer replicas than min.insync.replicas")
         }
         if lostCount > 1, lostCount * 2 >= voterCount {

@@ -66,8 +66,8 @@ package enum CertificateState: Equatable {
 
     var cell: Cell {
         switch self {
-        case .good(let days): Cell("valid for \(Units.count(Int64(days), "day"))", .good)
-        case .endsSoon(let days): Cell("expires in \(Units.count(Int64(days), "day"))", .warning)
+        case .good(let days): Cell("valid for \(Wording.count(Int64(days), "day"))", .good)
+        case .endsSoon(let days): Cell("expires in \(Wording.count(Int64(days), "day"))", .warning)
         case .ended: Cell("expired", .bad)
         case .notYetGood: Cell("not valid yet", .warning)
         case .revoked: Cell("revoked", .bad)

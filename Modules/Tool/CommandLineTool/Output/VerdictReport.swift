@@ -74,7 +74,7 @@ extension Admin.Verdict: Report {
         let label = TextStyle.dim.applied(to: "note", on: terminal)
         let more = Int64(notes.count - noteCountMax)
         return notes.prefix(noteCountMax).map { "\(label): \($0.problem.printable)" }
-            + (more > 0 ? ["and \(Units.count(more, "more note")) in \(check.name.printable)"] : [])
+            + (more > 0 ? ["and \(Wording.count(more, "more note")) in \(check.name.printable)"] : [])
     }
 
     /// Neighbours with the same remedy share it.
@@ -89,7 +89,7 @@ extension Admin.Verdict: Report {
         let rest = check.flaws.dropFirst(shownCountMax).map(\.name.printable)
         if !rest.isEmpty { lines.append("also in \(check.name.printable): \(rest.joined(separator: ", "))") }
         if check.omittedCount > 0 {
-            lines.append("and \(Units.count(check.omittedCount)) more in \(check.name.printable)")
+            lines.append("and \(Wording.grouped(check.omittedCount)) more in \(check.name.printable)")
         }
         return lines
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
 import ToolRecords
 
 /// The rows of a file as records. They are all checked before the first is sent, unless they are JSON lines in a pipe.
@@ -29,7 +30,7 @@ struct FileLoad {
                 var recordCount: Int64 = 0
                 try await check(with: encoder) { batch, fraction in
                     recordCount += Int64(batch.count)
-                    progress.update(fraction, Units.count(recordCount, "record"))
+                    progress.update(fraction, Wording.count(recordCount, "record"))
                 }
             }
         } catch let failure as Failure {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import Text
 import ToolRecords
 
 /// A file or standard input that can be read several times, with the same bytes each time.
@@ -74,7 +75,7 @@ struct RereadableInput {
                     advice: ["Give it as a file with --file."])
             }
             do { try file.write(contentsOf: chunk ?? []) } catch { throw failure(reason(error)) }
-            progress?.update(nil, Units.bytes(byteCount))
+            progress?.update(nil, Wording.bytes(byteCount))
             return true
         }
         return InputReader(file)

@@ -3,6 +3,7 @@
 import AdminProtocol
 import ArgumentParser
 package import Primitives
+import Text
 import WireProtocol
 
 /// `key=value` on the command line.
@@ -75,5 +76,5 @@ package struct SizeArgument: ExpressibleByArgument, Sendable {
         byteCount = Int(value)
     }
 
-    package var defaultValueDescription: String { Units.bytes(Int64(byteCount)) }
+    package var defaultValueDescription: String { Wording.bytes(Int64(byteCount)) }
 }

@@ -5,6 +5,7 @@ import CommandLineTool
 import ConnectModel
 import PortalAPI
 import Tenancy
+import Text
 
 extension ConnectorFormat: ExpressibleByArgument {}
 
@@ -100,6 +101,6 @@ struct ConnectorValidate: ParsableCommand, PortalCommand {
         let validation = try await portal.verbatim(call)
         try context.show(validation, as: common.output)
         guard validation.errorCount > 0 else { return }
-        throw Failure("the settings have \(Units.count(Int64(validation.errorCount), "error"))")
+        throw Failure("the settings have \(Wording.count(Int64(validation.errorCount), "error"))")
     }
 }

@@ -69,7 +69,7 @@ struct AccessListReport: Report {
         }
         let boundCount = Int64(rules.count { $0.topicID != nil })
         let note =
-            "valid only as long as their topics exist: \(Units.count(boundCount, "ACL")); --output json shows which"
+            "valid only as long as their topics exist: \(Wording.count(boundCount, "ACL")); --output json shows which"
         return AccessRuleGroup.table(of: AccessRuleGroup.groups(of: entries)).lines(on: terminal)
             + (boundCount > 0 ? [note] : [])
     }

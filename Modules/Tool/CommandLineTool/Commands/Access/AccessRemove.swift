@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Text
 
 struct AccessRemove: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -57,8 +58,8 @@ struct AccessRemove: ParsableCommand, NodeCommand {
             let table = AccessRuleGroup.table(of: AccessRuleGroup.groups(of: picked)).lines(on: context.terminal)
             try context.confirm(
                 (context.terminal.isInteractive ? table : [])
-                    + ["This removes \(Units.count(Int64(picked.count), "ACL"))."],
-                "Remove \(picked.count == 1 ? "it" : "them")?", unless: confirmation.yes)
+                    + ["This removes \(Wording.count(picked.count, "ACL"))."],
+                "Remove \(Wording.form(for: picked.count, "it", plural: "them"))?", unless: confirmation.yes)
             try await node.client.alterAccess(removing: picked.map { Admin.AccessRule($0) })
         }
         try context.show(

@@ -137,11 +137,11 @@ struct AuditVerifyReport: Report {
                 Cell(chain.last.hash),
             ])
         }
-        let count = Units.count(recordCount, "record")
+        let count = Wording.count(recordCount, "record")
         let verdict =
             isWell
             ? "\(count), none changed or missing"
-            : "\(count), and \(Units.count(Int64(findings.count + missing.count), "thing")) wrong"
+            : "\(count), and \(Wording.count(Int64(findings.count + missing.count), "thing")) wrong"
         let old = chains.contains { $0.first > 0 }
         return table.lines(on: terminal)
             + findings.map { "\($0.placeText)\($0.flaw.text)\($0.writerText)".printable }
@@ -163,7 +163,7 @@ extension AuditVerification.Flaw {
         case .replaced: "was rewritten, or the one before it was"
         case .outOfOrder: "stands behind later ones"
         case .missing(let range): "records \(range.lowerBound) to \(range.upperBound) are missing"
-        case .offsetsMissing(let count): "\(Units.count(count, "record")) before it missing from the topic"
+        case .offsetsMissing(let count): "\(Wording.count(count, "record")) before it missing from the topic"
         }
     }
 }

@@ -40,7 +40,7 @@ struct BenchTopicOptions: ParsableArguments {
         }
         let made = try await node.client.createTopic(topic, partitions: partitions)
         context.console.note(
-            "made topic \(topic) with \(Units.count(Int64(made.partitionCount), "partition")); when done: "
+            "made topic \(topic) with \(Wording.count(Int64(made.partitionCount), "partition")); when done: "
                 + node.connection.repeated(in: "myelin topic delete \(topic)"))
         return try await node.describe(topic).partitions.map { TopicPartition(topic: topic, partition: $0.partition) }
     }
@@ -65,19 +65,19 @@ struct BenchReport: Report {
                 .init("benchmark", .string(name)), .init("topic", .string(topic)),
                 .init("recordCount", .integer(recordCount)),
                 .init("byteCount", .integer(byteCount)), .init("elapsedNanoseconds", .integer(elapsed)),
-                .init("recordsPerSecond", .double(Units.perSecond(recordCount, elapsed))),
-                .init("bytesPerSecond", .double(Units.perSecond(byteCount, elapsed))),
+                .init("recordsPerSecond", .double(Throughput.perSecond(recordCount, elapsed))),
+                .init("bytesPerSecond", .double(Throughput.perSecond(byteCount, elapsed))),
                 .init("parameters", .object(parameters)),
             ] + histograms.map { .init($0.name, $0.values.document) })
     }
 
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
-        facts.add("records", Cell(Units.count(recordCount)))
-        facts.add("bytes", Cell(Units.bytes(byteCount)))
-        facts.add("time", Cell(Units.duration(nanoseconds: elapsed)))
-        facts.add("records/s", Cell(Units.count(Int64(Units.perSecond(recordCount, elapsed))), .bold))
-        facts.add("bytes/s", Cell(Units.bandwidth(bytes: byteCount, nanoseconds: elapsed), .bold))
+        facts.add("records", Cell(Wording.grouped(recordCount)))
+        facts.add("bytes", Cell(Wording.bytes(byteCount)))
+        facts.add("time", Cell(Wording.compactDuration(nanoseconds: elapsed)))
+        facts.add("records/s", Cell(Wording.grouped(Int64(Throughput.perSecond(recordCount, elapsed))), .bold))
+        facts.add("bytes/s", Cell(Throughput.bandwidth(bytes: byteCount, nanoseconds: elapsed), .bold))
         return facts.lines(on: terminal)
             + histograms.filter { $0.values.count > 0 }.flatMap { histogram in
                 ["", "\(histogram.meaning): \(histogram.values.summary)"]

@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import MyelinClient
 import Primitives
+import Text
 import ToolRecords
 import WireProtocol
 
@@ -55,7 +56,8 @@ struct BenchConsume: ParsableCommand, NodeCommand {
                 let elapsed = (ContinuousClock.now - start).nanoseconds
                 progress.update(
                     Double(recordCount) / Double(wanted),
-                    "\(Units.count(recordCount, "record")), \(Units.bandwidth(bytes: byteCount, nanoseconds: elapsed))")
+                    "\(Wording.count(recordCount, "record")), \(Throughput.bandwidth(bytes: byteCount, nanoseconds: elapsed))"
+                )
                 try Task.checkCancellation()
             }
         }

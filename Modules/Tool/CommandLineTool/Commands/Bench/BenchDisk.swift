@@ -86,14 +86,14 @@ private struct DiskMeasurement {
         let steps = Double(Self.blockSizes.count + 1)
         var rows: [DiskReport.Row] = []
         for (index, blockSize) in Self.blockSizes.enumerated() {
-            progress.update(Double(index) / steps, "blocks of \(Units.bytes(Int64(blockSize)))")
+            progress.update(Double(index) / steps, "blocks of \(Wording.bytes(Int64(blockSize)))")
             rows.append(
                 try synchronizedWrites(of: blockSize, for: time) { share in
-                    progress.update((Double(index) + share) / steps, "blocks of \(Units.bytes(Int64(blockSize)))")
+                    progress.update((Double(index) + share) / steps, "blocks of \(Wording.bytes(Int64(blockSize)))")
                 })
         }
         let elapsed = try bandwidth { share in
-            progress.update((steps - 1 + share) / steps, "\(Units.bytes(size)) in one go")
+            progress.update((steps - 1 + share) / steps, "\(Wording.bytes(size)) in one go")
         }
         return DiskReport(mechanism: "\(disk.choice)", rows: rows, bandwidthBytes: size, bandwidthNanoseconds: elapsed)
     }
@@ -165,12 +165,12 @@ private struct DiskReport: Report {
                 rows.map {
                     [
                         "blockSize": .integer($0.blockSize), "latencyNanoseconds": $0.latencies.document,
-                        "bytesPerSecond": .double(Units.perSecond($0.byteCount, $0.elapsed)),
+                        "bytesPerSecond": .double(Throughput.perSecond($0.byteCount, $0.elapsed)),
                     ]
                 }),
             "sequentialWrite": [
                 "byteCount": .integer(bandwidthBytes), "elapsedNanoseconds": .integer(bandwidthNanoseconds),
-                "bytesPerSecond": .double(Units.perSecond(bandwidthBytes, bandwidthNanoseconds)),
+                "bytesPerSecond": .double(Throughput.perSecond(bandwidthBytes, bandwidthNanoseconds)),
             ],
         ]
     }
@@ -181,16 +181,18 @@ private struct DiskReport: Report {
             .number("BANDWIDTH"),
         ])
         for row in rows {
-            let values = [0.5, 0.99, 0.999].map { Cell(Units.duration(nanoseconds: row.latencies.quantile($0))) }
+            let values = [0.5, 0.99, 0.999].map {
+                Cell(Wording.compactDuration(nanoseconds: row.latencies.quantile($0)))
+            }
             table.add(
-                [Cell(Units.bytes(Int64(row.blockSize))), Cell(Units.count(row.latencies.count))] + values + [
-                    Cell(Units.duration(nanoseconds: row.latencies.maximum)),
-                    Cell(Units.bandwidth(bytes: row.byteCount, nanoseconds: row.elapsed)),
+                [Cell(Wording.bytes(Int64(row.blockSize))), Cell(Wording.grouped(row.latencies.count))] + values + [
+                    Cell(Wording.compactDuration(nanoseconds: row.latencies.maximum)),
+                    Cell(Throughput.bandwidth(bytes: row.byteCount, nanoseconds: row.elapsed)),
                 ])
         }
-        let rate = Units.bandwidth(bytes: bandwidthBytes, nanoseconds: bandwidthNanoseconds)
+        let rate = Throughput.bandwidth(bytes: bandwidthBytes, nanoseconds: bandwidthNanoseconds)
         return table.lines(on: terminal) + [
-            "", "\(Units.bytes(bandwidthBytes)) in blocks of 1.0 MiB, synchronized once: \(rate)",
+            "", "\(Wording.bytes(bandwidthBytes)) in blocks of 1.0 MiB, synchronized once: \(rate)",
             "submitted operations go through \(mechanism)",
         ]
     }

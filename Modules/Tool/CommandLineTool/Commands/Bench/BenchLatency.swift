@@ -63,7 +63,7 @@ struct BenchLatency: ParsableCommand, NodeCommand {
                     settings.acknowledgement = acks.acknowledgement
                     return try await node.send(with: settings) { sender in
                         try await run.send(through: sender) { number in
-                            progress.update(Double(number) / Double(run.count), Units.count(number, "record"))
+                            progress.update(Double(number) / Double(run.count), Wording.count(number, "record"))
                         }
                     }
                 }

@@ -81,7 +81,7 @@ struct BenchProduce: ParsableCommand, NodeCommand {
     private func rate(_ tally: ProduceTally, since start: ContinuousClock.Instant) -> String {
         let elapsed = (ContinuousClock.now - start).nanoseconds
         return
-            "\(Units.count(tally.recordCount, "record")), \(Units.bandwidth(bytes: tally.byteCount, nanoseconds: elapsed))"
+            "\(Wording.count(tally.recordCount, "record")), \(Throughput.bandwidth(bytes: tally.byteCount, nanoseconds: elapsed))"
     }
 
     private var settings: ProducerSettings {

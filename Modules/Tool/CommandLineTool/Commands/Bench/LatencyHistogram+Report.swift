@@ -20,8 +20,8 @@ extension LatencyHistogram {
 
     /// `p50 1.2 ms, p90 …, max …`.
     var summary: String {
-        let parts = Self.quantiles.map { "\($0.name) \(Units.duration(nanoseconds: quantile($0.fraction)))" }
-        return (parts + ["max \(Units.duration(nanoseconds: maximum))"]).joined(separator: ", ")
+        let parts = Self.quantiles.map { "\($0.name) \(Wording.compactDuration(nanoseconds: quantile($0.fraction)))" }
+        return (parts + ["max \(Wording.compactDuration(nanoseconds: maximum))"]).joined(separator: ", ")
     }
 
     /// A bar for each power of two.
@@ -30,8 +30,9 @@ extension LatencyHistogram {
         let largest = max(octaves.map(\.count).max() ?? 0, 1)
         return octaves.map { octave in
             let length = Int((Double(octave.count) * Double(width) / Double(largest)).rounded(.up))
-            let bound = TextWidth.pad("≤ " + Units.duration(nanoseconds: octave.upperBound), to: 10, on: .right)
-            let share = Units.fixed(Double(octave.count) * 100 / Double(max(count, 1)), digits: 1)
+            let bound = TextWidth.pad(
+                "≤ " + Wording.compactDuration(nanoseconds: octave.upperBound), to: 10, on: .right)
+            let share = Wording.fixed(Double(octave.count) * 100 / Double(max(count, 1)), digits: 1)
             return "\(bound)  \(TextWidth.pad(share, to: 5, on: .right)) %  " + String(repeating: "█", count: length)
         }
     }

@@ -49,15 +49,15 @@ struct ClusterBalance: ParsableCommand, NodeCommand {
         let bytes = plan.moves.reduce(0) { $0 + $1.byteCount }
         try context.confirm(
             [
-                "This makes \(Units.count(Int64(plan.moves.count), "move")) on \(node.address.text), copies about "
-                    + "\(Units.bytes(bytes)), and elects \(Units.count(Int64(plan.electionCount), "preferred leader"))."
+                "This makes \(Wording.count(plan.moves.count, "move")) on \(node.address.text), copies about "
+                    + "\(Wording.bytes(bytes)), and elects \(Wording.count(Int64(plan.electionCount), "preferred leader"))."
             ], "Balance the cluster?", unless: confirmation.yes)
         let total = Int64(plan.moves.count)
         plan = try await node.client.call(Admin.balance, .init())
         try context.show(BalanceReport(plan: plan), as: common.output)
         guard wait else { return }
         let madeCount = try await untilBalanced(node, context, total, begun: Int64(plan.moves.count))
-        if madeCount > 0 { context.console.note("balanced after \(Units.count(madeCount, "move"))") }
+        if madeCount > 0 { context.console.note("balanced after \(Wording.count(madeCount, "move"))") }
     }
 
     /// - Parameters:
@@ -101,8 +101,8 @@ struct BalanceReport: Report {
 
     private func verdict(_ terminal: Terminal) -> String {
         guard !plan.isBalanced else { return TextStyle.good.applied(to: "balanced: nothing to move", on: terminal) }
-        let moves = "\(Units.count(Int64(plan.moves.count), "move")) \(plan.isApplied ? "begun" : "to make")"
-        let leaders = Units.count(Int64(plan.electionCount), "preferred leader")
+        let moves = "\(Wording.count(plan.moves.count, "move")) \(plan.isApplied ? "begun" : "to make")"
+        let leaders = Wording.count(Int64(plan.electionCount), "preferred leader")
         let elections = "\(leaders) \(plan.isApplied ? "elected" : "to elect")"
         return [plan.moves.isEmpty ? nil : moves, plan.electionCount > 0 ? elections : nil].compactMap(\.self)
             .joined(separator: ", ")
@@ -117,14 +117,14 @@ struct BalanceReport: Report {
         for broker in plan.brokers {
             table.add([
                 "\(broker.nodeID)", Cell(broker.rack), "now", "\(broker.leaderCount)", "\(broker.replicaCount)",
-                Cell(Units.bytes(broker.byteCount)), Cell(Units.bytes(broker.bytesInPerSecond)),
-                Cell(Units.bytes(broker.bytesOutPerSecond)),
+                Cell(Wording.bytes(broker.byteCount)), Cell(Wording.bytes(broker.bytesInPerSecond)),
+                Cell(Wording.bytes(broker.bytesOutPerSecond)),
             ])
             guard !plan.isBalanced else { continue }
             table.add([
                 "", "", "then", "\(broker.plannedLeaderCount)", "\(broker.plannedReplicaCount)",
-                Cell(Units.bytes(broker.plannedByteCount)), Cell(Units.bytes(broker.plannedBytesInPerSecond)),
-                Cell(Units.bytes(broker.plannedBytesOutPerSecond)),
+                Cell(Wording.bytes(broker.plannedByteCount)), Cell(Wording.bytes(broker.plannedBytesInPerSecond)),
+                Cell(Wording.bytes(broker.plannedBytesOutPerSecond)),
             ])
         }
         return table
@@ -137,7 +137,7 @@ struct BalanceReport: Report {
         for move in plan.moves {
             table.add([
                 Cell(move.topic), "\(move.partition)", Cell(move.previousReplicas.listed), Cell(move.replicas.listed),
-                Cell(Units.bytes(move.byteCount)), Cell(move.reason),
+                Cell(Wording.bytes(move.byteCount)), Cell(move.reason),
             ])
         }
         return table
@@ -162,8 +162,8 @@ struct MoveStatusReport: Report {
         for move in moves {
             table.add([
                 Cell(move.topic), "\(move.partition)", Cell(move.replicas.listed), Cell(move.addingReplicas.listed),
-                Cell(move.removingReplicas.listed), Cell(Units.bytes(move.byteCount)),
-                Cell(Units.bytes(move.bytesLeft)),
+                Cell(move.removingReplicas.listed), Cell(Wording.bytes(move.byteCount)),
+                Cell(Wording.bytes(move.bytesLeft)),
             ])
         }
         return table.lines(on: terminal)

@@ -103,8 +103,8 @@ struct BrokerListReport: Report {
             table.add([
                 "\(broker.nodeID)", Cell(broker.rack), broker.stateCell, "\(broker.leaderCount)",
                 "\(broker.replicaCount)", Cell("\(broker.inSyncCount)", isBehind ? .warning : .plain),
-                Cell(broker.error == nil ? Units.bytes(broker.byteCount) : "-"),
-                Cell(broker.freeByteCount.map { Units.bytes($0) } ?? "-"), Cell(broker.shownUptime(at: now)),
+                Cell(broker.error == nil ? Wording.bytes(broker.byteCount) : "-"),
+                Cell(broker.freeByteCount.map { Wording.bytes($0) } ?? "-"), Cell(broker.shownUptime(at: now)),
                 Cell(broker.version.isEmpty ? "-" : broker.version),
             ])
             for endpoint in broker.endpoints { endpoints.add(["\(broker.nodeID)", Cell(endpoint.shown)]) }
@@ -133,7 +133,7 @@ extension Admin.BrokerInfo {
 
     func shownUptime(at now: Timestamp) -> String {
         guard startedAt > Timestamp(0) else { return "-" }
-        return Units.duration(milliseconds: max(now.rawValue - startedAt.rawValue, 0))
+        return Wording.compactDuration(milliseconds: max(now.rawValue - startedAt.rawValue, 0))
     }
 
     var document: JSONValue {

@@ -205,10 +205,10 @@ struct ControllerListReport: Report {
                 "\(controller.nodeID)", Cell(controller.endpoints.map(\.address).joined(separator: ",")),
                 Cell(controller.role, controller.isActive ? .good : .plain), "\(controller.term)",
                 Cell(controller.logEndOffset.rawValue < 0 ? "-" : "\(controller.logEndOffset)"),
-                Cell(controller.lagRecordCount < 0 ? "-" : Units.count(controller.lagRecordCount)),
+                Cell(controller.lagRecordCount < 0 ? "-" : Wording.grouped(controller.lagRecordCount)),
                 Cell(
                     controller.lastContactMilliseconds < 0
-                        ? "-" : Units.duration(milliseconds: controller.lastContactMilliseconds)),
+                        ? "-" : Wording.compactDuration(milliseconds: controller.lastContactMilliseconds)),
                 Cell(controller.directoryID),
             ])
         }

@@ -47,7 +47,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         if undo { return try await end(node, context) }
         let plan = try await node.client.drainBroker(id.node, validateOnly: true)
-        let work = "\(Units.count(Int64(plan.replicaCount), "replica")), \(plan.leaderCount) of them leaders"
+        let work = "\(Wording.count(Int64(plan.replicaCount), "replica")), \(plan.leaderCount) of them leaders"
         if confirmation.validateOnly {
             return try context.show(report("planned", plan), as: common.output)
         }
@@ -145,7 +145,7 @@ struct DrainReport: Report {
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        let count = "\(Units.count(Int64(holdings.replicaCount), "replica")), \(holdings.leaderCount) of them leaders"
+        let count = "\(Wording.count(Int64(holdings.replicaCount), "replica")), \(holdings.leaderCount) of them leaders"
         let sentence =
             switch state {
             case "planned": "would move \(count), away from broker \(id)"

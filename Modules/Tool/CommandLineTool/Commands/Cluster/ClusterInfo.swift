@@ -38,8 +38,8 @@ struct ClusterInfoReport: Report {
         facts.add("cluster", Cell(info.clusterID))
         facts.add("controller", info.controllerID.rawValue < 0 ? Cell("none", .bad) : "\(info.controllerID)")
         facts.add("answered by", "node \(info.answeringNodeID)")
-        facts.add("topics", "\(Units.count(Int64(info.topicCount))) and \(info.internalTopicCount) internal")
-        facts.add("partitions", "\(Units.count(Int64(info.partitionCount)))")
+        facts.add("topics", "\(Wording.grouped(Int64(info.topicCount))) and \(info.internalTopicCount) internal")
+        facts.add("partitions", "\(Wording.grouped(Int64(info.partitionCount)))")
         facts.add("under-replicated", count(info.underReplicatedPartitionCount, .warning))
         facts.add("offline", count(info.offlinePartitionCount, .bad))
         return facts.lines(on: terminal) + [""]

@@ -82,8 +82,8 @@ private struct ClusterRestoreReport: Report {
     }
 
     func sentence(_ verb: String) -> String {
-        let size = Units.bytes(restore.topics.clampedSum(\.byteCount).clampedPlus(restore.omittedByteCount))
-        let count = Units.count(Int64(restore.topics.count) + restore.omittedCount, "topic")
+        let size = Wording.bytes(restore.topics.clampedSum(\.byteCount).clampedPlus(restore.omittedByteCount))
+        let count = Wording.count(Int64(restore.topics.count) + restore.omittedCount, "topic")
         let time = restore.parts.map(\.time).min().map { "its snapshot of \(TimeText.format($0))" } ?? "no snapshot"
         return
             "\(verb) cluster \(source.printable) with \(count), "
@@ -99,7 +99,7 @@ private struct ClusterRestoreReport: Report {
             let count = topic.endOffsets.clampedSum().clampedMinus(topic.startOffsets.clampedSum())
             let time = topic.uploadedAt.map(TimeText.format) ?? (topic.isTiered ? "-" : "not tiered")
             let texts = [
-                topic.name, "\(topic.endOffsets.count)", Units.count(count), Units.bytes(topic.byteCount), time,
+                topic.name, "\(topic.endOffsets.count)", Wording.grouped(count), Wording.bytes(topic.byteCount), time,
             ]
             table.add(texts.map { Cell($0) })
         }

@@ -53,7 +53,7 @@ private struct SnapshotReport: Report {
         var table = Table([.text("PART"), .text("AS OF"), .number("ENTRIES"), .number("SIZE"), .text("ENCRYPTED")])
         for part in snapshot.parts {
             let texts = [
-                part.name, TimeText.format(part.time), Units.count(part.entryCount), Units.bytes(part.byteCount),
+                part.name, TimeText.format(part.time), Wording.grouped(part.entryCount), Wording.bytes(part.byteCount),
             ]
             table.add((texts + [part.isEncrypted ? "yes" : "-"]).map { Cell($0) })
         }

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import PortalAPI
+import Text
 import Usage
 
 struct CompletenessCommand: ParsableCommand, PortalCommand {
@@ -62,7 +63,7 @@ extension GroupFigures: TableRow {
         [
             Cell(group), Cell(count: read), Cell(count: pending), Cell(count: missed, .bad),
             Cell(count: unverified, .warning), Cell(count: beforeStart),
-            Cell(timeLagMilliseconds.map { Units.duration(milliseconds: $0) } ?? "-"),
+            Cell(timeLagMilliseconds.map { Wording.compactDuration(milliseconds: $0) } ?? "-"),
         ]
     }
 }

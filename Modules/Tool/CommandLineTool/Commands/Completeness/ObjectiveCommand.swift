@@ -128,9 +128,9 @@ extension Facts {
     ) {
         self.init()
         add(objective, "\(percent) % of the \(noun)s, for \(group ?? "every group")")
-        for case (let name, let minutes?) in limits { add(name, "at most \(Units.count(minutes, "minute"))") }
+        for case (let name, let minutes?) in limits { add(name, "at most \(Wording.count(minutes, "minute"))") }
         add("achieved", "\(budget.achievedPercent) % since \(budget.since.text)")
-        let left = "\(Units.count(budget.remaining)) of \(Units.count(budget.allowed, noun)) left"
+        let left = "\(Wording.grouped(budget.remaining)) of \(Wording.count(budget.allowed, noun)) left"
         add("error budget", budget.isUsedUp ? Cell("used up", .bad) : Cell(left))
     }
 }

@@ -2,6 +2,7 @@
 
 import PortalAPI
 import Settings
+import Text
 
 /// One step that brings the portal in line with what the files declare.
 package struct Change: Sendable {
@@ -127,8 +128,8 @@ extension Change.Field {
     private func readable(_ value: String) -> String {
         guard let number = Int64(value), number >= 1_000 else { return value }
         return switch SettingsTable.topic[name]?.unit {
-        case .milliseconds: "\(value) (\(Units.duration(milliseconds: number)))"
-        case .bytes: "\(value) (\(Units.bytes(number)))"
+        case .milliseconds: "\(value) (\(Wording.compactDuration(milliseconds: number)))"
+        case .bytes: "\(value) (\(Wording.bytes(number)))"
         default: value
         }
     }

@@ -31,7 +31,7 @@ struct ChangeReport: Report {
         let count = changes.count { $0.action != .wait }
         let isWaiting = isApplied && changes.contains { $0.action == .wait && !$0.calls.isEmpty }
         guard count > 0 else { return isWaiting ? "nothing is changed yet" : "nothing to do" }
-        return "\(Units.count(Int64(count), "change"))\(isApplied ? " made" : "; nothing is done yet")"
+        return "\(Wording.count(Int64(count), "change"))\(isApplied ? " made" : "; nothing is done yet")"
     }
 }
 

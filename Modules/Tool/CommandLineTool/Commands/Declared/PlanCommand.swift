@@ -137,7 +137,7 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
                 advice: removed.map { "- \($0)" } + [remedy])
         }
         try context.confirm(
-            ["This removes:"] + removed.map { "- \($0)" }, "Remove \(Units.count(Int64(removed.count), "item"))?",
+            ["This removes:"] + removed.map { "- \($0)" }, "Remove \(Wording.count(removed.count, "item"))?",
             unless: confirmation.yes && !isDoubtful)
     }
 }

@@ -34,7 +34,7 @@ extension DerivedTopicView: Tabular {
         facts.add("state", state.cell(with: health))
         if let cause { facts.add("cause", Cell(cause)) }
         if let remedy = health?.remedy { facts.add("remedy", Cell(remedy)) }
-        if let lag { facts.add("lag", Cell(Units.count(lag, "record"))) }
+        if let lag { facts.add("lag", Cell(Wording.count(lag, "record"))) }
         if let cost, let currency = currency.flatMap({ Currency($0) }) {
             facts.add("cost", Cell("\(currency.text(cost)) in the last 30 days"))
         }
@@ -81,8 +81,8 @@ struct DerivedPreviewReport: Report {
         let rows = Table(
             preview.columns.map { .text($0.name.printable) },
             preview.rows.map { $0.map { Cell($0 == .null ? "NULL" : $0.stringValue ?? $0.text) } })
-        let count = (preview.isCut ? "the last " : "") + Units.count(Int64(preview.rows.count), "row")
-        let sum = "\(count) from the latest \(Units.count(Int64(preview.records), "record")) of \(preview.input)"
+        let count = (preview.isCut ? "the last " : "") + Wording.count(preview.rows.count, "row")
+        let sum = "\(count) from the latest \(Wording.count(Int64(preview.records), "record")) of \(preview.input)"
         let failures = preview.failures.map {
             "partition \($0.partition), offset \($0.offset) would become a dead letter: \($0.error)".printable
         }

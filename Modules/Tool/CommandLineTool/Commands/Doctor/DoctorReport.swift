@@ -36,7 +36,7 @@ struct DoctorReport: Report {
             let words = acknowledged.isEmpty ? "all is well" : "nothing else was found wrong"
             lines.append(TextStyle.good.applied(to: words, on: terminal) + " with \(address)")
         }
-        let checks = "\(Units.count(Int64(checksRun.count), "check")) ran: \(checksRun.joined(separator: ", "))"
+        let checks = "\(Wording.count(checksRun.count, "check")) ran: \(checksRun.joined(separator: ", "))"
         return lines + (showsEvidence ? verdict.table(on: terminal) : TextWidth.wrap(checks, to: terminal.width))
     }
 

@@ -96,7 +96,7 @@ struct EraseRepeat: ParsableCommand, NodeCommand {
         }
         try context.confirm(
             [
-                "This runs \(Units.count(Int64(plans.count), "order")) again at \(node.address.text). It cannot be undone."
+                "This runs \(Wording.count(plans.count, "order")) again at \(node.address.text). It cannot be undone."
             ],
             "Erase the records?", unless: confirmation.yes)
         var placed: [Admin.ErasureDescription] = []

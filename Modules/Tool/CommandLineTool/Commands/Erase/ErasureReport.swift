@@ -33,7 +33,7 @@ struct ErasureReport: Report {
             ])
             for place in erasure.places {
                 let counts = [place.erasedRecordCount, place.scannedRecordCount]
-                    .map { place.topic.isEmpty ? "-" : Units.count($0) }
+                    .map { place.topic.isEmpty ? "-" : Wording.grouped($0) }
                 let texts = [
                     place.kind, place.topic.isEmpty ? "-" : place.topic, place.broker?.shown ?? "-",
                     place.clusterID.isEmpty ? "this one" : place.clusterID,
@@ -65,9 +65,10 @@ struct ErasureListReport: Report {
         ])
         for erasure in erasures {
             let texts = [
-                erasure.id, erasure.topic, Units.count(Int64(erasure.subjectCount)), TimeText.format(erasure.orderedAt),
-                erasure.stageText, erasure.found.map { Units.count(Int64($0.count)) } ?? "-",
-                Units.count(erasure.erasedRecordCount), erasure.reference,
+                erasure.id, erasure.topic, Wording.grouped(Int64(erasure.subjectCount)),
+                TimeText.format(erasure.orderedAt),
+                erasure.stageText, erasure.found.map { Wording.grouped($0.count) } ?? "-",
+                Wording.grouped(erasure.erasedRecordCount), erasure.reference,
             ]
             table.add(texts.map { Cell($0) })
         }
@@ -79,7 +80,7 @@ struct ErasureListReport: Report {
 extension Admin.ErasureDescription {
     /// `the records of 2 subjects (by key) from orders, orders.dlq`.
     var extent: String {
-        "the records of \(Units.count(Int64(subjectCount), "subject")) (by \(subjectField)) from "
+        "the records of \(Wording.count(Int64(subjectCount), "subject")) (by \(subjectField)) from "
             + topics.joined(separator: ", ")
     }
 

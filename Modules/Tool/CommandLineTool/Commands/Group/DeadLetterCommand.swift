@@ -78,7 +78,7 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
             }
         }
         chosen.sort { ($0.partition, $0.offset) < ($1.partition, $1.offset) }
-        let deed = "\(Units.count(Int64(chosen.count), "dead letter")) of \(topic.name) again"
+        let deed = "\(Wording.count(chosen.count, "dead letter")) of \(topic.name) again"
         guard !confirmation.validateOnly else { return context.console.note("would send \(deed)") }
         try context.confirm(["This sends \(deed)."], "Send them?", unless: confirmation.yes || chosen.isEmpty)
         var outcome = ResentLetters(sent: [], skipped: [], failed: [])

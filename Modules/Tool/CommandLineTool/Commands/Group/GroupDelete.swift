@@ -35,9 +35,9 @@ struct GroupDelete: ParsableCommand, TeamCommand {
         let names = ids.joined(separator: ", ")
         try context.confirm(
             [
-                "This deletes \(ids.count == 1 ? "group" : "the groups") \(names) with the committed offsets from "
+                "This deletes \(Wording.form(for: ids.count, "group", plural: "the groups")) \(names) with the committed offsets from "
                     + "\(cluster.place). It cannot be undone."
-            ], ids.count == 1 ? "Delete the group?" : "Delete the groups?", unless: confirmation.yes)
+            ], "Delete the \(Wording.form(for: ids.count, "group"))?", unless: confirmation.yes)
         try await show(try await cluster.deleteGroups(ids, validateOnly: false), "deleted", cluster, context)
     }
 

@@ -105,8 +105,10 @@ struct GroupLagReport: Report {
         return table
     }
 
-    private func shown(records: Int64?) -> String { records.map { Units.count($0) } ?? "-" }
-    private func shown(milliseconds: Int64?) -> String { milliseconds.map { Units.duration(milliseconds: $0) } ?? "-" }
+    private func shown(records: Int64?) -> String { records.map { Wording.grouped($0) } ?? "-" }
+    private func shown(milliseconds: Int64?) -> String {
+        milliseconds.map { Wording.compactDuration(milliseconds: $0) } ?? "-"
+    }
 }
 
 extension Admin.GroupLag {
@@ -124,9 +126,10 @@ extension Admin.GroupLag {
         var leftOut: [String] = []
         if partitions > 0 {
             leftOut.append(
-                "\(Units.count(Int64(partitions), "partition")) without a commit, \(Units.count(records, "record"))")
+                "\(Wording.count(Int64(partitions), "partition")) without a commit, \(Wording.count(records, "record"))"
+            )
         }
-        if silent > 0 { leftOut.append("\(Units.count(Int64(silent), "partition")) without an answer") }
+        if silent > 0 { leftOut.append("\(Wording.count(Int64(silent), "partition")) without an answer") }
         return leftOut
     }
 

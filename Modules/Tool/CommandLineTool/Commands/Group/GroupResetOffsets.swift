@@ -88,7 +88,7 @@ struct GroupResetOffsets: ParsableCommand, TeamCommand {
                 advice: ["Name partitions with --topic to give it some."])
         }
         let lines = OffsetResetReport(resets: plan, isPlan: true, newType: new).lines(on: context.terminal)
-        let count = Units.count(Int64(plan.count), "partition")
+        let count = Wording.count(plan.count, "partition")
         try context.confirm(
             (context.terminal.isInteractive ? lines : [])
                 + [
@@ -163,7 +163,7 @@ struct OffsetResetReport: Report {
             let distance = reset.previousOffset.map { reset.newOffset.distance(from: $0) }
             table.add([
                 Cell(reset.topic), "\(reset.partition)", Cell(reset.previousOffset.map { "\($0)" } ?? "-"),
-                "\(reset.newOffset)", Cell(distance.map { ($0 > 0 ? "+" : "") + Units.count($0) } ?? "-"),
+                "\(reset.newOffset)", Cell(distance.map { ($0 > 0 ? "+" : "") + Wording.grouped($0) } ?? "-"),
             ])
         }
         guard let newType else { return table.lines(on: terminal) }

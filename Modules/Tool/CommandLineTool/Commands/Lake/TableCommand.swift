@@ -242,7 +242,7 @@ extension LakeTableView: TableRow, Tabular {
     var cells: [Cell] {
         [
             Cell(fullName), Cell(topic), Cell(shownState, reason == nil ? .plain : .warning),
-            completeUntil.map(Cell.init(ago:)) ?? "-", Cell(count: records), Cell(Units.bytes(sizeBytes)),
+            completeUntil.map(Cell.init(ago:)) ?? "-", Cell(count: records), Cell(Wording.bytes(sizeBytes)),
         ]
     }
 

@@ -92,7 +92,7 @@ struct BudgetSet: ParsableCommand, PortalCommand {
         if let rate, old.spent > amount, !old.isSlowed {
             change.consequences = [
                 "Tenant \(tenant) has spent \(old.money.text(old.spent)) already, "
-                    + "so this throttles it to \(Units.bytes(rate))/s at once."
+                    + "so this throttles it to \(Wording.bytes(rate))/s at once."
             ]
         }
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
@@ -147,7 +147,8 @@ extension BudgetView: Tabular, Priced {
             facts.add("state", Cell(isSlowed ? "\(state), and throttled" : state.rawValue, style))
             facts.add("warning", "at \(warningPercent) %")
             facts.add(
-                "if exceeded", Cell(slowToBytesPerSecond.map { "throttled to \(Units.bytes($0))/s" } ?? "only notified")
+                "if exceeded",
+                Cell(slowToBytesPerSecond.map { "throttled to \(Wording.bytes($0))/s" } ?? "only notified")
             )
         }
         return facts.lines(on: terminal)

@@ -25,7 +25,7 @@ extension OutlookView: Tabular, Priced {
         facts.add("forecast", Cell(observed.full(money.text(forecast)), .bold))
         facts.add("tenants with traffic", "\(value.activeTenants) of \(value.tenants)")
         facts.add("links between tenants", "\(value.links)")
-        facts.add("read by other tenants", "\(Units.bytes(value.bytesReused)) of \(Units.bytes(value.bytesRead))")
+        facts.add("read by other tenants", "\(Wording.bytes(value.bytesReused)) of \(Wording.bytes(value.bytesRead))")
         facts.add("SLOs met", "\(value.objectivesMet) of \(value.objectives)")
         let table = Table(
             [.text("TENANT"), .number("SO FAR"), .number("FORECAST"), .number("BUDGET")],

@@ -11,10 +11,10 @@ extension StatementView.Line {
     fileprivate var quantityText: String {
         switch unit {
         case "": ""
-        case "bytes": Units.bytes(quantity)
-        case "byte-hours": "\(Units.bytes(quantity))·h"
-        case "partition-seconds": "\(Units.fixed(Double(quantity) / 3600, digits: 4)) h"
-        default: Units.count(quantity)
+        case "bytes": Wording.bytes(quantity)
+        case "byte-hours": "\(Wording.bytes(quantity))·h"
+        case "partition-seconds": "\(Wording.fixed(Double(quantity) / 3600, digits: 4)) h"
+        default: Wording.grouped(quantity)
         }
     }
 }

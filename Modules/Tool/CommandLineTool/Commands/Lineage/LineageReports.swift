@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import PortalAPI
+import Text
 
 private let truncation = ["The graph is too large for one answer, so its farthest parts are left out."].asWarnings
 
@@ -45,7 +46,7 @@ extension LineageBody: Tabular {
                     "\(node.kind == .application ? "app" : node.kind.rawValue) \(node.name)\(place)\(isRepeated ? " (above)" : "")"
                 table.add([
                     "\(indentation)\(isLast ? "└─" : "├─") \(name)", Cell(edge.groups.joined(separator: ", ")),
-                    Cell(edge.records.map(Units.count) ?? "-"), Cell(edge.bytes.map(Units.bytes) ?? "-"),
+                    Cell(edge.records.map { Wording.grouped($0) } ?? "-"), Cell(edge.bytes.map(Wording.bytes) ?? "-"),
                     Cell(ago: edge.lastSeen),
                 ])
                 let deeper = indentation + (isLast ? "   " : "│  ")

@@ -94,9 +94,9 @@ struct LinkChangeReport: Report {
         var lines = ["\(deed) link \(change.link.name) from \(change.link.source.joined(separator: ","))"]
         if !change.topics.isEmpty {
             let partitionCount = change.topics.reduce(change.omittedPartitionCount) { $0 + Int64($1.partitionCount) }
-            let count = Units.count(Int64(change.topics.count) + change.omittedCount, "new mirror")
+            let count = Wording.count(Int64(change.topics.count) + change.omittedCount, "new mirror")
             let names = change.topics.map(\.topic).abridged(besides: change.omittedCount)
-            lines.append("\(count) with \(Units.count(partitionCount, "partition")): \(names)")
+            lines.append("\(count) with \(Wording.count(partitionCount, "partition")): \(names)")
         }
         return lines.map(\.printable) + change.findings.lines(on: terminal)
     }
@@ -113,6 +113,6 @@ extension [String] {
     func abridged(besides omittedCount: Int64) -> String {
         let named = prefix(Self.namedCountMax).joined(separator: ", ")
         let more = Int64(dropFirst(Self.namedCountMax).count).clampedPlus(omittedCount)
-        return more > 0 ? "\(named) and \(Units.count(more)) more" : named
+        return more > 0 ? "\(named) and \(Wording.grouped(more)) more" : named
     }
 }

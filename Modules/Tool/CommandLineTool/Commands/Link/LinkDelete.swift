@@ -65,7 +65,7 @@ struct LinkDelete: ParsableCommand, NodeCommand {
     }
 
     private func mirrors(_ deletion: Admin.LinkDeleteResponse) -> String {
-        let count = Units.count(Int64(deletion.releasedTopics.count) + deletion.omittedCount, "mirror")
+        let count = Wording.count(Int64(deletion.releasedTopics.count) + deletion.omittedCount, "mirror")
         return "\(count): \(deletion.releasedTopics.abridged(besides: deletion.omittedCount))"
     }
 }

@@ -11,15 +11,15 @@ struct MirrorLag {
 
     /// - Parameter isFollowing: False if nothing is being mirrored, so that there is no lag to know.
     func cells(isFollowing: Bool) -> [Cell] {
-        [recordCount.map { Units.count($0) }, milliseconds.map { Units.duration(milliseconds: $0) }].map {
+        [recordCount.map { Wording.grouped($0) }, milliseconds.map { Wording.compactDuration(milliseconds: $0) }].map {
             Cell($0 ?? (isFollowing ? "unknown" : "-"))
         }
     }
 
     /// `12 records, 1.5 s behind`.
     var phrase: String {
-        let count = recordCount.map { Units.count($0, "record") } ?? "unknown"
-        return count + (milliseconds.map { ", \(Units.duration(milliseconds: $0)) behind" } ?? "")
+        let count = recordCount.map { Wording.count($0, "record") } ?? "unknown"
+        return count + (milliseconds.map { ", \(Wording.compactDuration(milliseconds: $0)) behind" } ?? "")
     }
 
     fileprivate var fields: [JSONMember] {

@@ -30,7 +30,7 @@ extension [Admin.LinkFinding] {
             return [shown[index].line(on: terminal)] + (remedy.isEmpty || isShared ? [] : ["  \(remedy.printable)"])
         }
         let more = Int64(count - shown.count + omittedCount)
-        return lines + (more > 0 ? ["and \(Units.count(more)) more"] : [])
+        return lines + (more > 0 ? ["and \(Wording.grouped(more)) more"] : [])
     }
 }
 

@@ -119,7 +119,7 @@ private struct LinkStatusReport: Report {
         }
         if link.isFollowing { facts.add("lag", Cell(link.lag.phrase)) }
         if case let skipping = link.mirrors.filter({ $0.skippedOffsetCount > 0 }), !skipping.isEmpty {
-            let count = Units.count(skipping.reduce(0) { $0 + $1.skippedOffsetCount }, "offset")
+            let count = Wording.count(skipping.reduce(0) { $0 + $1.skippedOffsetCount }, "offset")
             facts.add(
                 "skipped", Cell("\(count) that the source had deleted, of \(skipping.map(\.topic).abridged)", .warning))
         }
@@ -141,7 +141,7 @@ private struct LinkStatusReport: Report {
         var table = Table([.text("MIRROR")] + place + [.number("LAG"), .number("BEHIND"), .text("STATE")])
         for row in shown { table.add(row.cells) }
         let more = Int64(rows.count - shown.count)
-        return table.lines(on: terminal) + (more > 0 ? ["and \(Units.count(more)) more; --all shows them"] : [])
+        return table.lines(on: terminal) + (more > 0 ? ["and \(Wording.grouped(more)) more; --all shows them"] : [])
     }
 
     /// One explanation for each cause, because a source that is down stops every mirror in the same way.
@@ -149,7 +149,7 @@ private struct LinkStatusReport: Report {
         let byCause = Dictionary(grouping: link.mirrors.filter { $0.trouble != nil }) { $0.trouble?.cause ?? "" }
         return byCause.sorted { $0.key < $1.key }.flatMap { _, mirrors -> [String] in
             guard let first = mirrors.first, let trouble = first.trouble else { return [] }
-            let others = mirrors.count > 1 ? " and \(Units.count(Int64(mirrors.count - 1), "other"))" : ""
+            let others = mirrors.count > 1 ? " and \(Wording.count(Int64(mirrors.count - 1), "other"))" : ""
             return ["\(first.topic)\(others) stopped: \(trouble.message)"]
                 + (trouble.remedy.isEmpty ? [] : ["  \(trouble.remedy)"])
         }.map(\.printable)
@@ -229,7 +229,7 @@ extension Admin.LinkStatus {
     /// The state, and the worst that is wrong.
     fileprivate var condition: Cell {
         let stoppedCount = Int64(mirrors.count { $0.trouble != nil })
-        if stoppedCount > 0 { return Cell("\(state), \(Units.count(stoppedCount, "mirror")) stopped", .bad) }
+        if stoppedCount > 0 { return Cell("\(state), \(Wording.count(stoppedCount, "mirror")) stopped", .bad) }
         guard state == .active else { return Cell("\(state)", state == .paused ? .warning : .plain) }
         let lacking = checks(.failed)
         guard lacking.isEmpty else { return Cell("active, lacks \(lacking.joined(separator: ", "))", .warning) }

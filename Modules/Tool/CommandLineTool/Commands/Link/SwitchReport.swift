@@ -53,7 +53,7 @@ struct SwitchReport: Report {
             ])
         }
         let more = topicCount - Int64(shown.count)
-        let rows = table.lines(on: terminal) + (more > 0 ? ["and \(Units.count(more)) more"] : []) + [""]
+        let rows = table.lines(on: terminal) + (more > 0 ? ["and \(Wording.grouped(more)) more"] : []) + [""]
         let plan = kind == .failover ? outcome.verdict.losses(on: terminal) : outcome.verdict.lines(on: terminal)
         let lead = kind == .failover ? [completeness, ""] : []
         // The broker repeats losses as warnings.
@@ -73,7 +73,7 @@ struct SwitchReport: Report {
 
     /// Without an answer from the source, the count is only a lower bound.
     private func unmirrored(of topic: Admin.SwitchedTopic) -> String {
-        let count = Units.count(topic.unmirroredCount)
+        let count = Wording.grouped(topic.unmirroredCount)
         let records = outcome.verdict.checks.first { $0.name == "records" }?.result
         // A known loss turns a failover's unknown check into a failed one.
         guard records == .unknown || kind == .failover && records == .failed else { return count }
@@ -85,9 +85,9 @@ struct SwitchReport: Report {
     private static func sentence(_ clause: String) -> String { "Warning: \(clause)\(clause.hasSuffix(".") ? "" : ".")" }
 
     var summary: String {
-        let topics = "\(Units.count(topicCount, "topic")) of link \(link)"
+        let topics = "\(Wording.count(topicCount, "topic")) of link \(link)"
         let count = outcome.topics.reduce(outcome.omittedUnmirroredCount) { $0 + $1.unmirroredCount }
-        let records = Units.count(count, "record")
+        let records = Wording.count(count, "record")
         switch (kind, isDone) {
         case (_, false) where !outcome.unaccepted.isEmpty:
             return "The command refuses these losses. To continue in spite of them: \(outcome.acceptingCommand)"

@@ -21,7 +21,7 @@ package struct MoveEstimate: Sendable {
         guard let first = seen.first, let last = seen.last, last.at > first.at, last.left < first.left else {
             return nil
         }
-        return Units.perSecond(first.left - last.left, last.at - first.at)
+        return Throughput.perSecond(first.left - last.left, last.at - first.at)
     }
 
     /// Nil where the rate is not known.

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import Primitives
+import Text
 import WireProtocol
 
 /// Follows moves of partitions on the terminal until they are done.
@@ -76,11 +77,12 @@ struct MoveWatch {
     }
 
     private func sentence(_ now: Status, _ estimate: MoveEstimate) -> String {
-        let count = "\(Units.count(now.total - now.left)) of \(Units.count(now.total, now.noun))"
+        let count = "\(Wording.grouped(now.total - now.left)) of \(Wording.count(now.total, now.noun))"
         guard now.bytesLeft > 0 else { return count }
-        let left = "\(count), \(Units.bytes(now.bytesLeft)) left"
+        let left = "\(count), \(Wording.bytes(now.bytesLeft)) left"
         guard let rate = estimate.bytesPerSecond, let milliseconds = estimate.millisecondsLeft else { return left }
-        return "\(left) at \(Units.bytes(Int64(rate)))/s, about \(Units.duration(milliseconds: milliseconds))"
+        return
+            "\(left) at \(Wording.bytes(Int64(rate)))/s, about \(Wording.compactDuration(milliseconds: milliseconds))"
     }
 }
 

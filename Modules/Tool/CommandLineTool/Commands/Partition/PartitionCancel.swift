@@ -44,7 +44,7 @@ struct PartitionCancel: ParsableCommand, NodeCommand {
         guard !cancellations.isEmpty else { throw Failure("nothing of it moves") }
         if !confirmation.validateOnly {
             try context.confirm(
-                ["This cancels the moves of \(Units.count(Int64(cancellations.count), "partition"))."],
+                ["This cancels the moves of \(Wording.count(cancellations.count, "partition"))."],
                 "Cancel the moves?", unless: confirmation.yes)
         }
         let outcomes = try await node.client.movePartitions(cancellations, validateOnly: confirmation.validateOnly)

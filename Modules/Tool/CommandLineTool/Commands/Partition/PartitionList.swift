@@ -109,8 +109,8 @@ struct PartitionTable {
         guard partition.error == nil else { return ["-", "-", "-", "-"] }
         return [
             "\(partition.logStartOffset)", "\(partition.highWatermark)",
-            Cell(Units.count(partition.highWatermark.distance(from: partition.logStartOffset))),
-            Cell(Units.bytes(partition.byteCount)),
+            Cell(Wording.grouped(partition.highWatermark.distance(from: partition.logStartOffset))),
+            Cell(Wording.bytes(partition.byteCount)),
         ]
     }
 }

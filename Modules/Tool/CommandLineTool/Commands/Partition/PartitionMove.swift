@@ -79,8 +79,8 @@ struct PartitionMove: ParsableCommand, NodeCommand {
         let bytes = plan.reduce(0) { $0 + $1.copiedByteCount }
         try context.confirm(
             [
-                "This moves \(Units.count(Int64(plan.count), "partition")) of \(node.address.text) and copies about "
-                    + "\(Units.bytes(bytes))."
+                "This moves \(Wording.count(plan.count, "partition")) of \(node.address.text) and copies about "
+                    + "\(Wording.bytes(bytes))."
             ], "Move the replicas?", unless: confirmation.yes)
         try await perform(moves, plan, node, context)
     }
@@ -179,7 +179,7 @@ struct PartitionMove: ParsableCommand, NodeCommand {
             outcomes: moves, listName: "partitions",
             line: {
                 "\(verb) \($0.place) from \($0.previousReplicas.listed) to \($0.replicas.listed)"
-                    + ($0.copiedByteCount > 0 ? ", \(Units.bytes($0.copiedByteCount)) \(copying)" : "")
+                    + ($0.copiedByteCount > 0 ? ", \(Wording.bytes($0.copiedByteCount)) \(copying)" : "")
             },
             fields: { $0.fields + [.init("moved", .boolean($0.error == nil && !isPlan))] })
         try await node.show(moves, report, as: common.output, in: context) { .other($0.place) }

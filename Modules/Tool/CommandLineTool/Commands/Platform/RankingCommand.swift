@@ -51,8 +51,8 @@ private struct RankingReport: Report {
         var table = Table([.text("TOPIC"), .number("READERS"), .number("WRITTEN"), .number("READ"), .number("COST")])
         for topic in topics {
             table.add([
-                Cell(topic.topic), Cell("\(topic.readerCount)"), Cell(Units.bytes(topic.writtenBytes)),
-                Cell(Units.bytes(topic.readBytes)), Cell(topic.costText),
+                Cell(topic.topic), Cell("\(topic.readerCount)"), Cell(Wording.bytes(topic.writtenBytes)),
+                Cell(Wording.bytes(topic.readBytes)), Cell(topic.costText),
             ])
         }
         return table.lines(on: terminal)

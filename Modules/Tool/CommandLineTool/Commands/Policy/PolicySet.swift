@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 /// A policy on the command line, or several in a file.
@@ -66,7 +67,7 @@ struct PolicySet: ParsableCommand, NodeCommand {
         let brokenCount = try await node.client.testPolicies(policies).violationCount
         guard brokenCount > 0 else { return }
         context.console.tell(
-            "topics that exist break \(Units.count(Int64(brokenCount), "rule"))",
+            "topics that exist break \(Wording.count(Int64(brokenCount), "rule"))",
             advice: ["See which: myelin policy test" + (validateOnly ? " with the same policies" : "")])
     }
 }

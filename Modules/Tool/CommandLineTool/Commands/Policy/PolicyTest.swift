@@ -69,6 +69,7 @@ private struct PolicyTestReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         guard answer.violationCount > 0 else { return ["no policy is broken"] }
         let more = Int(answer.violationCount) - answer.violations.count
-        return answer.violations.map(\.message.printable) + (more > 0 ? ["and \(Units.count(Int64(more))) more"] : [])
+        return answer.violations.map(\.message.printable)
+            + (more > 0 ? ["and \(Wording.grouped(Int64(more))) more"] : [])
     }
 }

@@ -84,13 +84,13 @@ extension [String] {
 
 extension Cell {
     package init(count: Int64, _ style: TextStyle = .plain) {
-        self.init(Units.count(count), count == 0 ? .plain : style)
+        self.init(Wording.grouped(count), count == 0 ? .plain : style)
     }
 
     /// How long ago a time of the portal was.
     package init(ago moment: Moment) {
         let milliseconds = Date.timestamp.rawValue - moment.timestamp.rawValue
-        self.init(milliseconds < 60_000 ? "just now" : "\(Units.duration(milliseconds: milliseconds)) ago")
+        self.init(milliseconds < 60_000 ? "just now" : "\(Wording.compactDuration(milliseconds: milliseconds)) ago")
     }
 }
 

@@ -105,7 +105,7 @@ struct PrivacyDownload: ParsableCommand, PortalCommand {
         try WholeFile.write(String(decoding: lines, as: UTF8.self), to: path)
         let count = Int64(lines.count { $0 == UInt8(ascii: "\n") })
         let document: JSONValue = ["path": .string(path), "lineCount": .integer(count)]
-        try context.show(Sentence("wrote \(Units.count(count, "line")) to \(path)", document), as: common.output)
+        try context.show(Sentence("wrote \(Wording.count(count, "line")) to \(path)", document), as: common.output)
     }
 }
 
@@ -206,13 +206,13 @@ private struct PrivacyRequestReport: Report {
                 + (item.exportEndsAt == nil ? [] : ["The records: myelin privacy download \(item.id) --to FILE"])
         return .sections(
             ([head, item.summary].compactMap(\.self) + (item.progress?.awaited ?? [])).map(\.printable),
-            table.section(on: terminal) + (more > 0 ? ["and \(Units.count(more, "more topic"))"] : []),
+            table.section(on: terminal) + (more > 0 ? ["and \(Wording.count(more, "more topic"))"] : []),
             item.verdict?.verdict.lines(on: terminal) ?? [], next)
     }
 }
 
 extension PrivacyItem {
-    var people: String { subjectCount == 1 ? "1 person" : "\(subjectCount) people" }
+    var people: String { Wording.count(subjectCount, "person", plural: "people") }
     fileprivate var standing: String { isCertified ? "certified" : state.rawValue }
 }
 

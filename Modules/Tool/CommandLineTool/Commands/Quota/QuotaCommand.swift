@@ -88,13 +88,13 @@ enum QuotaName: String, CaseIterable {
 
     func shown(_ limit: Double) -> String {
         switch self {
-        case .produce, .fetch, .storage, .tiered: Units.bytes(Int64(exactly: limit.rounded()) ?? .max)
+        case .produce, .fetch, .storage, .tiered: Wording.bytes(Int64(exactly: limit.rounded()) ?? .max)
         case .requestPercent: "\(Self.plain(limit)) %"
         case .mutations, .connections, .partitions: Self.plain(limit)
         }
     }
 
     private static func plain(_ limit: Double) -> String {
-        Int64(exactly: limit).map { Units.count($0) } ?? "\(limit)"
+        Int64(exactly: limit).map { Wording.grouped($0) } ?? "\(limit)"
     }
 }

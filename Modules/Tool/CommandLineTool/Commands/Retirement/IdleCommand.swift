@@ -3,6 +3,7 @@
 import ArgumentParser
 import PortalAPI
 import Tenancy
+import Text
 
 struct IdleCommand: ListCommand {
     static let configuration = CommandConfiguration(
@@ -37,7 +38,7 @@ extension IdleItem: TableRow {
     static let columns: [Column] = [.text("KIND"), .text("NAME"), .number("IDLE FOR"), .text("TO REMOVE IT")]
     var cells: [Cell] {
         [
-            Cell(kind.rawValue), Cell(name), Cell(Units.duration(milliseconds: idleSeconds * 1000)),
+            Cell(kind.rawValue), Cell(name), Cell(Wording.compactDuration(milliseconds: idleSeconds * 1000)),
             Cell(step.map { "being retired: \($0.rawValue)" } ?? command ?? "myelin retire start \(name.quoted)"),
         ]
     }

@@ -27,7 +27,7 @@ extension LatestRetirement: Tabular {
         facts.add("since", Cell(retirement.stepBegan.text))
         if let end = retirement.stepEnds, retirement.step != .kept { facts.add("until", Cell(end.text)) }
         if let archive = retirement.archive, let count = retirement.archivedRecords {
-            facts.add("archive", "\(archive), \(Units.count(count, "record"))")
+            facts.add("archive", "\(archive), \(Wording.count(count, "record"))")
         }
         if let trouble = retirement.trouble { facts.add("trouble", Cell(trouble, .bad)) }
         return .sections([retirement.summary.printable], facts.lines(on: terminal))

@@ -114,7 +114,7 @@ struct CompatibilityReport: Report {
             return isCompatible
                 ? "\(name) is valid; there is no earlier schema to compare it with" : "\(name) is refused"
         }
-        let others = compared.count > 1 ? " and \(Units.count(Int64(compared.count - 1), "earlier schema"))" : ""
+        let others = compared.count > 1 ? " and \(Wording.count(Int64(compared.count - 1), "earlier schema"))" : ""
         return "\(name) is \(isCompatible ? "" : "not ")compatible with \(latest)\(others) at level \(level.rawValue)"
     }
 

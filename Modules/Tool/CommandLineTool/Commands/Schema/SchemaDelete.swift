@@ -34,10 +34,10 @@ struct SchemaDelete: ParsableCommand, RegistryCommand {
         guard let last = versions.last else { throw try await registry.missing(name) }
         try await check(versions, at: registry)
         let what =
-            name.number == nil ? "subject \(subject) with \(Units.count(Int64(versions.count), "version"))" : last.name
+            name.number == nil ? "subject \(subject) with \(Wording.count(versions.count, "version"))" : last.name
         let verb = permanent ? "permanently delete" : "soft-delete"
         if !confirmation.validateOnly {
-            let ids = (versions.count == 1 ? "id " : "ids ") + versions.map(\.id).listed
+            let ids = Wording.form(for: versions.count, "id") + " " + versions.map(\.id).listed
             let effect = permanent ? "may become unreadable" : "stay readable"
             try context.confirm(
                 ["This will \(verb) \(what). Records with the schema \(ids) \(effect)."], "Continue?",

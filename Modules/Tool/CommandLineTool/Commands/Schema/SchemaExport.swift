@@ -5,6 +5,7 @@ import Primitives
 import RegistryClient
 import SchemaRegistry
 import Synchronization
+import Text
 
 struct SchemaExport: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -41,7 +42,7 @@ extension RegistrySession {
         do {
             var dump = try await client.dump(including: more) { count in
                 let done = readCount.add(1, ordering: .relaxed).newValue
-                progress.update(Double(done) / Double(count), Units.count(Int64(done), "subject"))
+                progress.update(Double(done) / Double(count), Wording.count(Int64(done), "subject"))
             }
             if withKeys { dump.keys = try await keys(for: dump.keyNeeds) }
             return dump
@@ -54,7 +55,7 @@ extension RegistrySession {
         let dump = try await client.keyDump(for: needs)
         guard let subject = dump.withheld.first else { return dump.keys }
         throw Failure(
-            "you may not get the keys of \(Units.count(Int64(dump.withheld.count), "subject")), such as '\(subject)'"
+            "you may not get the keys of \(Wording.count(dump.withheld.count, "subject")), such as '\(subject)'"
                 .printable,
             advice: ["Log in as a user who may read their topics, or leave all keys out: --without-keys"])
     }

@@ -79,11 +79,11 @@ struct SchemaImport: ParsableCommand, RegistryCommand {
         try context.show(ImportReport(plan: plan, keys: merge, isApplied: isApplied), as: common.output)
         guard plan.conflicts.isEmpty else {
             throw Failure(
-                "\(Units.count(Int64(plan.conflicts.count), "version")) cannot be imported; nothing was changed")
+                "\(Wording.count(plan.conflicts.count, "version")) cannot be imported; nothing was changed")
         }
         guard merge.conflicts.isEmpty else {
             throw Failure(
-                "\(Units.count(Int64(merge.conflicts.count), "key")) cannot be imported; no schema was changed")
+                "\(Wording.count(merge.conflicts.count, "key")) cannot be imported; no schema was changed")
         }
     }
 
@@ -94,7 +94,7 @@ struct SchemaImport: ParsableCommand, RegistryCommand {
         ).sorted()
         guard let first = missing.first else { return }
         context.console.tell(
-            "the source has no key for \(Units.count(Int64(missing.count), "subject")) with encrypted fields, such as '\(first)'"
+            "the source has no key for \(Wording.count(missing.count, "subject")) with encrypted fields, such as '\(first)'"
                 .printable,
             advice: ["If records use such a subject, import from the registry's address before any producer starts."])
     }
@@ -124,12 +124,12 @@ struct SchemaImport: ParsableCommand, RegistryCommand {
         do {
             try await registry.client.perform(plan) {
                 doneCount += 1
-                progress.update(Double(doneCount) / Double(plan.stepCount), Units.count(Int64(doneCount), "change"))
+                progress.update(Double(doneCount) / Double(plan.stepCount), Wording.count(Int64(doneCount), "change"))
             }
         } catch {
             progress.finish()
             context.console.tell(
-                "the import stopped after \(doneCount) of \(Units.count(Int64(plan.stepCount), "change"))",
+                "the import stopped after \(doneCount) of \(Wording.count(Int64(plan.stepCount), "change"))",
                 advice: ["Run the same command again to continue."])
             throw error
         }
@@ -196,11 +196,11 @@ private struct ImportReport: Report {
         var counts = [
             (plan.additions.count, "version"), (plan.deletions.count, "soft delete"), (plan.configs.count, "config"),
             (plan.modes.count, "mode"),
-        ].map { Units.count(Int64($0), $1) }
-        if keys.changeCount > 0 { counts.append(Units.count(Int64(keys.changeCount), "key")) }
+        ].map { Wording.count(Int64($0), $1) }
+        if keys.changeCount > 0 { counts.append(Wording.count(Int64(keys.changeCount), "key")) }
         let summary =
             "\(isApplied ? "imported" : "would import") \(counts.joined(separator: ", ")); "
-            + "the registry had \(Units.count(Int64(plan.presentCount), "version")) already"
+            + "the registry had \(Wording.count(Int64(plan.presentCount), "version")) already"
         // The mode of a context decides whether producers can register at all.
         let modes = plan.modes.filter(\.key.isContext).sorted { $0.key < $1.key }.map {
             "\($0.key.title) \(isApplied ? "is now" : "would be") in mode \($0.value.rawValue), as in the source"

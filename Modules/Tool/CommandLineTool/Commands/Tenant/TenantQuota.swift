@@ -95,11 +95,11 @@ private struct TenantQuotaReport: Report {
     /// In the order of the options.
     static var limits: [Limit] {
         [
-            (\.producedBytesPerSecond, "producedBytesPerSecond", "produce", { "\(Units.bytes($0))/s" }),
-            (\.consumedBytesPerSecond, "consumedBytesPerSecond", "fetch", { "\(Units.bytes($0))/s" }),
-            (\.storedBytes, "storedBytes", "storage", { Units.bytes($0) }),
-            (\.tieredBytes, "tieredBytes", "tiered", { Units.bytes($0) }),
-            (\.partitions, "partitions", "partitions", { Units.count($0) }),
+            (\.producedBytesPerSecond, "producedBytesPerSecond", "produce", { "\(Wording.bytes($0))/s" }),
+            (\.consumedBytesPerSecond, "consumedBytesPerSecond", "fetch", { "\(Wording.bytes($0))/s" }),
+            (\.storedBytes, "storedBytes", "storage", { Wording.bytes($0) }),
+            (\.tieredBytes, "tieredBytes", "tiered", { Wording.bytes($0) }),
+            (\.partitions, "partitions", "partitions", { Wording.grouped($0) }),
         ]
     }
 
@@ -121,7 +121,7 @@ private struct TenantQuotaReport: Report {
         for limit in Self.limits {
             facts.add(limit.title, Cell(quota?[keyPath: limit.path].map(limit.shown) ?? "unlimited"))
         }
-        if let rate = slowedTo { facts.add("throttled to", Cell("\(Units.bytes(rate))/s")) }
+        if let rate = slowedTo { facts.add("throttled to", Cell("\(Wording.bytes(rate))/s")) }
         return facts.lines(on: terminal)
     }
 }

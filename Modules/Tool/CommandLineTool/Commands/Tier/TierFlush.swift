@@ -39,8 +39,8 @@ struct TierFlush: ParsableCommand, NodeCommand {
         let report = OutcomeReport(
             outcomes: topics, listName: "topics",
             line: {
-                "flushed topic \($0.name): the store has \(Units.count($0.rows.sum(\.recordCount), "offset")) in "
-                    + Units.bytes($0.rows.sum(\.byteCount))
+                "flushed topic \($0.name): the store has \(Wording.count($0.rows.sum(\.recordCount), "offset")) in "
+                    + Wording.bytes($0.rows.sum(\.byteCount))
             },
             fields: {
                 [
@@ -101,7 +101,7 @@ struct TierFlush: ParsableCommand, NodeCommand {
                 topic.error = error
                 return topic
             }
-            progress.update(nil, "\(Units.bytes(waiting.sum(\.pendingByteCount))) to go")
+            progress.update(nil, "\(Wording.bytes(waiting.sum(\.pendingByteCount))) to go")
             try await Task.sleep(for: .milliseconds(200))
         }
     }

@@ -52,7 +52,7 @@ private struct RestorableReport: Report {
         for topic in topics {
             let state =
                 topic.expiresAt.map { "deleted, kept until \(TimeText.format($0))" } ?? "of cluster \(topic.clusterID)"
-            let size = topic.byteCount.map(Units.bytes) ?? "-"
+            let size = topic.byteCount.map(Wording.bytes) ?? "-"
             let texts = [topic.name, "\(topic.folderID)", "\(topic.partitionCount)", size, TimeText.format(topic.time)]
             table.add((texts + [state]).map { Cell($0) })
         }

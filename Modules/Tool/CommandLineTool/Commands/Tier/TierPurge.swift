@@ -63,7 +63,7 @@ struct TierPurge: ParsableCommand, NodeCommand {
         if let lost = purge.topics.first(where: { $0.expiresAt == nil }) {
             return "the objects of topic \(name) of cluster \(lost.clusterID)"
         }
-        let size = Units.bytes(purge.topics.reduce(0) { $0 + ($1.byteCount ?? 0) })
-        return "\(size) of \(Units.count(Int64(purge.topics.count), "deleted topic")) named \(name)"
+        let size = Wording.bytes(purge.topics.reduce(0) { $0 + ($1.byteCount ?? 0) })
+        return "\(size) of \(Wording.count(purge.topics.count, "deleted topic")) named \(name)"
     }
 }

@@ -83,8 +83,10 @@ struct TierStatusReport: Report {
 
     private func cells(_ rows: [Admin.TierPartition]) -> [Cell] {
         let isCounted = rows.allSatisfy { $0.stableOffset != nil }
-        let local = [rows.sum(\.localByteCount), rows.sum(\.pendingByteCount)].map { isCounted ? Units.bytes($0) : "-" }
-        return ([Units.bytes(rows.sum(\.byteCount))] + local + [state(rows)]).map { Cell($0) }
+        let local = [rows.sum(\.localByteCount), rows.sum(\.pendingByteCount)].map {
+            isCounted ? Wording.bytes($0) : "-"
+        }
+        return ([Wording.bytes(rows.sum(\.byteCount))] + local + [state(rows)]).map { Cell($0) }
     }
 
     private func state(_ rows: [Admin.TierPartition]) -> String {

@@ -62,7 +62,7 @@ struct TierVerify: ParsableCommand, NodeCommand {
                     continue
                 }
                 report.add(answer, of: request.topic)
-                progress.update(Double(report.byteCount) / Double(total), Units.bytes(report.byteCount))
+                progress.update(Double(report.byteCount) / Double(total), Wording.bytes(report.byteCount))
                 request.fromOffset = answer.nextOffset.take()
                 if request.fromOffset != nil { requests.append(request) }
                 askNext()

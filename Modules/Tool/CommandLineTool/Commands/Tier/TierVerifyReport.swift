@@ -61,13 +61,13 @@ struct TierVerifyReport: Report {
         switch check.name {
         case "leaders" where check.result == .failed:
             let faultCount = Int64(check.flaws.count) + check.omittedCount
-            return "leaders report a fault in \(Units.count(faultCount)) of \(Units.count(count, "partition"))"
-        case "leaders": return "the leaders of \(Units.count(count, "partition")) have answered"
-        case "manifests": return "\(Units.count(count, "manifest")) compared with the metadata"
+            return "leaders report a fault in \(Wording.grouped(faultCount)) of \(Wording.count(count, "partition"))"
+        case "leaders": return "the leaders of \(Wording.count(count, "partition")) have answered"
+        case "manifests": return "\(Wording.count(count, "manifest")) compared with the metadata"
         case "objects":
-            return "\(Units.count(count, "object")) compared by name and size"
+            return "\(Wording.count(count, "object")) compared by name and size"
                 + (isQuick ? "; contents were not checked" : "")
-        case "pieces": return "\(Units.count(count, "piece")) read and compared with their checksums"
+        case "pieces": return "\(Wording.count(count, "piece")) read and compared with their checksums"
         default: return nil
         }
     }
@@ -95,7 +95,7 @@ struct TierVerifyReport: Report {
     }
 
     mutating func skip(_ requests: [Admin.TierVerifyRequest], because error: RPCError) {
-        let reason = "\(Units.count(Int64(requests.count), "partition")) not verified: \(error.message)"
+        let reason = "\(Wording.count(requests.count, "partition")) not verified: \(error.message)"
         for request in requests {
             add(Admin.Check("partitions", unknownBecause: reason, remedy: error.remedy), of: request.topic)
         }
@@ -125,8 +125,8 @@ struct TierVerifyReport: Report {
         let summaries = topics.sorted { $0.key < $1.key }.flatMap { name, topic -> [String] in
             let (losses, garbage) = (topic.losses, topic.flaws.filter { $0.kind == .garbage })
             let state = !topic.isIntact ? "not verified" : isQuick ? "complete, contents not checked" : "intact"
-            let verdict = losses.isEmpty ? state : "\(Units.count(Int64(losses.count), "object")) lost"
-            let size = "\(Units.count(topic.pieceCount, "piece")), \(Units.bytes(topic.byteCount))"
+            let verdict = losses.isEmpty ? state : "\(Wording.count(losses.count, "object")) lost"
+            let size = "\(Wording.count(topic.pieceCount, "piece")), \(Wording.bytes(topic.byteCount))"
             var lines = ["topic \(name): \(size), \(verdict)"] + losses.map { "  \($0.object) \($0.detail)" }
             lines += garbage.prefix(Self.garbageCountMax).map { "  garbage: \($0.object)" }
             if garbage.count > Self.garbageCountMax {

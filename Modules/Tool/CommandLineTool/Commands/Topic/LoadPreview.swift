@@ -27,7 +27,7 @@ struct LoadPreview: Report {
             [record.timestamp.map(TimeText.format), Self.text(record.key), Self.text(record.value) ?? "null"]
                 .compactMap(\.self).joined(separator: "  ")
         }
-        let summary = "would produce \(Units.count(recordCount, "record")) to \(topic)"
+        let summary = "would produce \(Wording.count(recordCount, "record")) to \(topic)"
         return ([summary] + (columns.isEmpty ? [] : ["columns: \(types)"]) + records).map(\.printable)
     }
 

@@ -35,9 +35,9 @@ struct ProduceReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         let places = tally.spans.map { "\($0.partition): \($0.first)-\($0.last)" }
         let first =
-            "produced \(Units.count(tally.recordCount, "record")) (\(Units.bytes(tally.byteCount))) to \(topic) in "
-            + Units.duration(nanoseconds: elapsed)
-            + (blankLineCount > 0 ? ", without \(Units.count(blankLineCount, "blank line"))" : "")
+            "produced \(Wording.count(tally.recordCount, "record")) (\(Wording.bytes(tally.byteCount))) to \(topic) in "
+            + Wording.compactDuration(nanoseconds: elapsed)
+            + (blankLineCount > 0 ? ", without \(Wording.count(blankLineCount, "blank line"))" : "")
         return [first.printable] + (places.isEmpty ? [] : ["offsets by partition  " + places.joined(separator: ", ")])
     }
 
@@ -92,7 +92,7 @@ struct ProduceReport: Report {
                 (shortfall.isUncertain ? "Not acknowledged, and perhaps stored: " : "Not stored: ")
                     + (shortfall.recordCount == 1 ? noun : "\(noun)s") + " \(ranges.joined(separator: ", "))"
                     + (more > 0 ? " and \(more) ranges more" : "")
-                    + ", \(Units.count(shortfall.recordCount, "record")).")
+                    + ", \(Wording.count(shortfall.recordCount, "record")).")
         }
         if !isAtEnd {
             sentences.append(

@@ -7,6 +7,7 @@ import PortalAPI
 import Primitives
 import RecordBatch
 import SchemaRegistry
+import Text
 import ToolRecords
 
 struct TopicConsume: ParsableCommand, TeamCommand {
@@ -215,7 +216,7 @@ struct TopicConsume: ParsableCommand, TeamCommand {
         if let missing = chosen.first(where: { !all.contains($0) }) {
             throw Failure(
                 "topic '\(topic)' has no partition \(missing)",
-                advice: ["It has \(Units.count(Int64(all.count), "partition")), counted from 0."])
+                advice: ["It has \(Wording.count(all.count, "partition")), counted from 0."])
         }
         return chosen.map { TopicPartition(topic: topic, partition: $0) }
     }

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import PortalAPI
+import Text
 import WireProtocol
 
 struct TopicCopiesCommand: ParsableCommand, PortalCommand {
@@ -76,7 +77,7 @@ extension CopyItem: TableRow {
             Cell(environment ?? "cluster \(cluster ?? "")"), Cell(region), Cell(topic ?? "-"),
             Cell(state.rawValue, [.stopped, .paused].contains(state) ? .warning : .plain),
             lagRecords.map { Cell(count: $0) } ?? (lagMilliseconds == nil ? "-" : "unknown"),
-            Cell(lagMilliseconds.map { Units.duration(milliseconds: $0) } ?? "-"), Cell(request ?? ""),
+            Cell(lagMilliseconds.map { Wording.compactDuration(milliseconds: $0) } ?? "-"), Cell(request ?? ""),
         ]
     }
 }

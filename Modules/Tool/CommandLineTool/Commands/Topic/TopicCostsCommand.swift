@@ -3,6 +3,7 @@
 import ArgumentParser
 import Ledger
 import PortalAPI
+import Text
 import Usage
 
 struct TopicCostsCommand: ParsableCommand, PortalCommand {
@@ -55,7 +56,7 @@ extension TopicCosts: Priced, Tabular {
         for item in savings.items {
             let verdict = item.verdict(money: { money.text($0) })
             let names: String = item.applications.joined(separator: ", ")
-            table.add([Cell(item.setting), Cell(Units.bytes(item.bytes)), Cell(verdict), Cell(names)])
+            table.add([Cell(item.setting), Cell(Wording.bytes(item.bytes)), Cell(verdict), Cell(names)])
         }
         let heading = "avoidable traffic between zones (\(savings.observed.text))"
         let notes: [String] = savings.items.map { "\($0.setting): \($0.summary)".printable }

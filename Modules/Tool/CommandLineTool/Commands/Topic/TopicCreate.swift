@@ -91,7 +91,7 @@ extension Admin.TopicOutcome {
     fileprivate func line(created: Bool) -> String {
         // A dry run through the portal does not tell the cluster's defaults.
         guard replicationFactor >= 0 else { return "would create topic \(name)" }
-        let size = "\(Units.count(Int64(partitionCount), "partition")) and replication factor \(replicationFactor)"
+        let size = "\(Wording.count(Int64(partitionCount), "partition")) and replication factor \(replicationFactor)"
         return created ? "created topic \(name) with \(size)" : "would create topic \(name) with \(size)"
     }
 

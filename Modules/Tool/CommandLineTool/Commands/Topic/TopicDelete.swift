@@ -64,18 +64,19 @@ struct TopicDelete: ParsableCommand, TeamCommand {
 extension Admin.TopicSummary {
     /// `topic orders with 6 partitions, 1,200 records and 3.4 MiB`.
     fileprivate var loss: String {
-        let topic = "topic \(name) with \(Units.count(Int64(partitionCount), "partition"))"
+        let topic = "topic \(name) with \(Wording.count(Int64(partitionCount), "partition"))"
         guard isCounted else { return topic + " and all their records" }
         return topic
-            + ", \(Units.count(recordCount, "record")) and \(Units.bytes(byteCount))\(tier == nil ? "" : " on the brokers")"
+            + ", \(Wording.count(recordCount, "record")) and \(Wording.bytes(byteCount))\(tier == nil ? "" : " on the brokers")"
     }
 
     /// What a restore could bring back; nil if the topic is not tiered, or its objects go at once.
     fileprivate func wayBack(isUploaded: Bool) -> String? {
         guard let tier, tier.restorableMilliseconds > 0 else { return nil }
-        return "For \(Units.duration(milliseconds: tier.restorableMilliseconds)), 'myelin topic restore \(name)' can "
+        return
+            "For \(Wording.compactDuration(milliseconds: tier.restorableMilliseconds)), 'myelin topic restore \(name)' can "
             + (isUploaded
                 ? "bring back its records from the object store."
-                : "bring back the \(Units.count(tier.recordCount, "record")) in the object store.")
+                : "bring back the \(Wording.count(tier.recordCount, "record")) in the object store.")
     }
 }

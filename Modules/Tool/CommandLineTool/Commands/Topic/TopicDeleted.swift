@@ -3,6 +3,7 @@
 import ArgumentParser
 import PortalAPI
 import Tenancy
+import Text
 
 struct TopicDeleted: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -25,7 +26,7 @@ struct TopicDeleted: ParsableCommand, PortalCommand {
         let list = try BodyList(
             "topics", topics, columns: ["TOPIC", "DELETED", "BY", "KEPT UNTIL", "SIZE", "ID"],
             empty: "the object store has no deleted topic of yours"
-        ) { [$0.name, $0.deletedAt.text, $0.deletedBy, $0.restorableUntil.text, Units.bytes($0.sizeBytes), $0.id] }
+        ) { [$0.name, $0.deletedAt.text, $0.deletedBy, $0.restorableUntil.text, Wording.bytes($0.sizeBytes), $0.id] }
         try context.show(list, as: common.output)
     }
 }

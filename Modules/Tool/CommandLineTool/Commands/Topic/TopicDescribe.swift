@@ -70,11 +70,12 @@ struct TopicDescriptionReport: Report {
         facts.add("replication factor", "\(topic.replicationFactor)")
         let isCounted = topic.partitions.failed.isEmpty
         let byteCount = topic.partitions.reduce(0) { $0 + $1.byteCount }
-        facts.add("records", Cell(isCounted ? Units.count(records) : "-"))
-        facts.add(topic.tier == nil ? "size" : "local size", Cell(isCounted ? Units.bytes(byteCount) : "-"))
+        facts.add("records", Cell(isCounted ? Wording.grouped(records) : "-"))
+        facts.add(topic.tier == nil ? "size" : "local size", Cell(isCounted ? Wording.bytes(byteCount) : "-"))
         if let tier = topic.tier {
             facts.add(
-                "in object store", Cell("\(Units.count(tier.recordCount, "record")), \(Units.bytes(tier.byteCount))"))
+                "in object store",
+                Cell("\(Wording.count(tier.recordCount, "record")), \(Wording.bytes(tier.byteCount))"))
         }
         if let summary = Admin.TopicProtection(of: topic)?.summary { facts.add("protection", Cell(summary)) }
         if let mirror = topic.mirror { facts.add("mirror", Cell(mirror.explanation)) }

@@ -109,7 +109,7 @@ struct TopicCertificate: ParsableCommand, PortalCommand {
 
 extension ErasurePreview: Tabular {
     fileprivate var extent: String {
-        "the records of \(subjectCount == 1 ? "1 person" : "\(subjectCount) people") from \(topics.joined(separator: ", "))"
+        "the records of \(Wording.count(subjectCount, "person", plural: "people")) from \(topics.joined(separator: ", "))"
     }
 
     func lines(on terminal: Terminal) -> [String] { ["would erase \(extent)".printable] }
@@ -121,7 +121,7 @@ extension ErasureItem: Tabular {
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        let erased = "\(Units.count(erasedRecords, "record")) erased, counting each replica and copy"
+        let erased = "\(Wording.count(erasedRecords, "record")) erased, counting each replica and copy"
         var lines = ["erasure \(id) of \(topic): \(standing), \(erased)"] + awaited
         if let foundCount {
             let missing = SubjectSet((notFound ?? []).map { $0 - 1 }.filter { (0..<subjectCount).contains($0) })

@@ -45,7 +45,7 @@ struct TopicKeep: ParsableCommand, PortalCommand {
 }
 
 extension StorageCost: Priced {
-    var summary: String { summary(size: { Units.bytes($0) }, money: money.text) }
+    var summary: String { summary(size: { Wording.bytes($0) }, money: money.text) }
 }
 
 private struct KeepReport: Report {
@@ -65,12 +65,12 @@ private struct KeepReport: Report {
             [.text("AFTER"), .number("SIZE"), .number("WITH TIERED STORAGE"), .number("LOCAL DISKS ONLY")],
             cost.items.map {
                 [
-                    Cell(Units.count(Int64($0.months), "month")), Cell(Units.bytes($0.bytes)),
+                    Cell(Wording.count(Int64($0.months), "month")), Cell(Wording.bytes($0.bytes)),
                     cost.cell($0.withStore ?? $0.onDisks), cost.cell($0.onDisks),
                 ]
             })
         let basis = "\(cost.basis)" + (cost.observed.map { "; \($0.text)" } ?? "")
-        let heading = "storage in \(cost.currency) a month, at \(Units.bytes(cost.bytesPerDay)) a day (\(basis))"
+        let heading = "storage in \(cost.currency) a month, at \(Wording.bytes(cost.bytesPerDay)) a day (\(basis))"
         return .sections([outcome], [heading] + table.lines(on: terminal))
     }
 }

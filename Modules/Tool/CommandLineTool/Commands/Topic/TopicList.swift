@@ -92,7 +92,7 @@ extension Admin.TopicSummary {
 
     fileprivate var records: String {
         guard isCounted else { return "-" }
-        return (isRecordCountUpperBound && recordCount > 0 ? "≤" : "") + Units.count(recordCount)
+        return (isRecordCountUpperBound && recordCount > 0 ? "≤" : "") + Wording.grouped(recordCount)
     }
 
     fileprivate var state: Cell {
@@ -126,6 +126,6 @@ extension Admin.TopicSummary {
 
 extension Admin.TopicSummary {
     fileprivate var shownSize: String {
-        (isCounted ? Units.bytes(byteCount) : "-") + (tier.map { " (\(Units.bytes($0.byteCount)) in store)" } ?? "")
+        (isCounted ? Wording.bytes(byteCount) : "-") + (tier.map { " (\(Wording.bytes($0.byteCount)) in store)" } ?? "")
     }
 }

@@ -236,7 +236,7 @@ struct TopicProduce: ParsableCommand, TeamCommand {
         guard all.contains(PartitionIndex(partition)) else {
             throw Failure(
                 "topic '\(topic)' has no partition \(partition)",
-                advice: ["It has \(Units.count(Int64(all.count), "partition")), counted from 0."])
+                advice: ["It has \(Wording.count(all.count, "partition")), counted from 0."])
         }
         return PartitionIndex(partition)
     }
@@ -293,7 +293,7 @@ struct TopicProduce: ParsableCommand, TeamCommand {
 }
 
 extension ProduceTally {
-    fileprivate var summary: String { "\(Units.count(recordCount, "record")), \(Units.bytes(byteCount))" }
+    fileprivate var summary: String { "\(Wording.count(recordCount, "record")), \(Wording.bytes(byteCount))" }
 }
 
 /// Compression on the command line.

@@ -96,11 +96,11 @@ private struct RestoreReport: Report {
     func sentences(_ verb: String) -> [String] {
         let (source, rows) = (restore.source, restore.partitions)
         let name = source.name == restore.topic.name ? source.name : "\(source.name) as \(restore.topic.name)"
-        let counts = "\(Units.count(Int64(rows.count), "partition")), \(Units.count(rows.sum(\.recordCount), "record"))"
+        let counts = "\(Wording.count(rows.count, "partition")), \(Wording.count(rows.sum(\.recordCount), "record"))"
         let origin =
             source.expiresAt == nil ? "last written by cluster \(source.clusterID)" : "deleted"
         var sentences = [
-            "\(verb) topic \(name) with \(counts) and \(Units.bytes(rows.sum(\.byteCount))), \(origin) at "
+            "\(verb) topic \(name) with \(counts) and \(Wording.bytes(rows.sum(\.byteCount))), \(origin) at "
                 + "\(TimeText.format(source.time))."
         ]
         if !isDone, let expiry = source.expiresAt { sentences.append("It is kept until \(TimeText.format(expiry)).") }
@@ -113,7 +113,7 @@ private struct RestoreReport: Report {
             .number("PARTITION"), .number("START"), .number("END"), .number("SIZE"), .text("NEWEST RECORD"),
         ])
         for row in restore.partitions {
-            let texts = ["\(row.partition)", "\(row.startOffset)", "\(row.endOffset)", Units.bytes(row.byteCount)]
+            let texts = ["\(row.partition)", "\(row.startOffset)", "\(row.endOffset)", Wording.bytes(row.byteCount)]
             table.add((texts + [row.newestTime.map(TimeText.format) ?? "-"]).map { Cell($0) })
         }
         let verdict = restore.verdict.checks.isEmpty ? [] : [""] + restore.verdict.lines(on: terminal)

@@ -3,6 +3,7 @@
 import ArgumentParser
 import PortalAPI
 import Tenancy
+import Text
 
 struct TopicSearchCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -56,7 +57,7 @@ extension TopicItem: TableRow {
             Cell(classification.rawValue),
             activity.map { $0.observed?.isTooEarly == true ? Cell("too early") : Cell(count: $0.recordsPerHour) }
                 ?? Cell("-"),
-            Cell(activity?.sizeBytes.map(Units.bytes) ?? "-"),
+            Cell(activity?.sizeBytes.map(Wording.bytes) ?? "-"),
             activity?.lastWrittenAt.map(Cell.init(ago:)) ?? Cell("-"),
             Cell(description),
         ]

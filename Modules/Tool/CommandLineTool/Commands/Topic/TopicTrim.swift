@@ -72,7 +72,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
         let from = planned.count == 1 ? "partition \(planned[0].partition)" : "\(planned.count) partitions"
         try context.confirm(
             [
-                "This deletes the oldest \(Units.count(count, "record")) of \(from) of topic \(name) from "
+                "This deletes the oldest \(Wording.count(count, "record")) of \(from) of topic \(name) from "
                     + "\(node.address.text). It cannot be undone." + (topic.fateOfCopies.map { " \($0)" } ?? "")
             ], "Delete the records?", unless: confirmation.yes)
         try await show(try await node.client.trimPartitions(trims), "deleted", node, context)
@@ -100,7 +100,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
         let report = OutcomeReport(
             outcomes: outcomes, listName: "partitions",
             line: {
-                "\(verb) \(Units.count($0.recordCount, "record")) of \($0.topic)-\($0.partition), "
+                "\(verb) \(Wording.count($0.recordCount, "record")) of \($0.topic)-\($0.partition), "
                     + "which \(confirmation.validateOnly ? "would then begin" : "begins") at offset \($0.logStartOffset)"
             },
             fields: {

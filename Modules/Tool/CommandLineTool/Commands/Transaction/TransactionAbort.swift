@@ -35,7 +35,7 @@ struct TransactionAbort: ParsableCommand, NodeCommand {
             [
                 "This aborts the open transaction of \(ids.joined(separator: ", ")) on \(node.address.text): what was "
                     + "written in it is never shown to consumers with read_committed."
-            ], ids.count == 1 ? "Abort the transaction?" : "Abort the transactions?", unless: confirmation.yes)
+            ], "Abort the \(Wording.form(for: ids.count, "transaction"))?", unless: confirmation.yes)
         try await show(try await node.client.abortTransactions(ids), "aborted", node, context)
     }
 

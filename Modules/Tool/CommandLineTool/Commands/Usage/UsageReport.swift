@@ -40,10 +40,10 @@ struct UsageReport: Report {
 
         func cells(withTier: Bool, withLinks: Bool) -> [Cell] {
             [
-                Cell(Units.bytes(bytesIn)), Cell(count: recordsIn), Cell(Units.bytes(bytesOut)),
-                Cell(count: recordsOut), "\(Units.bytes(storedByteHours))·h",
-            ] + (withTier ? [Cell("\(Units.bytes(tieredByteHours))·h")] : [])
-                + (withLinks ? [Cell(Units.bytes(linkBytes))] : [])
+                Cell(Wording.bytes(bytesIn)), Cell(count: recordsIn), Cell(Wording.bytes(bytesOut)),
+                Cell(count: recordsOut), "\(Wording.bytes(storedByteHours))·h",
+            ] + (withTier ? [Cell("\(Wording.bytes(tieredByteHours))·h")] : [])
+                + (withLinks ? [Cell(Wording.bytes(linkBytes))] : [])
         }
     }
 
@@ -91,7 +91,7 @@ struct UsageReport: Report {
 
     func lines(on terminal: Terminal) -> [String] {
         let costs = costs.value
-        let before = "the \(Units.count(Int64(costs.days.count), "day")) before"
+        let before = "the \(Wording.count(costs.days.count, "day")) before"
         var facts = Facts()
         facts.add("tenant", Cell(tenant))
         facts.add("period", "\(costs.from) to \(costs.to)")
@@ -116,8 +116,8 @@ struct UsageReport: Report {
         for (name, sums) in rows
         where max(sums.crossRackBytes, sums.unknownRackBytes, sums.storeWriteRequests, sums.storeReadRequests) > 0 {
             table.add([
-                Cell(name.isEmpty ? "(none)" : name), Cell(Units.bytes(sums.crossRackBytes)),
-                Cell(Units.bytes(sums.unknownRackBytes)), Cell(count: sums.storeWriteRequests),
+                Cell(name.isEmpty ? "(none)" : name), Cell(Wording.bytes(sums.crossRackBytes)),
+                Cell(Wording.bytes(sums.unknownRackBytes)), Cell(count: sums.storeWriteRequests),
                 Cell(count: sums.storeReadRequests),
             ])
         }

@@ -124,7 +124,7 @@ struct UserRemove: ParsableCommand, NodeCommand {
         guard !left.isEmpty, !confirmation.validateOnly else { return }
         let options = names.map { "--user \($0.quoted)" }.joined(separator: " ")
         context.console.tell(
-            "\(Units.count(Int64(left.count), "ACL")) of the name would apply again to a new user",
+            "\(Wording.count(left.count, "ACL")) of the name would apply again to a new user",
             advice: ["Remove them, too: \(common.connection.repeated(in: "myelin acl remove \(options)"))"])
     }
 }

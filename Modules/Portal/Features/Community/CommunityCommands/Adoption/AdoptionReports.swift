@@ -3,6 +3,7 @@
 import CommandLineTool
 import CommunityModel
 import PortalAPI
+import Text
 import Usage
 
 extension AdoptionView: Tabular, Priced {
@@ -59,12 +60,12 @@ extension EvidenceView: TableRow {
 extension Quantity.Unit {
     fileprivate func text(_ number: Int64) -> String {
         switch self {
-        case .count: Units.count(number)
+        case .count: Wording.grouped(number)
         case .money: "\(number) minor units"
         case .percent: "\(number) %"
         case .stage: "\(number) \(AdoptionStage(rawValue: Int(number))?.name ?? "")"
-        case .seconds: Units.duration(milliseconds: number * 1_000)
-        case .bytes: Units.bytes(number)
+        case .seconds: Wording.compactDuration(milliseconds: number * 1_000)
+        case .bytes: Wording.bytes(number)
         }
     }
 }

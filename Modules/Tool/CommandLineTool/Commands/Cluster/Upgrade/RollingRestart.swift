@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import Primitives
+import Text
 import WireProtocol
 
 /// Restarts nodes one at a time, and only while all other nodes are healthy.
@@ -59,7 +60,7 @@ struct RollingRestart {
             }
             steps.append(Step(node: node, elapsed: .now - start, doubt: doubt))
             progress.finish()
-            let took = Units.duration(milliseconds: (ContinuousClock.now - start).nanoseconds / 1_000_000)
+            let took = Wording.compactDuration(milliseconds: (ContinuousClock.now - start).nanoseconds / 1_000_000)
             context.console.note("\(node) is back and in sync after \(took)")
         }
         return steps

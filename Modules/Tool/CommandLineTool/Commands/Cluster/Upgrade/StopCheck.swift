@@ -3,6 +3,7 @@
 import AdminClient
 package import AdminProtocol
 package import Primitives
+import Text
 import WireProtocol
 
 /// Decides whether a node may stop. It may if all other nodes are healthy, or if the cluster already runs without it.
@@ -114,8 +115,8 @@ package struct StopCheck: Sendable {
         let offlineCount = Int(info.offlinePartitionCount) - own.count { $0.leaderID == NodeID.none }
         let behindCount = max(Int(info.underReplicatedPartitionCount), underReplicated.count) - own.count
         return [
-            offlineCount > 0 ? Units.count(Int64(offlineCount), "partition") + " without a leader" : nil,
-            behindCount > 0 ? Units.count(Int64(behindCount), "under-replicated partition") : nil,
+            offlineCount > 0 ? Wording.count(Int64(offlineCount), "partition") + " without a leader" : nil,
+            behindCount > 0 ? Wording.count(Int64(behindCount), "under-replicated partition") : nil,
         ].compactMap(\.self)
     }
 

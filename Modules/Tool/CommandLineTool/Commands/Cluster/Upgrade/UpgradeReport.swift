@@ -51,8 +51,9 @@ struct UpgradeReport: Report {
 
     func lines(on terminal: Terminal) -> [String] {
         guard let outcome else { return nodes.map { "would restart \($0) on \($0.host)".printable } }
-        let longest = Units.duration(milliseconds: (steps.map { $0.elapsed.nanoseconds }.max() ?? 0) / 1_000_000)
-        let count = Units.count(Int64(steps.count), "node")
+        let longest = Wording.compactDuration(
+            milliseconds: (steps.map { $0.elapsed.nanoseconds }.max() ?? 0) / 1_000_000)
+        let count = Wording.count(steps.count, "node")
         let summary = steps.isEmpty ? "restarted no node" : "restarted \(count); the slowest took \(longest)"
         let doubts = steps.compactMap { step in
             step.doubt.map { "unknown whether the command has restarted \(step.node): \($0)" }
