@@ -35,7 +35,7 @@ extension BrokerNode {
 
     /// What the key registry needs of the metadata.
     public func keyFacts() async throws -> (
-        storage: KeyStorage, storesKeys: Bool, origins: @Sendable (String, (String) -> Bool) -> [String]
+        storage: KeyStorage, origins: @Sendable (String, (String) -> Bool) -> [String]
     ) {
         let (image, now, uploads) = try await shards.run(on: BrokerShard.controllerShard) {
             ($0.image, $0.wallClock, $0.image.hasTiers && $0.store?.standing != .reader)
@@ -43,7 +43,7 @@ extension BrokerNode {
         let topic = image.topic(named: InternalTopic.encryptionKeys.name)?.id ?? .zero
         return (
             KeyStorage(registry: "\(identity.clusterID)/\(topic)", now: now, awaitsSnapshots: uploads),
-            true, { CopyGraph(of: image).recordOrigins(of: $0, $1) }
+            { CopyGraph(of: image).recordOrigins(of: $0, $1) }
         )
     }
 

@@ -41,6 +41,8 @@ class Profile:
     hides_cluster: bool = False
     """Whether Metadata has no cluster id and no replicas."""
     extensions: set[str] = field(default_factory=set)
+    level: int | None = None
+    """The metadata level of a Myelin cluster that supports level 14."""
 
 
 EVENT_HUBS = Profile("PLAIN", hides_cluster=True, versions={
@@ -135,7 +137,7 @@ class _Session(socketserver.StreamRequestHandler):
             return None
         if key == API_VERSIONS:
             listed = [struct.pack(">hhhb", api, *versions, 0) for api, versions in source.versions.items()]
-            return int16(0) + wire.compact_array(listed) + int32(0) + b"\0"
+            return int16(0) + wire.compact_array(listed) + int32(0) + _features(source.profile.level)
         if key == SASL_HANDSHAKE:
             return int16(0 if request.string() == source.profile.mechanism else 33) + array([string(source.profile.mechanism)])
         if key == SASL_AUTHENTICATE:
@@ -177,6 +179,15 @@ class _Session(socketserver.StreamRequestHandler):
             self.server.replaced_count += 1
             return body.replace(*replacement)
         return body
+
+
+def _features(level: int | None) -> bytes:
+    """The tagged fields of ApiVersions: the supported and the finalized features."""
+    def tagged(tag: int, first: int, second: int) -> bytes:
+        features = wire.compact_array([wire.compact_string("myelin.metadata") + int16(first) + int16(second) + b"\0"])
+        return bytes([tag, len(features)]) + features
+
+    return b"\0" if level is None else b"\2" + tagged(0, 1, 14) + tagged(2, level, level)
 
 
 def _has_passed(moment: float) -> bool:

@@ -145,3 +145,10 @@ def test_link_create_names_the_true_cause(tokens: TokenEndpoint, script: Script,
     assert "have a prefix" in refusal("".join(f"old.{line}\n" for line in oauth(tokens).splitlines()))
     service.versions[FETCH] = (0, 3)
     assert "serves Fetch only in versions 0 to 3" in refusal(oauth(tokens))
+
+
+def test_a_myelin_source_below_the_lowest_level_is_refused(source: Site, topic: str, create: Create) -> None:
+    links.create(source, topic)
+    with closing(ScriptedSource(source, Profile("PLAIN", level=13))):
+        result = create(CONNECTION_STRING)
+    assert result.returncode == 1 and "has level 13" in result.stderr and "--finalize" in result.stderr, result.stderr

@@ -61,7 +61,7 @@ struct UsersDuty: LinkDuty {
         if copies {
             check.take(export.users, hasOnlyPasswords: sourceHasOnlyPasswords)
             let groups = try await followingGroups(of: source, in: &round, on: host)
-            try await copyUsers(groups: groups, rules: copiesRules ? check.rules : [], in: &round, on: host)
+            try await copyUsers(groups: groups, in: &round, on: host)
         }
         if isMyelin { check.boundUsers = await compareIdentities(with: source, copies: copies, in: &round, on: host) }
         check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
@@ -119,9 +119,9 @@ struct UsersDuty: LinkDuty {
     }
 
     private func copyUsers(
-        groups: [Admin.ExportedUser], rules: [AccessControlEntry], in round: inout LinkRound, on host: LinkHost
+        groups: [Admin.ExportedUser], in round: inout LinkRound, on host: LinkHost
     ) async throws {
-        let plan = UsersPlan(export.users, groups: groups, rules: rules, under: host.broker.settings, in: &round)
+        let plan = UsersPlan(export.users, groups: groups, under: host.broker.settings, in: &round)
         guard round.applies else { return plan.reportChanges(in: &round) }
         try await host.own(plan.gained, .users, of: round.link)
         // A role may be denied something, so a user has its roles for as long as it can log in.

@@ -34,12 +34,11 @@ package struct MirroredUsers {
     ///   - adoptsRoles: Whether a membership that both clusters have becomes the link's.
     ///   - adoptsApplications: Whether the applications of this cluster's portal follow the source, which runs that
     ///     portal now. Otherwise a key that has ended there would still work here.
-    ///   - lingering: Memberships that stay for now, even if the source has ended them.
     ///   - unboundUser: The user that an identity logs in as here while it is not bound.
     package init(
         from source: [Admin.ExportedUser], groups: [Admin.ExportedUser] = [], to security: SecurityImage,
         administrators: Administrators, copied: Set<CopiedItem>, adoptsRoles: Bool, adoptsApplications: Bool = false,
-        lingering: Set<Membership> = [], unboundUser: (ExternalIdentity) -> Principal? = { _ in nil }
+        unboundUser: (ExternalIdentity) -> Principal? = { _ in nil }
     ) {
         let present = Dictionary(
             uniqueKeysWithValues: security.users().map { (Principal.user($0), security.passwords(of: $0)) })
@@ -109,7 +108,6 @@ package struct MirroredUsers {
         memberships = CopyPlan(
             wanted: roles, present: Dictionary(uniqueKeysWithValues: held.map { ($0, true) }),
             copied: copied.filter { !$0.isOfUser }.subtracting(ofIdentities), adopts: adoptsRoles,
-            isFrozen: lingering.contains,
             fingerprint: CopiedItem.init(membership:))
         self.protected = protected.sorted()
     }

@@ -30,24 +30,4 @@ package struct TeamRoleRules {
             }
         }
     }
-
-    /// The memberships that give a user a rule which the source now gives it directly, and which has yet to be copied.
-    /// A source that lowers its feature level replaces the roles of teams by such rules.
-    ///
-    /// - Parameter mirrors: Their names here, by the names of the source's topics.
-    package static func memberships(
-        standingInFor source: [AccessControlEntry], on mirrors: [String: String], in security: SecurityImage
-    ) -> Set<MirroredUsers.Membership> {
-        var memberships: Set<MirroredUsers.Membership> = []
-        for var rule in source where rule.pattern.kind == .topic && rule.pattern.isOneName {
-            guard let mirror = mirrors[rule.pattern.name] else { continue }
-            rule.pattern.name = mirror
-            guard !security.contains(rule) else { continue }
-            for role in security.roles(of: rule.principal).map(Principal.role)
-            where role.teamOfRole != nil && security.contains(rule.given(to: role)) {
-                memberships.insert(MirroredUsers.Membership(user: rule.principal, role: role.name))
-            }
-        }
-        return memberships
-    }
 }

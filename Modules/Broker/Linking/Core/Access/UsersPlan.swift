@@ -19,23 +19,20 @@ struct UsersPlan {
     let gained: [CopiedItem]
     let lost: [CopiedItem]
 
-    /// - Parameter rules: The source's, read after `users`; none if the link does not copy them.
     init(
-        _ users: [Admin.ExportedUser], groups: [Admin.ExportedUser], rules: [AccessControlEntry],
+        _ users: [Admin.ExportedUser], groups: [Admin.ExportedUser],
         under settings: BrokerSettings, in round: inout LinkRound
     ) {
         let security = round.image.security
         let hasPortalMoved = round.mirrors.contains {
             $0.topic.name == InternalTopic.portal.name && $0.tie.generation > 0
         }
-        let mirrors = Dictionary(round.mirrors.map { ($0.tie.sourceTopic, $0.topic.name) }) { first, _ in first }
         let administrators = Administrators(in: security, by: settings.accessPolicy)
         let plan = MirroredUsers(
             from: users, groups: groups, to: security,
             administrators: administrators,
             copied: round.copiedItems(.users), adoptsRoles: round.hasSwappedRoles,
             adoptsApplications: hasPortalMoved,
-            lingering: TeamRoleRules.memberships(standingInFor: rules, on: mirrors, in: security),
             unboundUser: settings.unboundUser)
         round.checkedCount = users.count { !$0.isAdministrator }
         Self.report(plan, users, in: &round)

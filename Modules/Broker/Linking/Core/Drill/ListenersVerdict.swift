@@ -47,7 +47,7 @@ package struct ListenersVerdict: Sendable {
     package func report(_ answers: [Result<[String], RemoteFault>], in round: inout LinkRound) {
         round.checkedCount = own.flatMap(\.value).count { !counterparts(of: $0).isEmpty }
         guard !expected.isEmpty else {
-            return round.fails("", "the source does not tell how its clients connect", remedy: "Upgrade the source.")
+            return round.fails("", "the source does not tell how its clients connect")
         }
         if own.isEmpty { round.fails("", "no broker of this cluster is ready for clients") }
         var flaws = expected.compactMap(absence)
