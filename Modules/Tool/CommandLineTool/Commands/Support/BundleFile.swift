@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Foundation
 import Text
 
 /// What one part of a support bundle has found, before it is cleaned and cut.
@@ -16,7 +17,7 @@ struct BundleContent: Sendable {
 }
 
 /// One file of a support bundle. All that goes into the archive passes through its initializer.
-struct BundleFile: Sendable {
+package struct BundleFile: Sendable {
     /// Fields in which people write about the subject of an erasure, or which name the person who has ordered it.
     private static let personalFields: Set = ["reference", "orderedBy"]
     private static let reasonCountMax = 10
@@ -62,19 +63,18 @@ struct BundleFile: Sendable {
 
     /// Hides the user, the password and the query of each URL. Nodes hide their settings of the type password, but a
     /// setting of another type may hold such a URL, and a finding may quote it.
-    private static func withoutLogins(_ text: String) -> String {
-        guard text.utf8.contains(UInt8(ascii: "/")) else { return text }
-        return text.split(separator: " ", omittingEmptySubsequences: false).map { word -> String in
-            guard let start = word.firstRange(of: "://")?.upperBound else { return String(word) }
-            var rest = String(word[start...])
-            let end = rest.firstIndex(of: "?") ?? rest.endIndex
-            // A password may have a question mark, and a query an at sign.
-            if let at = rest.lastIndex(of: "@") {
-                rest = at < end ? "(hidden)" + rest[at...] : "(hidden)"
-            }
-            if let query = rest.firstIndex(of: "?") { rest = rest[...query] + "(hidden)" }
-            return word[..<start] + rest
-        }.joined(separator: " ")
+    package static func withoutLogins(_ text: String) -> String {
+        guard text.contains("://") else { return text }
+        let hidden = "(hidden)"
+        return text.replacing(#/[A-Za-z0-9+.-]{0,30}://[^ @?]*[@?][^ ]*/#) { match in
+            guard var url = URLComponents(string: String(match.output)) else { return hidden }
+            // A password with a slash or a question mark makes its rest look like a later part of the URL.
+            let later = [url.percentEncodedPath, url.percentEncodedQuery, url.percentEncodedFragment]
+            guard !later.contains(where: { $0?.contains("@") == true }) else { return hidden }
+            if url.percentEncodedUser != nil { (url.user, url.password) = (hidden, nil) }
+            if url.percentEncodedQuery != nil { (url.query, url.fragment) = (hidden, nil) }
+            return url.string ?? hidden
+        }
     }
 
     private struct Cleaner {
