@@ -12,10 +12,10 @@ let clientMetricsSettings: [SettingDefinition] = [
         meaning: "How often a client pushes metrics. If several subscriptions match, the shortest interval applies."),
     SettingDefinition(
         "match", .list, default: "", .clientMatches, scope: .clusterWide,
+        needs: [SettingGate(.fullClientPatterns, when: TraitPattern.exceedsBasicSyntax)],
         meaning: "Selects clients by KEY=PATTERN. KEY is client_id, client_instance_id, client_software_name, "
             + "client_software_version, client_source_address or client_source_port; PATTERN is a regular "
-            + "expression without groups that must match the whole value. All conditions must hold. Empty: every "
-            + "client."),
+            + "expression (RE2) that must match the whole value. All conditions must hold. Empty: every client."),
 ]
 
 /// The attributes by which a subscription selects clients. The raw values are Kafka's.

@@ -58,4 +58,6 @@ public struct MetadataFeature: Sendable {
     public static let acceptedSkips = Self(level: 15)
     /// Each active controller marks the metadata's history.
     public static let historyMarks = Self(level: 15)
+    /// The patterns that select clients for metrics have groups, counts, anchors and classes such as `\d`.
+    public static let fullClientPatterns = Self(level: 15)
 }

@@ -33,7 +33,7 @@ func checkPattern(_ bytes: SharedBytes) {
     guard let read = TraitPattern(pattern) else { return }
     let found = read.matches(text)
     // A further alternative takes nothing away, and one that cannot match adds nothing.
-    if let wider = TraitPattern(pattern + "|.*") { require(wider.matches(text), "'\(pattern)|.*' and '\(text)'") }
+    if let wider = TraitPattern(".*|" + pattern) { require(wider.matches(text), "'.*|\(pattern)' and '\(text)'") }
     if let same = TraitPattern("\u{1}\(pattern.isEmpty ? "" : "|")\(pattern)"), !pattern.isEmpty, text != "\u{1}" {
         require(same.matches(text) == found, "an alternative in front of '\(pattern)' changes '\(text)'")
     }

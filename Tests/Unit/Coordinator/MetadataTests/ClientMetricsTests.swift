@@ -24,7 +24,7 @@ struct ClientMetricsTests {
         #expect(subscription.intervalMilliseconds == 300_000)
         #expect(subscription.match.matches { $0 == .clientID ? "etl-7" : "" })
         #expect(!subscription.match.matches { $0 == .clientID ? "web-etl-7" : "" })
-        for bad in ["client_id", "no_such_key=x", "client_id=(", "client_id=a,client_id=b", "client_id=(a+)+"] {
+        for bad in ["client_id", "no_such_key=x", "client_id=(", "client_id=a,client_id=b", "client_id=*"] {
             #expect(try alter("s", [("match", bad)]) != nil)
         }
         #expect(try alter("s", [("interval.ms", "99")]) != nil)
@@ -62,7 +62,7 @@ struct ClientMetricsTests {
             ("etl-.*", "etl-7", true), ("etl-.*", "web-etl-7", false), (".*etl.*", "web-etl-7", true),
             ("3\\.[0-9]+\\.[0-9]+", "3.10.2", true), ("3\\.[0-9]+\\.[0-9]+", "3x10.2", false), ("[^a-c]", "d", true),
             ("[^a-c]", "b", false), ("[a-]", "-", true), ("a|bc|", "bc", true), ("a|bc|", "", true),
-            ("a|bc", "abc", false),
+            ("a|bc", "abc", false), ("a.c", "a\nc", true), ("\\&[a&&b]", "&&", true), ("(ab){2}\\d", "abab7", true),
             (".*.*.*.*.*b", String(repeating: "a", count: 256), false),
         ])
     func patterns(text: String, value: String, matches: Bool) throws {
@@ -71,13 +71,27 @@ struct ClientMetricsTests {
     }
 
     @Test(
-        "what would mean something else elsewhere is no pattern",
-        arguments: [
-            "(a)", "a{2}", "^a", "a$", "*", "a**", "a+?", "|*", "[", "[]", "[a", "[b-a]", "]", "\\d", "\\",
-            "[[:alpha:]]",
-        ])
+        "what RE2 refuses, or what costs too much, is no pattern",
+        arguments: ["*", "a**", "|*", "[", "[]", "[a", "[b-a]", "\\", "a)(b", "(?=a)a", "(a)\\1", "(a{50}){50}"])
     func noPatterns(text: String) {
         #expect(TraitPattern(text) == nil)
+    }
+
+    @Test(
+        "a pattern that brokers of 0.6.0 cannot read needs level 15, and keeps the cluster there",
+        arguments: [
+            ("etl-.*|web", false), ("3\\.[0-9]+[^(\\]]?", false), ("(a)", true), ("a{2}", true), ("^a$", true),
+            ("a+?", true), ("\\d", true), ("[[:alpha:]]", true), ("[^][a]", true),
+        ])
+    func gate(pattern: String, isNew: Bool) throws {
+        let change = AlterConfigs.Change(.set, name: "match", value: "client_id=\(pattern)")
+        let command = AlterConfigs([(ConfigTarget(.clientMetrics, name: "s"), [change])])
+        var (old, new) = (try Deciding(level: 14), try Deciding())
+        let tooLow = AlterConfigRefusal.setting(.levelTooLow(name: "match", level: 14, needed: 15))
+        #expect(try old.run(command)[0].refusal == (isNew ? tooLow : nil))
+        #expect(try new.run(command)[0].refusal == nil)
+        let lowering = FeatureUpdate(name: Features.metadata.name, level: 14, direction: .safeDowngrade)
+        #expect(try new.run(UpdateFeatures([lowering]))[0].refusal == (isNew ? .factsInUse(current: 15) : nil))
     }
 
     @Test("a pattern has a longest length")
