@@ -111,7 +111,7 @@ public struct ControllerClientCore: Sendable {
     private var failedFollowCount = 0
     private var foreignAnswer: RPCError?
     private var followAt: Instant?
-    private var followPause: Int64
+    private var followBackoff: Backoff
     /// A controller that did not answer or knew no active one, and until when it is skipped. Otherwise an active
     /// controller that only this broker cannot reach would keep it from following any other.
     private var avoided: (endpoint: Controller.ControllerEndpoint, until: Instant)?
@@ -122,7 +122,7 @@ public struct ControllerClientCore: Sendable {
     private var waiting: [Waiting] = []
     /// After a failed attempt, the earliest time for the next call.
     private var callAt: Instant?
-    private var callPause: Int64
+    private var callBackoff: Backoff
     private var called: [UInt64: Called] = [:]
     private var lastCall: UInt64 = 0
     private var landed: [Landed] = []
@@ -146,8 +146,8 @@ public struct ControllerClientCore: Sendable {
         self.limits = limits
         self.entropy = entropy
         candidateNext = self.entropy.index(below: bootstrap.count)
-        followPause = limits.pauseMilliseconds
-        callPause = limits.pauseMilliseconds
+        followBackoff = Backoff(firstMilliseconds: limits.pauseMilliseconds, atMost: limits.pauseMillisecondsMax)
+        callBackoff = followBackoff
         followAt = now
     }
 
@@ -225,11 +225,8 @@ public struct ControllerClientCore: Sendable {
         landed.removeAll { now >= $0.waiting.deadline }
     }
 
-    /// Half to one and a half of `milliseconds`, so that brokers that lost the same controller do not
-    /// come back together.
-    private mutating func jittered(_ milliseconds: Int64) -> Int64 {
-        milliseconds / 2 + Int64(entropy.index(below: Int(milliseconds) + 1))
-    }
+    /// From 0 to 1, for the jitter that keeps brokers that lost the same controller from coming back together.
+    private mutating func drawChance() -> Double { Double(entropy.index(below: 1_001)) / 1_000 }
 
     // MARK: Following
 
@@ -273,8 +270,8 @@ public struct ControllerClientCore: Sendable {
         }
         followed = nil
         snapshot = nil
-        followAt = now.advanced(byMilliseconds: jittered(followPause))
-        followPause = min(followPause * 2, limits.pauseMillisecondsMax)
+        let chance = drawChance()
+        followAt = now.advanced(byMilliseconds: followBackoff.nextMilliseconds(chance: chance))
     }
 
     /// Reports a foreign cluster once every bootstrap address has failed, so that a misconfigured node does not search
@@ -292,7 +289,7 @@ public struct ControllerClientCore: Sendable {
     ) {
         heard = now
         lastContact = now
-        followPause = limits.pauseMilliseconds
+        followBackoff.reset()
         do throws(MetadataOpenError) {
             switch item.kind {
             case .unspecified: break
@@ -307,8 +304,10 @@ public struct ControllerClientCore: Sendable {
                     effects.append(
                         .report("controller \(followed?.place ?? ""): \(RegisterBrokerRefusal.olderMetadata)"))
                     effects.append(.unfollow)
-                    (leader, followPause) = (nil, limits.pauseMillisecondsMax)
-                    return loseFollowed(at: now)
+                    leader = nil
+                    loseFollowed(at: now)
+                    followAt = now.advanced(byMilliseconds: limits.pauseMillisecondsMax)
+                    return
                 }
                 if item.term >= term, !item.voters.isEmpty { voters = item.voters.filter(\.isReachable) }
                 leaderlessSince = item.leader == nil ? leaderlessSince ?? now : nil
@@ -353,7 +352,7 @@ public struct ControllerClientCore: Sendable {
         if hint != leader {
             leader = hint
             callAt = nil
-            callPause = limits.pauseMilliseconds
+            callBackoff.reset()
             abandonCalls(&effects)
         }
         guard let hint, let followed, !hint.isSamePlace(as: followed), !isAvoided(hint, at: now) else { return }
@@ -477,7 +476,7 @@ public struct ControllerClientCore: Sendable {
     }
 
     private mutating func land(_ response: LeaderResponse, _ request: Waiting, _ effects: inout [Effect]) {
-        callPause = limits.pauseMilliseconds
+        callBackoff.reset()
         landed.append(Landed(response: response, waiting: request, nextOffset: response.nextOffset))
         answerLanded(&effects)
     }
@@ -500,8 +499,8 @@ public struct ControllerClientCore: Sendable {
     private mutating func tryAgain(_ request: Waiting, at now: Instant) {
         waiting.append(request)
         guard callAt == nil else { return }
-        callAt = now.advanced(byMilliseconds: jittered(callPause))
-        callPause = min(callPause * 2, limits.pauseMillisecondsMax)
+        let chance = drawChance()
+        callAt = now.advanced(byMilliseconds: callBackoff.nextMilliseconds(chance: chance))
     }
 
     // MARK: End

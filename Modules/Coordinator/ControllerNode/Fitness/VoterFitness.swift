@@ -17,8 +17,7 @@ struct VoterFitness {
     private static let confirmMilliseconds: Int64 = 1_500
     /// How long a voter stays unfit after its last symptom. Each hand-over doubles that, so that a fault which follows
     /// the leadership moves it less and less often.
-    private static let unfitMilliseconds: Int64 = 10_000
-    private static let doublingCountMax = 6
+    private static let unfitTime = Backoff(firstMilliseconds: 10_000, atMost: 640_000)
 
     private(set) var own = VoterReport()
     private var sent: (report: VoterReport, at: Instant)?
@@ -79,8 +78,7 @@ struct VoterFitness {
         symptomSince = symptom == nil ? nil : symptomSince ?? now
         if let symptom {
             own.reason = symptom
-            let milliseconds = Self.unfitMilliseconds << min(handOverCount, Self.doublingCountMax)
-            unfitUntil = now.advanced(byMilliseconds: milliseconds)
+            unfitUntil = now.advanced(byMilliseconds: Self.unfitTime.milliseconds(afterPauses: handOverCount))
         } else if now.milliseconds(since: unfitUntil) > quietMilliseconds {
             own.reason = nil
             handOverCount = 0

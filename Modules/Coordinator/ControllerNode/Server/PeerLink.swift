@@ -12,7 +12,6 @@ internal import WireProtocol
 final class PeerLink {
     /// Messages that may wait for stream credit. Raft limits what it has in flight, so any more would be obsolete.
     private static let queueCountMax = 256
-    private static let pauseMillisecondsMax: Int64 = 1_000
 
     let peer: NodeID
     private(set) var endpoint: Controller.ControllerEndpoint
@@ -27,7 +26,7 @@ final class PeerLink {
     private var queue: [Payload] = []
     private var isSending = false
     private var openAt = Instant(nanoseconds: 0)
-    private var pauseMilliseconds: Int64 = 50
+    private var backoff = Backoff(firstMilliseconds: 50, atMost: 1_000)
 
     init(
         to peer: NodeID, at endpoint: Controller.ControllerEndpoint, introduction: Controller.RaftRequest,
@@ -79,8 +78,7 @@ final class PeerLink {
 
     private func ended(_ result: Result<Payload, RPCError>) {
         close()
-        openAt = loop.now.advanced(byMilliseconds: pauseMilliseconds)
-        pauseMilliseconds = min(pauseMilliseconds * 2, Self.pauseMillisecondsMax)
+        openAt = loop.now.advanced(byMilliseconds: backoff.nextMilliseconds())
         // A node that shuts down ends the stream without an error.
         guard case .failure(let error) = result else { return wasLost(endpoint) }
         log.warning("controller \(endpoint.place): \(error)", limitedBy: "controller-\(peer)")
@@ -93,7 +91,7 @@ final class PeerLink {
             stream.send(queue.removeFirst()) { [weak self] error in
                 guard let self, error == nil else { return }
                 isSending = false
-                pauseMilliseconds = 50
+                backoff.reset()
                 pump()
             }
         }
