@@ -197,6 +197,9 @@ struct NodeStart: Sendable {
                 throw StartFailure.metadataUnreadable("\(error)")
             }
             controller.quorum.makeRoom = { [unowned shard] in shard.dataDirectory.makeRoomForMetadata(after: $0) }
+            controller.quorum.observe { [unowned shard, unowned quorum = controller.quorum] in
+                if let notice = quorum.takeRaiseNotice() { shard.logger.notice(notice) }
+            }
             shard.duties?.controller = controller
             shard.duties?.controllerPort = controller
             controller.subscribe { [unowned shard] publication in shard.distribute(publication) }

@@ -62,7 +62,7 @@ extension CreateTopicRefusal {
         case .exists: .topicAlreadyExists
         case .duplicate, .assignmentWithCounts: .invalidRequest
         case .invalidPartitionCount: .invalidPartitions
-        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies, .requestTooLarge:
+        case .tooManyPartitions, .clusterIsFull, .tenantIsFull, .policies, .requestTooLarge:
             .policyViolation
         case .invalidReplicationFactor, .tooFewBrokers: .invalidReplicationFactor
         case .invalidAssignment: .invalidReplicaAssignment

@@ -32,24 +32,9 @@ extension AccessRefusal: CustomStringConvertible {
         case .tooManyCredentials(let user): "user '\(user)' has two passwords already: end one of them first"
         case .tooManyFilters: "the filters of the request go through too many rules: send several requests"
         case .otherSalt(let user): "the password of user '\(user)' was replaced meanwhile: try again"
-        case .levelTooLowForSecondCredential(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), a second password needs \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version, or replace the password"
-        case .levelTooLowForWebhookSecret(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), a webhook's secret needs \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
-        case .levelTooLowForGroup(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), a Group principal needs \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .roleTakesNoGroups(let role): "the portal keeps the members of role '\(role)', so it takes no groups"
-        case .levelTooLowForMaskedGrant(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), read-masked needs \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .unknownCredential(let user): "user '\(user)' has no credential of this mechanism"
         case .duplicateUser(let user): "the credential of user '\(user)' is changed more than once"
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), access control needs \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         }
     }
 }

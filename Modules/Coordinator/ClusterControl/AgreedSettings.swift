@@ -36,7 +36,6 @@ enum AgreedSettings {
     /// Notes the proposals of a broker and of this controller. It adds no record if both are known.
     static func hear(_ proposals: [String: String], of broker: NodeID, on state: ControllerState, in draft: inout Draft)
     {
-        guard state.image.supports(.agreedSettings) else { return }
         // A broker of a later version may have other settings and ranges.
         let valid = proposals.reduce(into: [String: String]()) { valid, entry in
             valid[entry.key] = try? SettingsTable.broker[entry.key]?.checked(entry.value)
@@ -54,12 +53,7 @@ enum AgreedSettings {
         settle(after: changes(of: .brokerProposals(broker.rawValue), to: [:], in: draft.image), in: &draft)
     }
 
-    /// The records that remove all that an earlier release cannot read.
-    static func removal(from image: MetadataImage) -> [MetadataRecord] {
-        image.configs.keys.filter(\.isOfAgreement).sorted().flatMap { changes(of: $0, to: [:], in: image) }
-    }
-
-    /// The records that give an unset `min.insync.replicas` the number that an earlier release needs.
+    /// The records that give an unset `min.insync.replicas` the number that metadata level 14 needs.
     static func fixedInSyncMin(in image: MetadataImage) -> [MetadataRecord] {
         let lacking: [(resource: ConfigResource, value: String?)] = [
             (.controllerProposals, unset), (.brokerDefaults, nil),

@@ -16,7 +16,7 @@ public struct AlterAccessEntries: ControllerCommand {
     private static let examinedCountMax = 4 * entryCountMax
 
     public var added: [AccessControlEntry]
-    /// For each added rule, the topic to bind it to, if any. nil, from an earlier version, binds none.
+    /// For each added rule, the topic to bind it to, if any. nil binds none.
     public var topicIDs: [TopicID?]?
     /// For each added rule, its end or none. If the list is nil, a rule that exists keeps its end, because Kafka's
     /// clients cannot see it.
@@ -65,7 +65,6 @@ public struct AlterAccessEntries: ControllerCommand {
         var examinedCount = 0
         let removed = removed.map { filter in
             Result { () throws(AccessRefusal) in
-                guard draft.image.supports(.accessControl) else { throw .levelTooLow(of: draft.image) }
                 guard examinedCount <= Self.examinedCountMax else { throw .tooManyFilters }
                 let wider = AccessFilter(name: filter.name, match: .covering, principal: filter.principal)
                 let examined = present.entries(wider)
@@ -92,7 +91,7 @@ extension Draft {
         guard expiry == nil || entry.canExpire else { throw .cannotExpire }
         guard masks == nil || entry.canExpire && entry.operation == .read else { throw .cannotExpire }
         var changes: [SecurityRecord] = []
-        if let topic, image.supports(.boundAccessEntries) {
+        if let topic {
             if image.security.topicID(of: entry) != topic { changes.append(.entryBound(entry, to: topic)) }
         } else if !image.security.contains(entry) {
             changes.append(.entryAdded(entry))
@@ -145,7 +144,6 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     case unknownCredential(user: String)
     /// The request changes one credential twice.
     case duplicateUser(String)
-    case levelTooLow(Int16, needed: Int16)
     /// Only a rule for one topic can be bound.
     case notOneTopic
     /// No topic has both the rule's name and the id.
@@ -156,27 +154,10 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     case tooManyCredentials(user: String)
     /// A second credential does not have the salt and iteration count of the first.
     case otherSalt(user: String)
-    case levelTooLowForSecondCredential(Int16, needed: Int16)
-    case levelTooLowForMaskedGrant(Int16, needed: Int16)
-    case levelTooLowForWebhookSecret(Int16, needed: Int16)
-    case levelTooLowForGroup(Int16, needed: Int16)
     /// The role is one that the portal keeps, and it would not see a group among the members.
     case roleTakesNoGroups(String)
     /// Only a rule that allows one user something on one topic can have an end.
     case cannotExpire
-}
-
-extension AccessRefusal {
-    static func levelTooLow(of image: MetadataImage) -> AccessRefusal {
-        .levelTooLow(image.metadataLevel, needed: MetadataFeature.accessControl.level)
-    }
-}
-
-extension Principal {
-    func checkKind(on image: MetadataImage) throws(AccessRefusal) {
-        guard kind == .group, !image.supports(.groupPrincipals) else { return }
-        throw .levelTooLowForGroup(image.metadataLevel, needed: MetadataFeature.groupPrincipals.level)
-    }
 }
 
 extension AccessControlEntry {
@@ -184,12 +165,7 @@ extension AccessControlEntry {
     static let nameByteCountMax = 1_024
 
     fileprivate func check(on image: MetadataImage) throws(AccessRefusal) {
-        guard image.supports(.accessControl) else { throw .levelTooLow(of: image) }
         try checkForm()
-        try principal.checkKind(on: image)
-        if operation == .readMasked, !image.supports(.protection) {
-            throw .levelTooLowForMaskedGrant(image.metadataLevel, needed: MetadataFeature.protection.level)
-        }
         guard image.security.entryCount < AlterAccessEntries.entryCountMax else {
             throw .tooManyEntries(countMax: AlterAccessEntries.entryCountMax)
         }

@@ -24,7 +24,6 @@ public enum AlterQuotaRefusal: Error, Hashable, Sendable, Codable {
     /// The request changes one quota twice.
     case duplicateKey(QuotaKey)
     case tooManyEntities(countMax: Int)
-    case levelTooLow(Int16, needed: Int16)
 }
 
 /// Sets and removes quotas of clients (KIP-546) and tenants. Each entity succeeds or is refused as a whole.
@@ -83,9 +82,6 @@ public struct AlterClientQuotas: ControllerCommand {
 
 extension AlterClientQuotas.Alteration {
     fileprivate func records(on image: MetadataImage) throws(AlterQuotaRefusal) -> [MetadataRecord] {
-        let level = image.metadataLevel
-        let needed = entity.tenant == nil ? MetadataFeature.clientQuotas.level : MetadataFeature.tenantQuotas.level
-        guard level >= needed else { throw .levelTooLow(level, needed: needed) }
         let entity = try checkedEntity(on: image)
         var seen: Set<QuotaKey> = []
         var records: [MetadataRecord] = []
@@ -93,9 +89,6 @@ extension AlterClientQuotas.Alteration {
             let key = try checked(change)
             guard seen.insert(key).inserted else { throw .duplicateKey(key) }
             guard image.quota(key, of: entity) != change.limit else { continue }
-            if key == .tieredBytes, !image.supports(.tieredStorage) {
-                throw .levelTooLow(level, needed: MetadataFeature.tieredStorage.level)
-            }
             records.append(.clientQuotaChanged(entity, key, limit: change.limit))
         }
         let isNew = !image.hasQuotas(entity) && changes.contains { $0.limit != nil }

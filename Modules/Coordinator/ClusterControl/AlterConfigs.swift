@@ -52,8 +52,6 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     case invalidGroupID(byteCountMax: Int)
     /// Too many groups have settings, in the cluster or in one tenant's namespace.
     case tooManyGroups(countMax: Int, namespace: String?)
-    /// The cluster's metadata level does not support this yet.
-    case levelTooLow(Int16, needed: Int16)
     /// The policies that the request violates; never empty.
     case policies([PolicyViolation])
     /// Kafka has this broker setting, and Myelin has another way to the same end.
@@ -250,7 +248,7 @@ extension MetadataImage {
         if mirror.state == .mirroring {
             let lost = Protection(settings: own).weakenings(from: protection(of: name))
             for case .residency(let present, _) in lost { throw .widensMirror(residency: present) }
-            if supports(.protection), !lost.isEmpty { throw .setting(.protection(.weakensMirror(name, lost))) }
+            if !lost.isEmpty { throw .setting(.protection(.weakensMirror(name, lost))) }
         }
         if mirror.state == .superseded || mirror.state == .savingTail, changed.contains("cleanup.policy") {
             throw .awaitsFailback
@@ -358,7 +356,7 @@ extension ControllerState {
     /// Whether this is a broker setting on which the controller and all leaders must agree (KIP-966). They always agree
     /// on a topic's own value.
     fileprivate func isAgreed(_ name: String, on resource: ConfigResource) -> Bool {
-        image.supports(.severalBrokers) && resource.isOfBrokers && name == BrokerSetting.inSyncReplicasMinDefault.name
+        resource.isOfBrokers && name == BrokerSetting.inSyncReplicasMinDefault.name
     }
 
     /// Sets the broker's `log.level` for a change of its root logger.
@@ -392,16 +390,10 @@ extension ControllerState {
             return .broker(id)
         case .clientMetrics:
             guard !target.name.isEmpty else { throw .missingName }
-            guard image.supports(.clientMetrics) else {
-                throw .levelTooLow(image.metadataLevel, needed: MetadataFeature.clientMetrics.level)
-            }
             return .clientMetrics(target.name)
         case .group:
             guard (1...ConfiguredGroups.idByteCountMax).contains(target.name.utf8.count) else {
                 throw .invalidGroupID(byteCountMax: ConfiguredGroups.idByteCountMax)
-            }
-            guard image.supports(.groupProtocols) else {
-                throw .levelTooLow(image.metadataLevel, needed: MetadataFeature.groupProtocols.level)
             }
             return .group(target.name)
         case .brokerLogger, .unknown: throw .unsupportedResource(target.kind)
@@ -422,8 +414,6 @@ extension ControllerState {
             return current == nil ? nil : .configRemoved(resource, name: change.name)
         }
         if resource.isOfBrokers, let advice = RunTimeChange.advice(onSetting: change.name, to: operand) {
-            // A broker of an earlier release cannot read the advice.
-            guard image.supports(.detailedRefusals) else { throw .setting(.readOnly(name: change.name)) }
             throw .otherWay(name: change.name, advice: advice)
         }
         do throws(SettingError) {
@@ -433,7 +423,7 @@ extension ControllerState {
             if Inheritance.isUnset(change.name, value) {
                 return current == nil ? nil : .configRemoved(resource, name: change.name)
             }
-            // A broker repeats an edge to have a copy raised that has fallen behind at a lower metadata level.
+            // A broker repeats an edge to have a copy raised whose protection was stored before copies inherited it.
             let isRepeated = change.name == CopyOrigin.settingName && change.operation == .append
             return value == current && !isRepeated ? nil : .configSet(resource, name: change.name, value: value)
         } catch {

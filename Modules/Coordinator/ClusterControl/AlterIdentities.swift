@@ -6,7 +6,6 @@ public import Primitives
 internal import Settings
 
 public enum IdentityRefusal: Error, Hashable, Sendable, Codable, CustomStringConvertible {
-    case levelTooLow(level: Int16, needed: Int16)
     case invalidUser(String)
     case invalidIdentity(ExternalIdentity.Problem)
     case boundToOther(ExternalIdentity, user: String)
@@ -15,9 +14,6 @@ public enum IdentityRefusal: Error, Hashable, Sendable, Codable, CustomStringCon
 
     public var description: String {
         switch self {
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), external identities need \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .invalidUser(let name): "'\(name)' is not a valid name for a user"
         case .invalidIdentity(let problem): problem.description
         case .boundToOther(let identity, let user): "\(identity) is already bound to user '\(user)'"
@@ -73,9 +69,6 @@ public struct AlterIdentities: ControllerCommand {
     }
 
     private static func apply(_ change: Change, to draft: inout Draft) throws(IdentityRefusal) {
-        guard draft.image.supports(.identityBindings) else {
-            throw .levelTooLow(level: draft.image.metadataLevel, needed: MetadataFeature.identityBindings.level)
-        }
         let user = Principal.user(change.user)
         do { try user.checkName() } catch { throw .invalidUser(change.user) }
         for identity in change.removed where draft.image.security.identities.user(of: identity) == user {

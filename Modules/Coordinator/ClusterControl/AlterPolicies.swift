@@ -20,7 +20,6 @@ public enum AlterPolicyRefusal: Error, Hashable, Sendable, Codable {
     case duplicate(String)
     case unknown(String)
     case tooMany(countMax: Int)
-    case levelTooLow(Int16, needed: Int16)
 }
 
 /// Sets and removes topic policies atomically.
@@ -54,9 +53,6 @@ public struct AlterPolicies: ControllerCommand {
     }
 
     private func records(on image: MetadataImage) throws(AlterPolicyRefusal) -> [MetadataRecord] {
-        guard image.supports(.topicPolicies) else {
-            throw .levelTooLow(image.metadataLevel, needed: MetadataFeature.topicPolicies.level)
-        }
         var names: Set<String> = []
         for name in set.map(\.name) + removed where !names.insert(name).inserted { throw .duplicate(name) }
         for policy in set { try policy.check() }

@@ -39,7 +39,6 @@ public struct AlterRoles: ControllerCommand {
         var draft = Draft(state)
         let outcome = changes.map { change in
             Result { () throws(AccessRefusal) in
-                guard draft.image.supports(.accessControl) else { throw .levelTooLow(of: draft.image) }
                 guard draft.image.security.isMember(change.member, of: change.role) != change.isMember else {
                     return Done()
                 }
@@ -49,7 +48,6 @@ public struct AlterRoles: ControllerCommand {
                 }
                 try Principal.role(change.role).checkName()
                 guard change.member.kind != .role else { throw .invalidName(change.member.description) }
-                try change.member.checkKind(on: draft.image)
                 if change.member.kind == .group, Self.isPortals(change.role) { throw .roleTakesNoGroups(change.role) }
                 try change.member.checkName()
                 let roles = draft.image.security.roles(of: change.member)

@@ -68,7 +68,6 @@ extension AlterScramCredentials.Change {
     private static let labelByteCountMax = 64
 
     func check(on image: MetadataImage) throws(AccessRefusal) {
-        guard image.supports(.accessControl) else { throw .levelTooLow(of: image) }
         guard SaslMechanism.scram.contains(mechanism) else { throw .notScram(mechanism) }
         let known = image.security.credential(of: user, mechanism)
         guard let credential else {
@@ -82,10 +81,6 @@ extension AlterScramCredentials.Change {
             credential.storedKey.count == mechanism.keyByteCount, credential.serverKey.count == mechanism.keyByteCount
         else { throw .malformedCredential }
         if let secret = credential.webhookSecret {
-            guard image.supports(.httpProduce) else {
-                throw .levelTooLowForWebhookSecret(
-                    image.metadataLevel, needed: MetadataFeature.httpProduce.level)
-            }
             guard WebhookSecret.keyByteCounts.contains(secret.key.count) else { throw .malformedCredential }
         }
         guard credential.label?.utf8.count ?? 0 <= Self.labelByteCountMax else {

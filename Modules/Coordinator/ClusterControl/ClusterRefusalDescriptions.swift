@@ -14,7 +14,8 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
         case .tooLong(let byteCount, let limit):
             "a listener, host or rack has \(byteCount) bytes, \(limit) are allowed"
         case .unsupportedFeature(let name, let level, .some(let supported)):
-            "the cluster has \(name) level \(level), this version understands \(supported.levelMin) to "
+            (name == Features.metadata.name ? MetadataFeature.refusal(ofClusterAt: level) : nil)
+                ?? "the cluster has \(name) level \(level), this version understands \(supported.levelMin) to "
                 + "\(supported.levelMax): install the version that the other nodes run"
         case .unsupportedFeature(let name, let level, nil):
             "the cluster has \(name) level \(level), this version does not know the feature: install the version that "
@@ -39,9 +40,6 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
         case .clockSkew(let milliseconds, let limit):
             "the clock is \(ClockSkew(milliseconds: milliseconds)) the controller's, "
                 + "\(limit / 1000) s are allowed (myelin.clock.skew.max.ms): set the clock"
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), a second broker needs \(needed): run "
-                + "'myelin cluster upgrade'"
         }
     }
 }
@@ -70,8 +68,6 @@ extension DrainBrokerRefusal: CustomStringConvertible {
         case .unknownBroker(let id): "broker \(id) is not registered"
         case .tooFewBrokers(let factor, let count):
             "replication factor \(factor) of the broker's partitions needs as many brokers, and \(count) would be left"
-        case .levelTooLow(let level, let needed):
-            "the feature \(Features.metadata.name) is at level \(level), and draining needs level \(needed)"
         }
     }
 }
@@ -87,13 +83,12 @@ extension UpdateFeatureRefusal: CustomStringConvertible {
             "controller \(id) does not support the level, or is unreachable: upgrade, start or remove it first"
         case .downgrade(let current): "the level is \(current), and the request does not allow a downgrade"
         case .factsInUse(let current):
-            "the metadata holds data that needs level \(current), such as a second broker, a reassignment, a "
-                + "partition without leader, settings of groups, a required safeguard, a revocation, or a tiered "
-                + "topic, also a deleted one"
+            "the metadata holds data that needs level \(current): an open erasure order, a topic with an origin of the "
+                + "kind 'headers', myelin.erasure.stamp.secret, or a pattern of client metrics with groups or counts"
         case .unsafeDowngrade: "unsafe downgrades are not supported: ask for a safe downgrade"
         case .duplicate: "the request names the feature more than once"
         case .required: "the feature cannot be turned off"
-        case .implied(let level): "the feature is on exactly when \(Features.metadata.name) has level \(level) or more"
+        case .implied: "the feature is always on"
         }
     }
 }
@@ -162,7 +157,6 @@ extension ReassignmentRefusal: CustomStringConvertible {
             "the partition has \(current) replicas, and the request does not allow changing that to \(asked)"
         case .notUnderWay: "no reassignment of the partition is under way"
         case .losesInSyncReplicas: "no replica that has all acknowledged records would stay"
-        case .brokerIsFull(let shortage): shortage.description
         }
     }
 }

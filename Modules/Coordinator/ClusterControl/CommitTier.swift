@@ -66,7 +66,6 @@ public struct CommitTier: ControllerCommand {
         let sequence = old?.sequence ?? 0
         guard commit.previousSequence == sequence else { throw .staleSequence(current: sequence) }
         guard new.sequence > sequence, new.start <= new.end, !new.isAdopted else { throw .invalidPointer }
-        guard new.manifestNonce == nil || draft.image.supports(.manifestNonces) else { throw .invalidPointer }
         if let old, new.start < old.start || new.end < old.end { throw .invalidPointer }
         draft.add(.tierCommitted(folder: commit.folder, id.index, new))
         return Done()

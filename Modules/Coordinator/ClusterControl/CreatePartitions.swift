@@ -33,7 +33,6 @@ public enum CreatePartitionsRefusal: Error, Hashable, Sendable, Codable {
     case tooManyPartitions(Int, limit: Int)
     /// The cluster would have this many partitions, which is over the limit.
     case clusterIsFull(Int, limit: Int)
-    case brokerIsFull(DescriptorShortage)
     case tenantIsFull(PartitionQuotaExcess)
     case tooFewBrokers(replicationFactor: Int, brokerCount: Int)
     /// As many assignments as new partitions are needed.
@@ -108,9 +107,6 @@ extension ControllerState {
         try checkRoom(total: Int(request.totalCount), added: Int(request.totalCount) - current, partitionCount)
         guard budget.spend(Int(request.totalCount) - current) else { throw .requestTooLarge }
         let replicas = try newReplicas(request, topic, using: &entropy)
-        if let shortage = sessions.shortage(of: image.placementCandidates(), for: replicas) {
-            throw .brokerIsFull(shortage)
-        }
         let records = image.newPartitions(of: topic.id, from: current, replicas)
         let violations = topicCheck?.violations(topic, in: image, after: records) ?? []
         guard violations.isEmpty else { throw .policies(violations) }

@@ -97,7 +97,6 @@ public enum CreateTopicRefusal: Error, Hashable, Sendable, Codable {
     case tooManyPartitions(Int, limit: Int)
     /// The cluster would have this many partitions, which is over the limit.
     case clusterIsFull(Int, limit: Int)
-    case brokerIsFull(DescriptorShortage)
     case tenantIsFull(PartitionQuotaExcess)
     case invalidReplicationFactor(Int16)
     case tooFewBrokers(replicationFactor: Int, brokerCount: Int)
@@ -118,7 +117,7 @@ public struct CreateTopics: ControllerCommand {
     public var topics: [NewTopic]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
-    /// Skips the policy checks for an approved exception. nil, from an earlier version, means false.
+    /// Skips the policy checks for an approved exception. nil means false.
     public var ignoresPolicies: Bool?
     /// See `AlterConfigs.isByKafkaClient`.
     public var isByKafkaClient: Bool?
@@ -190,7 +189,6 @@ struct TopicPlan {
         let replicas = try replicas(of: topic, using: &entropy)
         try checkRoom(for: replicas.count)
         if let excess = quotas.excess(adding: replicas.count, to: topic.name) { throw .tenantIsFull(excess) }
-        if let shortage = state.sessions.shortage(of: candidates, for: replicas) { throw .brokerIsFull(shortage) }
         var overrides = try checkedConfigs(of: topic)
         let violations = check?.violations(
             topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)

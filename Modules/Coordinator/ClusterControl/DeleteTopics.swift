@@ -19,7 +19,7 @@ public enum DeleteTopicRefusal: Error, Hashable, Sendable, Codable {
     /// `delete.topic.enable` is false.
     case disabled
 
-    /// Earlier releases refused only the audit topic, and understand the refusal by that name.
+    /// Nodes send `isInternal` under the name that it had when only the audit topic was refused.
     private enum CodingKeys: String, CodingKey {
         case unknown, duplicate, disabled
         case isInternal = "isAudit"
@@ -53,8 +53,7 @@ public struct DeleteTopics: ControllerCommand {
                 continue
             }
             guard state.settings[.deletesTopics] || state.image.isWithdrawnMirror(topic) else {
-                // Brokers of earlier releases cannot decode `disabled`.
-                decision.outcome.append(.failure(state.image.supports(.detailedRefusals) ? .disabled : .isInternal))
+                decision.outcome.append(.failure(.disabled))
                 continue
             }
             guard deleted.insert(topic.id).inserted else {
@@ -65,7 +64,7 @@ public struct DeleteTopics: ControllerCommand {
             if let tier = image.tier(of: topic.id) {
                 records.append(state.retirement(of: tier, from: topic, leaving: image.remains(of: topic)))
             }
-            records += Self.copies(outliving: topic, in: image).records(asFormerOf: topic.name, in: image)
+            records += Self.copies(outliving: topic, in: image).records(asFormerOf: topic.name)
             records.append(.topicRemoved(topic.id))
             decision.records += records
             image = image.applying(records)

@@ -12,9 +12,9 @@ internal import Settings
 public enum Features {
     /// The format of the metadata log and of snapshots. `MetadataFeature` says what each level adds.
     ///
-    /// A level can be lowered as long as nothing that it added is in use.
+    /// It can be lowered to the level of the previous release, as long as nothing that this release added is in use.
     public static let metadata = FeatureRange(
-        name: MetadataFeature.levelName, levelMin: 1, levelMax: MetadataFeature.levelMax)
+        name: MetadataFeature.levelName, levelMin: MetadataFeature.levelMin, levelMax: MetadataFeature.levelMax)
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -24,11 +24,16 @@ public enum Features {
     public static let supported = [metadata, transactions]
 
     /// Kafka's features for the consumer protocol (KIP-848) and for share groups with dead letters (KIP-932, KIP-1191).
-    /// They are not stored: both are at their highest level with `groupProtocols`, and off without.
+    /// They are not stored: both are always at their highest level.
     public static let implied = [
         FeatureRange(name: "group.version", levelMin: 1, levelMax: 1),
         FeatureRange(name: "share.version", levelMin: 1, levelMax: 2),
     ]
+
+    /// Whether a node with these features runs a release before the previous one.
+    public static func isTooOld(_ features: [FeatureRange]) -> Bool {
+        features.contains { $0.name == metadata.name && $0.levelMax < metadata.levelMin }
+    }
 }
 
 /// The feature levels that the voters support, as each reported them when it connected to the active controller.
@@ -93,7 +98,7 @@ public enum UpdateFeatureRefusal: Error, Hashable, Sendable, Codable {
     case unsupportedByController(NodeID)
     /// The request does not allow a downgrade.
     case downgrade(current: Int16)
-    /// The metadata holds something that the lower level cannot represent, such as a second broker.
+    /// The metadata holds something that the lower level cannot represent.
     case factsInUse(current: Int16)
     /// No feature supports an unsafe downgrade.
     case unsafeDowngrade
@@ -101,7 +106,7 @@ public enum UpdateFeatureRefusal: Error, Hashable, Sendable, Codable {
     case duplicate
     /// The feature is required and cannot be turned off.
     case required
-    /// The feature is on from this level of `myelin.metadata` on, and cannot be switched by itself.
+    /// The feature comes with this level of `myelin.metadata`, and cannot be turned off.
     case implied(byMetadataLevel: Int16)
 }
 
@@ -138,12 +143,9 @@ public struct UpdateFeatures: ControllerCommand {
             let isStored = Features.supported.contains { $0.name == update.name }
             guard !validateOnly, isStored, current != update.level else { continue }
             let isMetadata = update.name == Features.metadata.name
-            if isMetadata { decision.records += state.image.records(removingWhatIsAbove: update.level) }
+            if isMetadata, update.level < current { decision.records += state.image.downgradeRecords }
             decision.records.append(.featureLevelSet(name: update.name, level: update.level))
-            if isMetadata, !state.image.supports(.severalBrokers), update.level >= MetadataFeature.severalBrokers.level
-            {
-                decision.records += state.agreedInSyncMin(at: update.level)
-            }
+            if isMetadata, current == 0 { decision.records += state.agreedInSyncMin(at: update.level) }
         }
         // A lower level can have a lower `min.insync.replicas`.
         var draft = Draft(state)
@@ -156,9 +158,7 @@ public struct UpdateFeatures: ControllerCommand {
         let image = state.image
         // Kafka's guides turn share groups on with this request, so it succeeds when they are on.
         if let feature = Features.implied.first(where: { $0.name == update.name }) {
-            guard image.supports(.groupProtocols), update.level != 0 else {
-                return .implied(byMetadataLevel: MetadataFeature.groupProtocols.level)
-            }
+            guard update.level != 0 else { return .implied(byMetadataLevel: MetadataFeature.levelMin) }
             return feature.contains(update.level) ? nil : .unsupportedLevel(update.level, supported: feature)
         }
         guard let feature = Features.supported.first(where: { $0.name == update.name }) else {
@@ -182,7 +182,7 @@ public struct UpdateFeatures: ControllerCommand {
         case .upgrade: return .downgrade(current: current)
         case .safeDowngrade:
             let isMetadata = update.name == Features.metadata.name
-            return isMetadata && image.hasFacts(above: update.level) ? .factsInUse(current: current) : nil
+            return isMetadata && image.blocksDowngrade ? .factsInUse(current: current) : nil
         case .unsafeDowngrade: return .unsafeDowngrade
         }
     }
@@ -192,13 +192,16 @@ extension ControllerState {
     /// Sets `min.insync.replicas` cluster-wide and removes the values of individual brokers.
     ///
     /// Leader eligibility depends on it, so the controller and the leaders must use the same number (KIP-966).
-    fileprivate func agreedInSyncMin(at level: Int16) -> [MetadataRecord] {
+    func agreedInSyncMin(at level: Int16) -> [MetadataRecord] {
         let name = BrokerSetting.inSyncReplicasMinDefault.name
-        var records = image.brokers().map(\.id.rawValue).filter { image.configValue(name, of: .broker($0)) != nil }
-            .map { MetadataRecord.configRemoved(.broker($0), name: name) }
-        let value = settings[.inSyncReplicasMinDefault] ?? (level < MetadataFeature.replicaDefaults.level ? 1 : nil)
-        if let value, image.configValue(name, of: .brokerDefaults) == nil {
-            records.append(.configSet(.brokerDefaults, name: name, value: "\(value)"))
+        let owners = image.brokers().map { ConfigResource.broker($0.id.rawValue) }
+            .filter { image.configValue(name, of: $0) != nil }
+        var records = owners.map { MetadataRecord.configRemoved($0, name: name) }
+        // Until now the cluster has had at most one broker, whose own value was in force.
+        let stored = image.configValue(name, of: owners.first ?? .brokerDefaults)
+        let fallback = settings[.inSyncReplicasMinDefault] ?? (level < MetadataFeature.replicaDefaults.level ? 1 : nil)
+        if let value = stored ?? fallback.map({ "\($0)" }), value != image.configValue(name, of: .brokerDefaults) {
+            records.append(.configSet(.brokerDefaults, name: name, value: value))
         }
         return records
     }

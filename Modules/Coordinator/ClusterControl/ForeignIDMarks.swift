@@ -17,7 +17,7 @@ enum ForeignIDMarks {
 
     /// The records that preserve what only the link knows of a mirror.
     static func records(untying mirror: Mirror, in image: MetadataImage) -> [MetadataRecord] {
-        guard image.supports(.protection), mirror.hasForeignSchemaIDs(in: image), let topic = image.topic(mirror.topic),
+        guard mirror.hasForeignSchemaIDs(in: image), let topic = image.topic(mirror.topic),
             InternalTopic(rawValue: topic.name) == nil
         else { return [] }
         return records(marking: topic.name, in: image)

@@ -50,18 +50,15 @@ public struct BrokerHeartbeat: ControllerCommand {
     public var wantsFence: Bool
     /// The broker is stopping and asks for a controlled shutdown.
     public var wantsShutdown: Bool
-    /// The broker's system clock. nil, from an earlier version, means unknown.
+    /// The broker's system clock. nil means unknown.
     public var systemTime: Timestamp?
     /// The changes in the load of the partitions that the broker leads; nil if there are none.
     public var loads: LoadReport?
-    /// Whether the broker's disk is full. It then takes no new replicas. nil, from an
-    /// earlier version, means unknown.
+    /// Whether the broker's disk is full. It then takes no new replicas. nil means unknown.
     public var isFull: Bool?
-    /// How many replicas the broker's limit of open files allows. Only earlier versions have such a bound.
-    public var replicaCountMax: Int?
     /// nil until the broker has joined, and while its fitness is not monitored.
     public var symptoms: Symptoms?
-    /// The broker's `BrokerSettings.proposals`. nil from a standalone node, and from an earlier version.
+    /// The broker's `BrokerSettings.proposals`. nil from a standalone node.
     public var proposals: [String: String]?
     /// The broker's `GroupProviders.changes`; nil if there are none.
     public var groupProviders: [GroupProvider.Change]?
@@ -70,10 +67,9 @@ public struct BrokerHeartbeat: ControllerCommand {
 
     public init(
         broker: NodeID, epoch: BrokerEpoch, metadataOffset: Offset, wantsFence: Bool = false,
-        wantsShutdown: Bool = false, loads: LoadReport? = nil, isFull: Bool? = nil, replicaCountMax: Int? = nil
+        wantsShutdown: Bool = false, loads: LoadReport? = nil, isFull: Bool? = nil
     ) {
         self.isFull = isFull
-        self.replicaCountMax = replicaCountMax
         self.loads = loads
         self.broker = broker
         self.epoch = epoch
@@ -85,17 +81,16 @@ public struct BrokerHeartbeat: ControllerCommand {
     public typealias Outcome = Result<BrokerStatus, BrokerHeartbeatRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        guard let known = state.image.broker(broker) else { return Decision(.failure(.unknownBroker(broker))) }
-        guard known.epoch == epoch else { return Decision(.failure(.staleEpoch(current: known.epoch))) }
-        guard state.image.supports(.severalBrokers) else {
-            return status(on: state, isFenced: known.isFenced, shouldShutDown: wantsShutdown)
+        // A broker of an older release was cut off when the level was raised. It registers again, and is refused then.
+        guard let known = state.image.broker(broker), !Features.isTooOld(known.features) else {
+            return Decision(.failure(.unknownBroker(broker)))
         }
+        guard known.epoch == epoch else { return Decision(.failure(.staleEpoch(current: known.epoch))) }
         if wantsShutdown { return depart(known, state) }
         var draft = Draft(state)
         for record in ReportedSafeguards.changes(on: state, hearing: known) { draft.add(record) }
         if let proposals { AgreedSettings.hear(proposals, of: broker, on: state, in: &draft) }
-        for change in groupProviders ?? []
-        where state.image.supports(.groupPrincipals) && change.applies(to: state.image.security) {
+        for change in groupProviders ?? [] where change.applies(to: state.image.security) {
             draft.add(.security(.groupProviderSet(change.provider, prefix: change.prefix)))
         }
         let verdict = verdict(on: known, state)
@@ -116,7 +111,7 @@ public struct BrokerHeartbeat: ControllerCommand {
     }
 
     private func verdict(on known: BrokerRecord, _ state: ControllerState) -> FitnessJudge.Verdict? {
-        guard let symptoms, state.image.supports(.fitness) else { return nil }
+        guard let symptoms else { return nil }
         let judge = FitnessJudge(
             of: known, on: state.image, sessions: state.sessions, settings: state.settings, at: state.now)
         return judge.judge(symptoms, wantsFence: wantsFence)
@@ -152,7 +147,7 @@ public struct BrokerHeartbeat: ControllerCommand {
                 wantsLoads: wantsLoads ? true : nil, timeBounds: state.timeBounds))
         var contact = BrokerContact(
             broker: broker, epoch: epoch, metadataOffset: metadataOffset, departureOffset: departure, loads: loads,
-            isFull: isFull ?? false, replicaCountMax: replicaCountMax ?? .max)
+            isFull: isFull ?? false)
         contact.witnessRevision = witnessRevision ?? 0
         return draft.map { Decision(outcome, $0, contact: contact) } ?? Decision(outcome, contact: contact)
     }
@@ -184,7 +179,6 @@ public struct FenceBrokers: ControllerCommand {
     public typealias Outcome = [NodeID]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        guard state.image.supports(.severalBrokers) else { return Decision([]) }
         var draft = Draft(state)
         var fenced: [NodeID] = []
         for id in brokers {

@@ -49,11 +49,7 @@ public struct HeldSettings {
 
     /// Nil unless the topic has a value that could be held.
     private func state(of name: String) -> State? {
-        guard Self.names.contains(name), image.supports(.heldSettings),
-            image.configValue(name, of: .topic(topic)) != nil
-        else {
-            return nil
-        }
+        guard Self.names.contains(name), image.configValue(name, of: .topic(topic)) != nil else { return nil }
         // The context protects nothing by itself, and only gives the masks their meaning.
         if name == Self.contextName, !isHeld(Protection.maskedFieldsName) { return .own }
         let stored = image.configValue(name, of: .declarations(ofTopic: topic)).flatMap(State.init) ?? .held
@@ -68,8 +64,7 @@ public struct HeldSettings {
     ///   - declared: The values of the settings that the client has set.
     ///   - new: The image after the change, in which the topic may have inherited other values.
     func records(declaring declared: [String: String], in new: MetadataImage) -> [MetadataRecord] {
-        guard image.supports(.heldSettings) else { return [] }
-        return declared.keys.filter(Self.names.contains).sorted().compactMap { name in
+        declared.keys.filter(Self.names.contains).sorted().compactMap { name in
             let (resource, state) = (ConfigResource.declarations(ofTopic: topic), isHeld(name) ? State.repeated : .own)
             guard new.configValue(name, of: .topic(topic)) == declared[name],
                 new.configValue(name, of: resource) != state.rawValue
@@ -80,12 +75,5 @@ public struct HeldSettings {
 
     func record(withdrawing name: String) -> MetadataRecord {
         .configRemoved(.declarations(ofTopic: topic), name: name)
-    }
-
-    /// What makes the metadata fit a lower level.
-    static func removalOfDeclarations(from image: MetadataImage) -> [MetadataRecord] {
-        image.configs.keys.filter { if case .declarations = $0 { true } else { false } }.sorted().flatMap { resource in
-            image.configEntries(of: resource).map { .configRemoved(resource, name: $0.name) }
-        }
     }
 }

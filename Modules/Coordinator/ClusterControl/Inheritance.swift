@@ -33,10 +33,6 @@ struct Inheritance {
         after name: String, changedFrom old: MetadataImage, to new: MetadataImage
     ) throws(SettingError) -> [MetadataRecord] {
         var inheritance = Inheritance(name, in: new)
-        guard new.supports(.protection) else {
-            try inheritance.checkDeadLetters(changedFrom: old)
-            return []
-        }
         try inheritance.checkOrigins(changedFrom: old)
         // A former dead-letter topic keeps its letters, and may have got them before edges were recorded.
         inheritance.spread(along: CopyGraph(of: old).edges(from: name) + inheritance.graph.edges(into: name))
@@ -50,7 +46,6 @@ struct Inheritance {
     static func records(bridging name: String, in image: MetadataImage) -> [MetadataRecord] {
         let graph = CopyGraph(of: image)
         let below = graph.edges(from: name)
-        guard image.supports(.copyGraph) else { return [] }
         // Dead letters keep the header that names their first topic. Any other records are the origin's as a whole.
         let above = graph.edges(into: name).map {
             CopyOrigin($0.kind.isDeadLetters ? $0.kind : .derived, of: $0.origin)
@@ -81,7 +76,7 @@ struct Inheritance {
         }
     }
 
-    /// Whether a value is not stored. Tools write back the defaults that they have read, also at a level without them.
+    /// Whether a value is not stored. Tools write back the defaults that they have read.
     static func isUnset(_ setting: String, _ value: String) -> Bool {
         value.isEmpty
             && [Protection.classificationName, Protection.maskedFieldsName, CopyOrigin.settingName].contains(setting)
@@ -177,21 +172,6 @@ struct Inheritance {
             }
         }
         return records
-    }
-
-    /// Below the level of protection nothing is inherited, so a dead-letter topic needs a residency of its own.
-    ///
-    /// One that is created after it was named is checked by the broker that writes to it.
-    private func checkDeadLetters(changedFrom old: MetadataImage) throws(SettingError) {
-        let isMoved = old.topic(named: name) != nil && old.residency(of: name) != image.residency(of: name)
-        guard isMoved || graph.edges(from: name) != CopyGraph(of: old).edges(from: name) else { return }
-        for edge in graph.edges(from: name) + (isMoved ? graph.edges(into: name) : [])
-        where edge.kind == .deadLetters && image.topic(named: edge.copy) != nil {
-            let (strict, wider) = (image.residency(of: edge.origin), image.residency(of: edge.copy))
-            guard !wider.isWithin(strict) else { continue }
-            let place = ResidencyProblem.Place.deadLetters(topic: edge.copy, residency: wider.description)
-            throw .residency(ResidencyProblem(topic: edge.origin, strict, place))
-        }
     }
 }
 

@@ -16,7 +16,6 @@ enum NameTakeover {
     static func records(
         taking name: String, restoredFrom folder: TierFolder?, in image: MetadataImage
     ) throws(SettingError) -> [MetadataRecord] {
-        guard image.supports(.copyGraph) else { return [] }
         let (graph, former) = (CopyGraph(of: image), CopyOrigin(.archive, of: name))
         let copies = Set(graph.edges(from: name).map(\.copy)).sorted().filter { copy in
             // A mirror gets its edges from its source.

@@ -8,20 +8,18 @@ package import Settings
 package struct OverruledSetting: Hashable, Sendable, CustomStringConvertible {
     package let name: String
     package let own: String
-    /// nil if the cluster's metadata level is too low for a broker to know it.
+    /// nil if the setting has no value in the cluster.
     package let inForce: String?
 
     /// - Parameter settings: What the broker, which is not a standalone node, was started with.
     package static func all(of broker: NodeID, _ settings: BrokerSettings, in image: MetadataImage) -> [Self] {
         let current = settings.overlaid(by: image, for: broker)
         let proposals = settings.proposals.filter {
-            !image.supports(.agreedSettings)
-                || image.configValue($0.key, of: .brokerProposals(broker.rawValue)) == $0.value
+            image.configValue($0.key, of: .brokerProposals(broker.rawValue)) == $0.value
         }
         return SettingAgreement.names.filter { SettingAgreement(of: $0) != .controllersOnly }.compactMap { name in
             guard let own = image.configValue(name, of: .broker(broker.rawValue)) ?? proposals[name] else { return nil }
-            let inForce =
-                image.supports(.agreedSettings) ? current.text(of: name) : image.configValue(name, of: .brokerDefaults)
+            let inForce = current.text(of: name)
             return own == inForce ? nil : Self(name: name, own: own, inForce: inForce)
         }
     }
@@ -33,7 +31,6 @@ package struct OverruledSetting: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String {
-        let used = inForce ?? "the controllers' value until its upgrade is finalized"
-        return "\(name) is \(own) on this broker, but the cluster uses \(used)"
+        "\(name) is \(own) on this broker, but the cluster uses \(inForce ?? "the default")"
     }
 }

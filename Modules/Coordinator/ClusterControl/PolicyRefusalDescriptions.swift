@@ -16,9 +16,6 @@ extension AlterPolicyRefusal: CustomStringConvertible {
         case .duplicate(let name): "policy '\(name)' is changed more than once"
         case .unknown(let name): "there is no policy '\(name)'"
         case .tooMany(let countMax): "there can be at most \(countMax) policies: combine the rules for the same topics"
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), policies need \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         }
     }
 }

@@ -32,9 +32,6 @@ extension AlterQuotaRefusal: CustomStringConvertible {
         case .duplicateKey(let key): "\(key.rawValue) is changed more than once"
         case .tooManyEntities(let countMax):
             "there are \(countMax) entities with quotas, which is the limit: use defaults, or remove some"
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), these quotas need \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         }
     }
 }

@@ -27,7 +27,6 @@ public enum ReassignmentRefusal: Error, Hashable, Sendable, Codable {
     case notUnderWay
     /// Every replica with all acknowledged records would leave.
     case losesInSyncReplicas
-    case brokerIsFull(DescriptorShortage)
 }
 
 /// Starts, replaces or cancels partition reassignments (KIP-455). Each one succeeds or is refused independently.
@@ -54,15 +53,13 @@ public struct AlterPartitionReassignments: ControllerCommand {
         let outcome = reassignments.map { reassignment in
             Result { () throws(ReassignmentRefusal) in
                 guard counts[reassignment.partition] == 1 else { throw .duplicate }
-                return try begin(reassignment, in: &draft, state.sessions)
+                return try begin(reassignment, in: &draft)
             }
         }
         return Decision(outcome, draft)
     }
 
-    private func begin(
-        _ reassignment: Reassignment, in draft: inout Draft, _ sessions: BrokerSessions
-    ) throws(ReassignmentRefusal) -> Done {
+    private func begin(_ reassignment: Reassignment, in draft: inout Draft) throws(ReassignmentRefusal) -> Done {
         guard let id = draft.image.partitionID(reassignment.partition), let before = draft.image.partition(id) else {
             throw .unknownPartition
         }
@@ -75,10 +72,6 @@ public struct AlterPartitionReassignments: ControllerCommand {
             wanted.cancelReassignment()
         }
         guard keepsWholeReplica(wanted, draft.image) else { throw .losesInSyncReplicas }
-        for broker in wanted.adding where !before.replicas.contains(broker) {
-            let replicaCount = draft.image.replicaCount(on: broker) + 1
-            if let shortage = sessions.shortage(of: broker, with: replicaCount) { throw .brokerIsFull(shortage) }
-        }
         draft.change(id) { $0 = wanted }
         return Done()
     }
@@ -110,7 +103,6 @@ public enum DrainBrokerRefusal: Error, Hashable, Sendable, Codable {
     case unknownBroker(NodeID)
     /// Too few other brokers remain for one of this broker's partitions.
     case tooFewBrokers(replicationFactor: Int, brokerCount: Int)
-    case levelTooLow(Int16, needed: Int16)
 }
 
 /// Starts or stops draining a broker. A draining broker gets no new replicas, and `BalanceStep` moves
@@ -132,10 +124,6 @@ public struct DrainBroker: ControllerCommand {
         let image = state.image
         guard let broker = image.broker(id) else { return Decision(.failure(.unknownBroker(id))) }
         guard broker.isDraining != isDraining else { return Decision(.success(Done())) }
-        guard image.supports(.severalBrokers) else {
-            let level = image.metadataLevel
-            return Decision(.failure(.levelTooLow(level, needed: MetadataFeature.severalBrokers.level)))
-        }
         if isDraining {
             let others = image.placementCandidates().filter { $0.id != id }.count
             let needed = image.partitions(on: id).compactMap { image.partition($0)?.targetReplicas.count }.max() ?? 0

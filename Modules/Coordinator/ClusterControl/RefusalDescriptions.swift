@@ -39,7 +39,6 @@ extension CreateTopicRefusal: CustomStringConvertible {
             "the cluster would have \(count) partitions, the limit is \(limit) (myelin.cluster.partitions.max)"
         case .invalidReplicationFactor(let factor):
             "replication factor \(factor): give at least 1, or -1 for default.replication.factor"
-        case .brokerIsFull(let shortage): shortage.description
         case .tenantIsFull(let excess): excess.description
         case .requestTooLarge: PlacementBudget.refusal
         case .tooFewBrokers(let factor, let count):
@@ -81,7 +80,6 @@ extension CreatePartitionsRefusal: CustomStringConvertible {
             "\(count) partitions: a topic has at most \(limit) (myelin.topic.partitions.max)"
         case .clusterIsFull(let count, let limit):
             "the cluster would have \(count) partitions, the limit is \(limit) (myelin.cluster.partitions.max)"
-        case .brokerIsFull(let shortage): shortage.description
         case .tenantIsFull(let excess): excess.description
         case .requestTooLarge: PlacementBudget.refusal
         case .tooFewBrokers(let factor, let count):
@@ -126,9 +124,6 @@ extension AlterConfigRefusal: CustomStringConvertible {
         case .tooManyGroups(let countMax, let namespace):
             "\(countMax) groups\(namespace.map { " that begin with '\($0).'" } ?? "") have settings, which is the "
                 + "limit: remove the settings of groups that are gone"
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), and this needs \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .policies(let violations): violations.sentence
         }
     }

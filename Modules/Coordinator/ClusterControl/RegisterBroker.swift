@@ -20,8 +20,6 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case copiedDirectory(of: NodeID)
     /// Positive: the broker's clock is ahead of the controller's.
     case clockSkew(milliseconds: Int64, limit: Int64)
-    /// The cluster's metadata level does not support a second broker.
-    case levelTooLow(Int16, needed: Int16)
     /// The cluster has tiered topics, and the broker has no object store.
     case noStore
     /// The cluster has tiered topics, and this running broker has another object store.
@@ -39,7 +37,7 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
 /// Registers a broker, for the first time or after a restart.
 ///
 /// The broker is fenced, and none of its replicas is in sync, until a heartbeat shows that it has replayed its own
-/// registration (KIP-631). At metadata level 1 the cluster has only one broker, which is unfenced at once.
+/// registration (KIP-631).
 /// - SeeAlso: docs/contributing/decisions/0013-elections-and-in-sync-sets.md
 public struct RegisterBroker: ControllerCommand {
     public static var name: String { "RegisterBroker" }
@@ -106,28 +104,19 @@ public struct RegisterBroker: ControllerCommand {
         let epoch = BrokerEpoch(state.nextOffset.rawValue)
         var draft = Draft(state)
         let departure = known.map { self.departure(of: $0, in: state.sessions) }
-        var registered = record(epoch, after: known, isFenced: state.image.supports(.severalBrokers))
+        var registered = record(epoch, after: known)
         registered.followsOrderlyStop = departure == .clean
         draft.add(.brokerRegistered(registered))
-        if let departure { resume(after: departure, in: &draft) }
+        if let departure { draft.relieve([id], because: departure) }
         return Decision(.success(epoch), draft, contact: contact(epoch))
     }
 
-    private func record(_ epoch: BrokerEpoch, after known: BrokerRecord?, isFenced: Bool) -> BrokerRecord {
+    private func record(_ epoch: BrokerEpoch, after known: BrokerRecord?) -> BrokerRecord {
         BrokerRecord(
             id: id, epoch: epoch, incarnation: incarnation, listeners: listeners, rack: rack,
-            features: features.sorted { $0.name < $1.name }, isFenced: isFenced, rpc: rpc, directory: directory,
+            features: features.sorted { $0.name < $1.name }, isFenced: true, rpc: rpc, directory: directory,
             isDraining: known?.isDraining ?? false, store: store, region: region?.lowercased(),
             storeRegion: store == nil ? nil : storeRegion?.lowercased())
-    }
-
-    /// Moves the restarted broker's leaderships to others. At metadata level 1 it keeps them, with the new leader epoch
-    /// that every restart requires.
-    private func resume(after departure: Departure, in draft: inout Draft) {
-        guard !draft.image.supports(.severalBrokers) else { return draft.relieve([id], because: departure) }
-        for partition in draft.image.partitions(on: id) {
-            draft.add(.partitionChanged(PartitionChangeRecord(id: partition, leader: id)))
-        }
     }
 
     private func departure(of known: BrokerRecord, in sessions: BrokerSessions) -> Departure {
@@ -162,9 +151,7 @@ extension RegisterBroker {
                 return .otherRegion(of: other.id, region: theirs)
             }
         }
-        return state.image.residencyProblem(of: record(BrokerEpoch(0), after: nil, isFenced: true)).map {
-            .residency($0)
-        }
+        return state.image.residencyProblem(of: record(BrokerEpoch(0), after: nil)).map { .residency($0) }
     }
 
     /// Compares with running brokers only, so that a stopped cluster can move to a copy of its store.
@@ -221,7 +208,6 @@ extension RegisterBroker {
                 return .unsupportedFeature(name: feature.name, level: feature.level, supported: supported)
             }
         }
-        guard !image.supports(.severalBrokers), image.brokers().contains(where: { $0.id != id }) else { return nil }
-        return .levelTooLow(image.metadataLevel, needed: MetadataFeature.severalBrokers.level)
+        return nil
     }
 }

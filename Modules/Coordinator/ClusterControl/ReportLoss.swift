@@ -49,9 +49,7 @@ public struct ReportLoss: ControllerCommand {
             guard account.from <= account.end else { return Decision(.failure(.impossibleAccount)) }
             manifest.add(account)
         case .committed(let groups, let leftOutCount): manifest.add(groups, leftOutCount: leftOutCount)
-        case .lacksOutcomes(let end):
-            guard state.image.supports(.lostOutcomes) else { return Decision(.failure(.unknownLoss)) }
-            manifest.undecidedEnd = end
+        case .lacksOutcomes(let end): manifest.undecidedEnd = end
         }
         return Decision(.success(manifest), records: manifest == known ? [] : [.lossRecorded(manifest)])
     }

@@ -7,8 +7,7 @@ public import Settings
 
 /// How nodes tell the active controller their safeguards, and what it remembers of them.
 ///
-/// A node lists them among its features. Registrations and the introductions of voters carry those already, and a
-/// controller of an earlier release stores them without knowing them.
+/// A node lists them among its features. Registrations and the introductions of voters carry those already.
 /// - SeeAlso: docs/contributing/decisions/0048-remembered-security.md
 public enum ReportedSafeguards {
     private static let prefix = "myelin.safeguard."
@@ -39,7 +38,6 @@ public enum ReportedSafeguards {
 
     /// The records that bring both floors up to date, when a broker sends a heartbeat.
     static func changes(on state: ControllerState, hearing broker: BrokerRecord) -> [MetadataRecord] {
-        guard state.image.supports(.securityFloor) else { return [] }
         let own = reported(byController: state.settings)
         let ofBrokers = change(of: .broker, in: state.image, seeing: among(broker.features)) {
             ofAllBrokers(in: state.image)

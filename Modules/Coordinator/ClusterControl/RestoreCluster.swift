@@ -22,7 +22,6 @@ public struct RestoredTopic: Hashable, Sendable, Codable {
 }
 
 public enum RestoreClusterRefusal: Error, Hashable, Sendable, Codable {
-    case levelTooLow(level: Int16, needed: Int16)
     case notEmpty
     /// Another run of the command has taken over, or has finished.
     case superseded
@@ -65,18 +64,13 @@ public struct RestoreCluster: ControllerCommand {
         case .records(let records): return replay(records, on: image)
         case .begin, .finish:
             let life = ClusterLife(token: image.life.token, restoredFrom: restore.source)
-            let note =
-                image.supports(.clusterLife) ? [.lifeSet(life)] + LakeSetting.records(after: restore, in: image) : []
-            return Decision(.success([:]), records: [.restoreSet(restore)] + note)
+            let lake = LakeSetting.records(after: restore, in: image)
+            return Decision(.success([:]), records: [.restoreSet(restore), .lifeSet(life)] + lake)
         case .forget: return Decision(.success([:]), records: [.restoreSet(nil)])
         }
     }
 
     private func begin(on image: MetadataImage, firstProducerID first: ProducerID) -> Decision<Outcome> {
-        guard image.supports(.clusterSnapshots) else {
-            let level = image.metadataLevel
-            return Decision(.failure(.levelTooLow(level: level, needed: MetadataFeature.clusterSnapshots.level)))
-        }
         if let begun = image.restore {
             guard image.isRestoring, (begun.source, begun.snapshot) == (restore.source, restore.snapshot) else {
                 return Decision(.failure(.superseded))

@@ -38,7 +38,7 @@ public struct RestoreTopic: ControllerCommand {
     /// Skips the policy checks for an approved exception.
     public var ignoresPolicies = false
     /// Orders that have not reached the folder, each with one scope. They are placed together with the topic, so no
-    /// consumer gets their records. A controller without `MetadataFeature.erasureHistory` ignores them.
+    /// consumer gets their records.
     public var erasures: [ErasureOrder]?
     /// Whether the folder stays another cluster's. Its pointers are then not adopted: if this cluster ever owns the
     /// store, the other's later commits stop the leaders, and are not taken for garbage.
@@ -72,7 +72,7 @@ public struct RestoreTopic: ControllerCommand {
             return Decision(.failure(.inUse(by: owner.name)))
         case .retired(let retirement)?:
             guard let former = retirement.remains?.name else { return Decision(.failure(.discarded)) }
-            if former != topic.name, state.image.supports(.copyGraph) { topic.add(CopyOrigin(.archive, of: former)) }
+            if former != topic.name { topic.add(CopyOrigin(.archive, of: former)) }
             copies += state.image.formerCopies(ofTopicNamed: former)
             last = max(last, retirement.leaderEpoch)
         case nil:
@@ -80,12 +80,6 @@ public struct RestoreTopic: ControllerCommand {
             last = max(last, .zero)
         }
         guard last < Self.epochMax else { return Decision(.failure(.noEpochLeft)) }
-        // An older broker would look for the manifest under a name without its nonce.
-        guard state.image.supports(.manifestNonces) || pointers.allSatisfy({ $0?.manifestNonce == nil }) else {
-            let (name, level) = (TopicSetting.isTiered.name, state.image.metadataLevel)
-            let error = SettingError.levelTooLow(name: name, level: level, needed: MetadataFeature.manifestNonces.level)
-            return Decision(.failure(.topic(.config(error))))
-        }
         let epoch = LeaderEpoch(last.rawValue + Self.epochGap)
         var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies)
         var created: CreatedTopic
@@ -102,7 +96,7 @@ public struct RestoreTopic: ControllerCommand {
         records += folder.commits(of: pointers, isAdopted: isReadOnly != true)
         records += (erasures ?? []).records(placedOn: created.id, named: created.name, in: state.image)
         for place in copies.indices { copies[place].topic = created.id }
-        records += copies.records(asFormerOf: created.name, in: state.image)
+        records += copies.records(asFormerOf: created.name)
         return Decision(.success(created), records: records)
     }
 

@@ -53,9 +53,6 @@ public struct RotateScramCredential: ControllerCommand {
         }
         guard let other = kept.first else { return [added] }
         guard kept.count < ScramCredential.countMax else { throw .tooManyCredentials(user: user) }
-        guard image.supports(.secondCredentials) else {
-            throw .levelTooLowForSecondCredential(image.metadataLevel, needed: MetadataFeature.secondCredentials.level)
-        }
         guard added.salt == other.salt, added.iterations == other.iterations else { throw .otherSalt(user: user) }
         return [other, added]
     }

@@ -16,16 +16,15 @@ public struct RotateStoreToken: ControllerCommand {
     public var seen: Int64?
     /// Whether an operator claims the store from the owner that has written `seen`.
     public var claims: Bool
-    /// Whether that owner has this cluster's id. Nil from an earlier release.
+    /// Whether that owner has this cluster's id. Nil means false.
     public var hasSameID: Bool?
 
     public init(seen: Int64?, claims: Bool = false) { (self.seen, self.claims) = (seen, claims) }
 
-    /// False if the metadata level is too low.
+    /// Always true. Brokers of 0.6.0 expect a Boolean.
     public typealias Outcome = Bool
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        guard state.image.supports(.storeOwnership) else { return Decision(false) }
         var ownership = state.image.storeOwnership ?? StoreOwnership()
         if claims, let seen, !ownership.tokens.contains(StoreOwnership.Token(seen, at: .zero)) {
             // A copy of the owner's folders may have the token already.
@@ -40,7 +39,7 @@ public struct RotateStoreToken: ControllerCommand {
             ownership.tokens.remove(at: oldest)
         }
         var records = [MetadataRecord.storeOwnershipSet(ownership)]
-        if claims, hasSameID == true, state.image.supports(.clusterLife), state.image.mayShareLifeName {
+        if claims, hasSameID == true, state.image.mayShareLifeName {
             records.append(.lifeSet(ClusterLife(token: String(ownership.claim, radix: 16))))
         }
         return Decision(true, records: records)

@@ -6,26 +6,17 @@ public import Primitives
 internal import Settings
 
 public enum SecurityRefusal: Error, Hashable, Sendable, Codable, CustomStringConvertible {
-    case levelTooLow(level: Int16, needed: Int16)
     case invalidCertificate
     case tooManyRevocations(countMax: Int)
 
     public var description: String {
         switch self {
-        case .levelTooLow(let level, let needed):
-            "the cluster has \(Features.metadata.name) level \(level), safeguards and revocations need \(needed): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .invalidCertificate:
             "a certificate needs an issuer of 1 to \(RevokeCertificates.issuerByteCountMax) bytes, and a serial number "
                 + "of 1 to \(RevokeCertificates.serialByteCountMax) bytes with two hexadecimal digits for each"
         case .tooManyRevocations(let countMax):
             "a cluster stores at most \(countMax) revocations: use a revocation list in myelin.ssl.crl.location"
         }
-    }
-
-    fileprivate static func ofLevel(in image: MetadataImage) -> SecurityRefusal? {
-        image.supports(.securityFloor)
-            ? nil : .levelTooLow(level: image.metadataLevel, needed: MetadataFeature.securityFloor.level)
     }
 }
 
@@ -46,7 +37,6 @@ public struct LowerSecurity: ControllerCommand {
     public typealias Outcome = Result<Done, SecurityRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        if let refusal = SecurityRefusal.ofLevel(in: state.image) { return Decision(.failure(refusal)) }
         let records = [ClientIdentity.NodeRole.broker, .controller].compactMap { role -> MetadataRecord? in
             let floor = state.image.security.floor(of: role)
             var next = floor
@@ -83,7 +73,6 @@ public struct RevokeCertificates: ControllerCommand {
     public typealias Outcome = Result<Done, SecurityRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        if let refusal = SecurityRefusal.ofLevel(in: state.image) { return Decision(.failure(refusal)) }
         guard certificates.allSatisfy({ Self.isValid($0.id) }) else { return Decision(.failure(.invalidCertificate)) }
         var (security, records) = (state.image.security, [MetadataRecord]())
         for var certificate in certificates where !security.hasRevoked(certificate.id) {

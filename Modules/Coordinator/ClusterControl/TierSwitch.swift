@@ -21,11 +21,6 @@ struct TierSwitch {
 
     /// Refuses a tier that the cluster cannot give the topic.
     func checkSwitchingOn() throws(SettingError) {
-        guard state.image.supports(.tieredStorage) else {
-            let level = state.image.metadataLevel
-            throw .levelTooLow(
-                name: TopicSetting.isTiered.name, level: level, needed: MetadataFeature.tieredStorage.level)
-        }
         guard InternalTopic(rawValue: name) == nil else { throw .tier(.internalTopic) }
         if let problem = state.image.storeProblem { throw .tier(problem) }
         try checkLimits()
@@ -81,7 +76,7 @@ extension ControllerState {
 
 extension MetadataImage {
     /// Whether the tier can be switched on for a topic.
-    public var canTier: Bool { supports(.tieredStorage) && storeProblem == nil }
+    public var canTier: Bool { storeProblem == nil }
 
     /// Why the brokers do not share one object store; nil if they do.
     ///

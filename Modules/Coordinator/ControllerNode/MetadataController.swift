@@ -61,6 +61,7 @@ public final class MetadataController: ControllerPort {
                 switch failure {
                 case .disk(let fault): throw .disk(fault)
                 case .metadata(let error): throw error
+                case .oldBroker: preconditionFailure("a standalone node has heard of another broker: \(failure)")
                 }
             }
             if let full = quorum.fullDisk { throw .disk(full) }

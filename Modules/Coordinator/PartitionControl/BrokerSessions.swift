@@ -16,8 +16,6 @@ public struct BrokerContact: Hashable, Sendable {
     public var loads: LoadReport?
     /// Its disk has no room left.
     public var isFull: Bool
-    /// How many replicas the broker's limit of open files allows.
-    public var replicaCountMax: Int
     /// nil if the broker has reported no symptoms.
     package var fitness: FitnessHistory?
     /// The revision of the witness that is durable in the broker's data folder.
@@ -25,10 +23,9 @@ public struct BrokerContact: Hashable, Sendable {
 
     public init(
         broker: NodeID, epoch: BrokerEpoch, metadataOffset: Offset, departureOffset: Offset? = nil,
-        loads: LoadReport? = nil, isFull: Bool = false, replicaCountMax: Int = .max
+        loads: LoadReport? = nil, isFull: Bool = false
     ) {
         self.isFull = isFull
-        self.replicaCountMax = replicaCountMax
         self.loads = loads
         self.broker = broker
         self.epoch = epoch
@@ -53,7 +50,6 @@ public struct BrokerSessions: Sendable, Equatable {
         var hasToldLoads = false
         /// Whether the broker's disk is too full for new replicas.
         var isFull = false
-        var replicaCountMax = Int.max
         var fitness: FitnessHistory?
         var witnessRevision: Int64 = 0
     }
@@ -107,7 +103,6 @@ public struct BrokerSessions: Sendable, Equatable {
         session.departureOffset = contact.departureOffset ?? session.departureOffset
         session.workEnd = proposedEnd
         session.isFull = contact.isFull
-        session.replicaCountMax = contact.replicaCountMax
         session.fitness = contact.fitness
         sessions[contact.broker] = session
         probes[contact.broker] = nil
@@ -215,9 +210,9 @@ public struct BrokerSessions: Sendable, Equatable {
         sessions[broker].map { $0.epoch == epoch && $0.hasToldLoads } ?? false
     }
 
-    /// Brokers that cannot take more replicas, for lack of space or descriptors or because they cannot copy them.
+    /// Brokers that cannot take more replicas, for lack of space or because they cannot copy them.
     public func fullBrokers(on image: MetadataImage) -> Set<NodeID> {
-        Set(sessions.filter { $0.value.isFull || image.replicaCount(on: $0.key) >= $0.value.replicaCountMax }.keys)
+        Set(sessions.filter { $0.value.isFull }.keys)
             .union(sessions.keys.filter { image.fault(of: $0)?.delaysReplication == true })
     }
 
@@ -232,9 +227,6 @@ public struct BrokerSessions: Sendable, Equatable {
         histories[broker] = nil
         return histories
     }
-
-    /// How many replicas the broker's limit of open files allows; `.max` if it has not reported that.
-    package func replicaCountMax(of broker: NodeID) -> Int { sessions[broker]?.replicaCountMax ?? .max }
 
     /// The last reported load of a partition.
     package func load(of partition: PartitionID) -> PartitionLoad? { loads[partition] }

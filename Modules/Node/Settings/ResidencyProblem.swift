@@ -18,8 +18,6 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
         case storeOfCopy(cluster: String, link: String, region: String?)
         /// A copy of a mirror, which that link has reported: a topic of any cluster, or its objects.
         case behindCopy(topic: String, isStore: Bool, cluster: String, link: String, region: String?)
-        /// The topic's dead-letter topic, whose own residency is wider. It is empty if that topic has none.
-        case deadLetters(topic: String, residency: String)
     }
 
     public let topic: String
@@ -51,8 +49,6 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
             case .behindCopy(let name, let isStore, let cluster, let link, let region):
                 "its mirror by link '\(link)' is copied to \(isStore ? "the tiered storage of " : "")topic '\(name)' of "
                     + "cluster \(cluster), which \(lies(in: region))"
-            case .deadLetters(let name, let wider):
-                "its dead-letter topic '\(name)' may be \(wider.isEmpty ? "anywhere" : "in \(wider)")"
             }
         return "\(Residency.settingName) keeps topic '\(topic)' in \(residency), and \(conflict)"
     }

@@ -74,11 +74,7 @@ package struct ClockWatch: Sendable {
         let reading = SteadyClock.machine
         let delay = reading.now.milliseconds(since: asked)
         let times = brokers.filter { $0.error == nil }.map(\.wallClock)
-        guard !times.isEmpty else {
-            if clock.isInDoubt { log.warning("the clock is not checked, because the brokers are of an older version") }
-            clock.isInDoubt = false
-            return true
-        }
+        guard !times.isEmpty else { return false }
         // A single broker needs this machine to agree.
         let second = brokers.count == 1 ? [reading.system] : []
         let bounds = SteadyClock.bounds(of: times + second, among: brokers.count + second.count)

@@ -20,7 +20,7 @@ package struct PortalIdentity: Sendable {
     private let memory: SecurityMemory
     private let isAdminPortEncrypted: Bool
 
-    /// - Throws: Also if the process would be less secure than its cluster demands.
+    /// - Throws: Also if the process would be less secure than its cluster demands, or if that cluster is too old.
     package init(_ settings: BrokerSettings, dataDirectory: String, log: EventLog) async throws {
         cluster = try Self.cluster(in: settings)
         memory = try SecurityMemory(in: dataDirectory, of: .portal, settings, log: log)
@@ -32,6 +32,7 @@ package struct PortalIdentity: Sendable {
         } else if try await Self.requiresTLS(cluster) {
             throw MissingSafeguards([.rpcTLS])
         }
+        try await Self.refuseOldCluster(cluster, credentials)
         logins = try ClusterLogins(cluster: cluster, credentials: credentials, log: log)
         isAdminPortEncrypted = settings[.adminEncrypted]
     }
@@ -53,6 +54,15 @@ package struct PortalIdentity: Sendable {
     package func watchClock(_ settings: BrokerSettings, log: EventLog) throws -> ClockWatch {
         let limit = Int64(settings[.clockSkewMillisecondsMax])
         return try ClockWatch(of: cluster, credentials: credentials, limitMilliseconds: limit, log: log)
+    }
+
+    /// A cluster of the previous release may never have been finalized. A process also starts while its cluster is down.
+    private static func refuseOldCluster(_ cluster: String, _ credentials: RPCCredentials) async throws {
+        let admin = try AdminClient(
+            address: cluster, hello: .portal, deadlineMilliseconds: 1_000, credentials: credentials)
+        let level = try? await admin.clusterInfo().metadataLevel
+        await admin.close()
+        if let level, let refusal = MetadataFeature.refusal(ofClusterAt: level) { throw UsageError(refusal) }
     }
 
     /// Whether a broker ends a plaintext connection and speaks TLS. A new data folder remembers nothing.

@@ -47,7 +47,7 @@ package struct SecurityWatch: Sendable {
         await admin.close()
     }
 
-    /// It ignores errors: other jobs report a cluster that does not answer, and an older one has nothing to tell.
+    /// It ignores errors, because other jobs report a cluster that does not answer.
     private static func watch(_ admin: AdminClient, for memory: SecurityMemory) async {
         var (knownCount, round) = (0, 0)
         repeat {

@@ -24,7 +24,6 @@ extension ReassignmentRefusal: CodedRefusal {
         case .invalidAssignment, .losesInSyncReplicas: .invalidReplicaAssignment
         case .replicationFactor: .invalidReplicationFactor
         case .notUnderWay: .noReassignmentInProgress
-        case .brokerIsFull: .policyViolation
         }
     }
 }
@@ -34,7 +33,6 @@ extension DrainBrokerRefusal: CodedRefusal {
         switch self {
         case .unknownBroker: .brokerIDNotRegistered
         case .tooFewBrokers: .invalidReplicationFactor
-        case .levelTooLow: .invalidUpdateVersion
         }
     }
 
@@ -42,7 +40,6 @@ extension DrainBrokerRefusal: CodedRefusal {
         switch self {
         case .unknownBroker: "'myelin cluster brokers' lists the registered brokers."
         case .tooFewBrokers: "Add a broker first, or give the topics fewer replicas with 'myelin partition move'."
-        case .levelTooLow: "Raise it with 'myelin cluster upgrade --finalize'."
         }
     }
 }

@@ -12,7 +12,6 @@ extension AlterQuotaRefusal: CodedRefusal {
             .duplicateKey:
             .invalidRequest
         case .tooManyEntities: .policyViolation
-        case .levelTooLow: .unsupportedVersion
         }
     }
 }
@@ -43,7 +42,6 @@ extension AlterPolicyRefusal: CodedRefusal {
         case .setting: .invalidConfig
         case .unknown: .resourceNotFound
         case .tooMany: .policyViolation
-        case .levelTooLow: .unsupportedVersion
         }
     }
 }
@@ -57,12 +55,10 @@ extension AccessRefusal: CodedRefusal {
         case .notScram: .unsupportedSASLMechanism
         case .notOneTopic, .cannotExpire, .invalidLabel: .invalidRequest
         case .otherTopic: .unknownTopicID
-        case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential, .levelTooLowForMaskedGrant,
-            .levelTooLowForGroup, .roleTakesNoGroups, .levelTooLowForWebhookSecret:
+        case .tooManyCredentials, .otherSalt, .roleTakesNoGroups:
             .policyViolation
         case .unknownCredential, .unknownLabel: .resourceNotFound
         case .duplicateUser: .duplicateResource
-        case .levelTooLow: .unsupportedVersion
         }
     }
 }

@@ -27,7 +27,7 @@ extension CreatePartitionsRefusal: CodedRefusal {
         case .unknownTopic: .unknownTopicOrPartition
         case .duplicate: .invalidRequest
         case .notMore, .isInternal, .isMirror: .invalidPartitions
-        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies, .requestTooLarge:
+        case .tooManyPartitions, .clusterIsFull, .tenantIsFull, .policies, .requestTooLarge:
             .policyViolation
         case .tooFewBrokers: .invalidReplicationFactor
         case .assignmentCount, .invalidAssignment: .invalidReplicaAssignment
@@ -46,7 +46,6 @@ extension AlterConfigRefusal: CodedRefusal {
         case .otherWay: .invalidConfig
         case .missingName, .invalidGroupID: .invalidRequest
         case .tooManySubscriptions, .tooManyGroups, .policies, .held: .policyViolation
-        case .levelTooLow: .unsupportedVersion
         }
     }
 }

@@ -89,10 +89,6 @@ extension Admin.ErasureStartRequest {
 extension RPCError {
     init(_ refusal: ErasureRefusal) {
         switch refusal {
-        case .levelTooLow(let level, let needed):
-            self.init(
-                .refused, "erasure needs level \(needed) of myelin.metadata, and the cluster has \(level)",
-                remedy: "Finish the upgrade; then run: myelin cluster upgrade --finalize")
         case .topicGone(let name): self.init(.notFound, "topic '\(name)' was deleted a moment ago")
         case .idTaken(let id): self.init(.alreadyExists, "an order for another topic has the id '\(id)'")
         case .failbackUnderWay(let name):

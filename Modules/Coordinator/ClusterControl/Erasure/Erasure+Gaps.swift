@@ -14,9 +14,7 @@ extension Erasure {
     /// deletion before it leaves a version behind.
     package func awaitsStoreSearch(in image: MetadataImage) -> Bool {
         progress.stage == .running && progress.round > 1 && !progress.hasFound && progress.deletedVersionCount == nil
-            && image.supports(.erasureEvidence) && image.brokers().contains { $0.store != nil }
-            && !awaitsRemovals(in: image)
-            && debts(in: image).isEmpty
+            && image.brokers().contains { $0.store != nil } && !awaitsRemovals(in: image) && debts(in: image).isEmpty
     }
 
     /// What no cluster can vouch for.
@@ -206,19 +204,12 @@ extension Erasure {
     }
 
     private func storeGaps(in image: MetadataImage) -> [ErasureGap] {
-        let deleted = restorableTiers(in: image).map { folder, remains in
+        restorableTiers(in: image).map { folder, remains in
             ErasureGap(
                 .notLookedAt, "deleted:\(remains.name)/\(folder.id)",
                 "the objects of a deleted topic \(remains.name) in the store (folder \(folder.id)), until they expire",
                 remedy: "Remove them: myelin tier purge \(remains.name)")
         }
-        guard !image.supports(.erasureEvidence), order.scopes.contains(where: { image.tier(of: $0.id) != nil }) else {
-            return deleted
-        }
-        let versions = ErasureGap(
-            .notLookedAt, "versions:\(order.topic)", "the old versions of objects, if the bucket keeps versions",
-            remedy: "Finalize the upgrade, and repeat the order.")
-        return deleted + [versions]
     }
 
     private func keyGaps(in image: MetadataImage) -> [ErasureGap] {
@@ -242,8 +233,7 @@ extension Erasure {
             let problem =
                 "the keys that have a schema, because an order from below metadata level 12 compares raw bytes"
             return [
-                ErasureGap(
-                    .notLookedAt, "decoding", problem, remedy: "If the keys have one, place a new order at level 12.")
+                ErasureGap(.notLookedAt, "decoding", problem, remedy: "If the keys have one, place a new order.")
             ]
         }
         return order.scopes.compactMap { scope in

@@ -10,7 +10,7 @@ package enum LakeSetting {
 
     /// The ids under which this cluster may have written tables; empty if it has never heard of a lake.
     package static func clusterIDs(in image: MetadataImage) -> [String] {
-        image.supports(.lakeErasure) ? [String].split(image.configValue(name, of: .brokerDefaults) ?? "") : []
+        [String].split(image.configValue(name, of: .brokerDefaults) ?? "")
     }
 
     /// A snapshot of an earlier release lacks the setting, and only its tables show that there is a lake.

@@ -5,7 +5,6 @@ public import Primitives
 internal import Settings
 
 public enum ErasureRefusal: Error, Hashable, Sendable, Codable {
-    case levelTooLow(level: Int16, needed: Int16)
     /// The topic was deleted after its end offsets were looked up.
     case topicGone(String)
     /// An order for another topic has the id.
@@ -34,27 +33,14 @@ public struct OrderErasure: ControllerCommand {
 
     public typealias Outcome = Result<Done, ErasureRefusal>
 
-    /// nil if the metadata's level allows orders.
-    package static func refusal(ofLevelIn image: MetadataImage) -> ErasureRefusal? {
-        let level = image.metadataLevel
-        return image.supports(.erasure) ? nil : .levelTooLow(level: level, needed: MetadataFeature.erasure.level)
-    }
-
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         let image = state.image
         guard !order.scopes.isEmpty else { return Decision(.failure(.topicGone(""))) }
-        if let refusal = Self.refusal(ofLevelIn: image) { return Decision(.failure(refusal)) }
-        if order.subjects?.decodes == true, !image.supports(.decodedErasure) {
-            let level = image.metadataLevel
-            return Decision(.failure(.levelTooLow(level: level, needed: MetadataFeature.decodedErasure.level)))
-        }
         if let known = image.erasure(order.id) {
             return Decision(known.order.topic == order.topic ? .success(Done()) : .failure(.idTaken(order.id)))
         }
         guard image.topic(order.scopes[0].id) != nil else { return Decision(.failure(.topicGone(order.topic))) }
-        if image.supports(.erasureHistory),
-            let scope = order.scopes.first(where: { image.mirror($0.id)?.state == .savingTail })
-        {
+        if let scope = order.scopes.first(where: { image.mirror($0.id)?.state == .savingTail }) {
             return Decision(.failure(.failbackUnderWay(scope.name)))
         }
         guard Self.room(in: image) > 0 else {
@@ -63,9 +49,7 @@ public struct OrderErasure: ControllerCommand {
         guard !validateOnly else { return Decision(.success(Done())) }
         var (order, progress) = (order, ErasureProgress())
         for (place, scope) in order.scopes.enumerated() {
-            order.scopes[place].source = image.supports(.erasureHistory) ? image.mirror(scope.id)?.erasureSource : nil
-            // A broker of an earlier release would erase more than its peers.
-            if !image.supports(.takeoverHistory) { (order.scopes[place].knownEnds, order.rootTime) = (nil, nil) }
+            order.scopes[place].source = image.mirror(scope.id)?.erasureSource
         }
         order.adapt(to: image)
         progress.copies = order.scopes.flatMap { image.copies(of: $0.id) + image.formerCopies(of: $0.id) }.filter {

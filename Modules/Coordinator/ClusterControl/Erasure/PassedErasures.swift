@@ -37,7 +37,7 @@ package struct PassedErasures: Sendable {
             newest = Timestamp(Int64(first.dropFirst(Self.heading.count)) ?? 0)
         }
         ids = Set(lines.filter { !$0.hasPrefix(Self.heading) })
-        guard image.supports(.erasureHistory), ReportErasure.mayHaveDroppedOrders(from: image), !self.topics.isEmpty,
+        guard ReportErasure.mayHaveDroppedOrders(from: image), !self.topics.isEmpty,
             let oldest = image.erasures().first(where: { $0.progress.stage == .certified })
         else { return }
         droppedSince = ids.contains(oldest.order.id) ? nil : newest
@@ -60,9 +60,8 @@ package struct PassedErasures: Sendable {
         let candidates = missed.filter { image.erasure($0.id) == nil } + erasures.map(\.order)
         (missed, unanswered) = ([], [])
         for order in candidates where !ids.contains(order.id) && !known.contains(order.id) {
-            // Brokers of earlier releases noted nothing, and a restore brings orders that another cluster has run.
-            let names =
-                image.supports(.erasureHistory) && !image.isRestoring ? concernedNames(of: order, in: image) : []
+            // A restore brings orders that another cluster has run.
+            let names = image.isRestoring ? [] : concernedNames(of: order, in: image)
             let repeats = scanning.map(\.order).filter {
                 $0.rootID == order.rootID && names.isSubset(of: $0.scopes.map(\.name))
             }

@@ -29,7 +29,7 @@ public struct ErasureWork: Hashable, Sendable, Codable {
     public var isSwept = false
     /// Why the broker cannot go on; nil if it can.
     public var obstacle: String?
-    /// What the sweep has found and cannot erase. Reports of earlier releases lack it.
+    /// What the sweep has found and cannot erase.
     public var gaps: [ErasureGap]?
 
     public init(by broker: NodeID, round: Int32) { (self.broker, self.round) = (broker, round) }
@@ -72,9 +72,9 @@ public struct ReportErasure: ControllerCommand {
         guard let before = state.image.erasure(id) else { return Decision(Done()) }
         var erasure = before
         switch fact {
-        case .worked(let work): erasure.note(work, keepsGaps: state.image.supports(.erasureEvidence))
+        case .worked(let work): erasure.note(work)
         case .confirmed(let confirmation, let places, let limits, let evidence):
-            erasure.note(confirmation, places, limits, state.image.supports(.erasureEvidence) ? evidence : nil)
+            erasure.note(confirmation, places, limits, evidence)
         case .found(let subjects, let topic, let isDecoded): erasure.note(subjects, in: topic, isDecoded: isDecoded)
         case .foundKeys(let keys, let topic): erasure.note(keys, in: topic)
         case .searchedStore(let count, let gaps):
@@ -101,7 +101,7 @@ public struct ReportErasure: ControllerCommand {
 }
 
 extension Erasure {
-    fileprivate mutating func note(_ work: ErasureWork, keepsGaps: Bool) {
+    fileprivate mutating func note(_ work: ErasureWork) {
         guard progress.stage == .running, work.round == progress.round else { return }
         var account = progress.account(of: work.broker)
         var hasVisited = false
@@ -120,11 +120,9 @@ extension Erasure {
             progress.hasFound = progress.hasFound || visit.erasedCount > 0
             hasVisited = true
         }
-        if keepsGaps {
-            // Every broker reports the same gaps in every round.
-            let known = Set(progress.gaps.map(\.name))
-            progress.gaps += (work.gaps ?? []).filter { !known.contains($0.name) }
-        }
+        // Every broker reports the same gaps in every round.
+        let known = Set(progress.gaps.map(\.name))
+        progress.gaps += (work.gaps ?? []).filter { !known.contains($0.name) }
         if work.isSwept { progress.add(ErasedPlace(.journal, of: "", on: work.broker)) }
         // The journal may have taken records of a replica that the broker got after its sweep.
         account.isSwept = work.isSwept || account.isSwept && !hasVisited
@@ -181,7 +179,7 @@ extension Erasure {
         }
         if progress.stage == .awaitingMirrors, awaitedCopies(in: image).isEmpty, !awaitsLakeSearch(in: image) {
             progress.limits = limits(in: image)
-            if image.supports(.erasureEvidence) { (progress.gaps, progress.isJudged) = (gaps(in: image), true) }
+            (progress.gaps, progress.isJudged) = (gaps(in: image), true)
             (progress.stage, progress.finishedAt) = (.recording, max(time, order.orderedAt))
         }
     }

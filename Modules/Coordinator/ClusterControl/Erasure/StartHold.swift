@@ -10,7 +10,7 @@ package enum StartHold {
     /// The topics that an order can reach; none if there is neither a store nor a link's source to ask.
     package static func topics(in image: MetadataImage) -> Set<TopicID> {
         let canAsk = image.hasTiers || image.storeOwnership != nil || image.links().contains { $0.state == .active }
-        guard image.supports(.erasureHistory), canAsk else { return [] }
+        guard canAsk else { return [] }
         let topics = image.topicsByName()
         let personal = topics.filter { image.protection(of: $0.name).subject != .unnamed }
         guard !personal.isEmpty else { return [] }

@@ -24,7 +24,7 @@ public struct AlterLink: ControllerCommand {
         case removeTopics([String])
         case excluded([String])
         case parts([Link.Part])
-        /// Replaces them all. A broker sends it only from metadata level 12 on.
+        /// Replaces them all.
         case mirrorSettings([String: String])
         case drill(LinkDrill)
         /// Writable and superseded topics become ordinary ones. Any other mirror makes the controller refuse.
@@ -106,9 +106,6 @@ extension Draft {
     /// Adds or replaces a link, unless it is invalid or one too many.
     mutating func set(_ link: Link) throws(LinkRefusal) {
         try link.check()
-        guard link.mirrorSettings == nil || image.supports(.mirrorSettings) else {
-            throw .levelTooLow(level: image.metadataLevel)
-        }
         let old = image.link(named: link.name)
         guard old != nil || image.links().count < AlterLink.linkCountMax else {
             throw .tooMany(countMax: AlterLink.linkCountMax)

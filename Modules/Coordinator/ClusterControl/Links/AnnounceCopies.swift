@@ -87,8 +87,7 @@ public struct AnnounceCopies: ControllerCommand {
                     changes.refused.append(ResidencyProblem(topic: topic.name, residency, place))
                     continue
                 }
-                if state.image.supports(.copyReports) { new.storeRegions = copy.storeRegions }
-                if state.image.supports(.copyReports) { (new.protection, new.places) = (copy.protection, copy.places) }
+                (new.storeRegions, new.protection, new.places) = (copy.storeRegions, copy.protection, copy.places)
                 guard !draft.image.copies(of: copy.topic).contains(new) else { continue }
                 let replaced = draft.image.copies(of: copy.topic).first { ($0.cluster, $0.link) == (cluster, link) }
                 draft.add(.link(.copySet(new)))
@@ -108,7 +107,7 @@ public struct AnnounceCopies: ControllerCommand {
     /// Keeps a copy as a former one, unless that topic is known already.
     private static func remember(_ copy: TopicCopy, in draft: inout Draft) {
         let known = draft.image.copies(of: copy.topic) + draft.image.formerCopies(of: copy.topic)
-        guard draft.image.supports(.copyReports), !known.contains(where: copy.isSameTopic),
+        guard !known.contains(where: copy.isSameTopic),
             let name = draft.image.topic(copy.topic)?.name
         else { return }
         draft.add(.link(.copySet(copy.former(ofTopicNamed: name))))
@@ -121,7 +120,7 @@ public struct AnnounceCopies: ControllerCommand {
 
 extension [TopicCopy] {
     /// The records that keep these copies as former ones of the topics of a name.
-    func records(asFormerOf name: String, in image: MetadataImage) -> [MetadataRecord] {
-        image.supports(.copyReports) ? map { .link(.copySet($0.former(ofTopicNamed: name))) } : []
+    func records(asFormerOf name: String) -> [MetadataRecord] {
+        map { .link(.copySet($0.former(ofTopicNamed: name))) }
     }
 }

@@ -6,7 +6,6 @@ internal import Settings
 
 /// Why the controller has not changed a link or a mirror.
 public enum LinkRefusal: Error, Hashable, Sendable, Codable {
-    case levelTooLow(level: Int16)
     case invalidName(String)
     case exists(String)
     case unknown(String)
@@ -33,12 +32,6 @@ public enum LinkRefusal: Error, Hashable, Sendable, Codable {
 extension LinkRefusal: CustomStringConvertible {
     public var description: String {
         switch self {
-        case .levelTooLow(let level):
-            "the cluster has \(Features.metadata.name) level \(level), "
-                + (level < MetadataFeature.clusterLinks.level
-                    ? "links need \(MetadataFeature.clusterLinks.level)"
-                    : "this change of a link needs \(MetadataFeature.mirrorSettings.level)")
-                + ": run 'myelin cluster upgrade --finalize' when every node runs the new version"
         case .invalidName(let name):
             "'\(name)' is not a valid link name: use at most \(AlterLink.nameByteCountMax) letters, digits, '.', '_' "
                 + "and '-'"
@@ -77,10 +70,6 @@ extension Mirror.State {
 }
 
 extension ControllerState {
-    func checkLinkLevel() throws(LinkRefusal) {
-        guard image.supports(.clusterLinks) else { throw .levelTooLow(level: image.metadataLevel) }
-    }
-
     func link(named name: String) throws(LinkRefusal) -> Link {
         guard let link = image.link(named: name) else { throw .unknown(name) }
         return link
@@ -97,7 +86,6 @@ extension ControllerState {
     ) -> Decision<Result<Value, LinkRefusal>> {
         var draft = Draft(self)
         do throws(LinkRefusal) {
-            try checkLinkLevel()
             let value = try body(&draft)
             return validateOnly ? Decision(.success(value)) : Decision(.success(value), draft)
         } catch {

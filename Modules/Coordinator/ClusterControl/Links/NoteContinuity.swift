@@ -23,7 +23,6 @@ public struct NoteContinuity: ControllerCommand {
     public init(_ notes: [Note]) { self.notes = notes }
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Done> {
-        guard state.image.supports(.mirrorContinuity) else { return Decision(Done()) }
         var draft = Draft(state)
         for note in notes
         where state.image.mirror(note.partition.topic)?.state == .mirroring

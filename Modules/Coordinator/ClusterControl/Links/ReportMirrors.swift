@@ -20,7 +20,7 @@ public struct MirrorReport: Hashable, Sendable, Codable {
     /// The mirror's generation, so that a late report does not count for a later takeover.
     public var generation: Int32
     public var step: Step
-    /// With `.saved`: the partition's log start. Nil from an earlier release.
+    /// With `.saved`: the partition's log start.
     public var start: Offset?
 
     public init(_ step: Step, of partition: PartitionID, in leaderEpoch: LeaderEpoch, generation: Int32) {
@@ -47,7 +47,7 @@ public struct ReportMirrors: ControllerCommand {
             if mirror.state == .takingOver, partitions.allSatisfy(\.isSealed) {
                 mirror.state = .writable
             } else if mirror.state == .savingTail, partitions.allSatisfy({ $0.savedTail != nil }) {
-                cut(topic, on: state, in: &draft, using: &entropy)
+                cut(topic, on: state, in: &draft)
                 (mirror.state, mirror.wasCompacted) = (.mirroring, nil)
             } else {
                 continue
@@ -68,28 +68,19 @@ public struct ReportMirrors: ControllerCommand {
             (partition.isSealed, partition.cut) = (true, nil)
         case (.savingTail, .saved(let account)) where partition.savedTail == nil:
             partition.savedTail = account
-            if draft.image.supports(.mirrorContinuity) {
-                draft.changeContinuity(of: report.partition) { $0.startMin = report.start ?? .zero }
-            }
+            draft.changeContinuity(of: report.partition) { $0.startMin = report.start ?? .zero }
         default: return
         }
         draft.add(.link(.mirrorPartitionSet(report.partition, partition)))
     }
 
     /// Orders every replica to drop its tail, in a new leader epoch, and writes the loss manifests.
-    private func cut(
-        _ topic: TopicImage, on state: ControllerState, in draft: inout Draft, using entropy: inout Entropy
-    ) {
+    private func cut(_ topic: TopicImage, on state: ControllerState, in draft: inout Draft) {
         let before = draft.image
         let cuts = FailbackCut.cuts(
             of: topic, after: topic.partitionIDs.map { before.mirrorPartition($0).handover ?? Handover(end: .zero) },
-            in: before, EffectiveConfigs(settings: state.settings, image: before, node: .none),
-            shortensTiers: before.supports(.failbackCuts)
+            in: before, EffectiveConfigs(settings: state.settings, image: before, node: .none)
         ) { before.mirrorPartition($0).savedTail?.end ?? .zero }
-        if let tier = before.tier(of: topic.id), cuts.contains(where: { $0.copiesAnew == .tierIsReplaced }) {
-            draft.add(state.retirement(of: tier, from: topic, leaving: before.remains(of: topic)))
-            draft.add(.tierSet(TierFolder(name: topic.name, id: TopicID.random(using: &entropy)), .live(topic.id)))
-        }
         for (plan, partition) in zip(cuts, topic.partitions) {
             let id = plan.partition
             guard let tail = before.mirrorPartition(id).savedTail else {
@@ -101,10 +92,8 @@ public struct ReportMirrors: ControllerCommand {
             if let tier = draft.image.tier(of: topic.id), let old = tier.pointer(of: id.index), old.end > cut.offset {
                 draft.add(.tierCommitted(folder: tier.folder.id, id.index, old.cut(at: cut.offset)))
             }
-            if before.supports(.mirrorContinuity) {
-                let (handover, isTiered) = (before.mirrorPartition(id).handover, before.tierPointer(of: id) != nil)
-                draft.changeContinuity(of: id) { $0.restart(after: plan, handover, isTiered: isTiered) }
-            }
+            let (handover, isTiered) = (before.mirrorPartition(id).handover, before.tierPointer(of: id) != nil)
+            draft.changeContinuity(of: id) { $0.restart(after: plan, handover, isTiered: isTiered) }
             guard tail.recordCount > 0 else { continue }
             var loss = LossManifest(
                 partition: id, leaderEpoch: cut.epoch, electedLeader: tail.replica, lastKnownLeader: .none,
@@ -121,7 +110,7 @@ extension Continuity {
     /// for as long as the log stays.
     fileprivate mutating func restart(after cut: FailbackCut, _ handover: Handover?, isTiered: Bool) {
         var new = Continuity()
-        if cut.copiesAnew == nil {
+        if !cut.copiesAnew {
             new.unverifiedEnd = unverifiedEnd.map { min($0, cut.offset) }
             new.caughtUp = handover?.time.map { CaughtUp(end: cut.offset, time: $0) }
             (new.missedDeletesStart, new.acceptsMissedDeletes) = (missedDeletesStart, missedDeletesStart != nil)

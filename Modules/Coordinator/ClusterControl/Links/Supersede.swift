@@ -42,7 +42,7 @@ public struct Supersede: ControllerCommand {
     public var successors: [Successor]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
-    /// Tells one promotion from another. Nil from a failover, and from an earlier release.
+    /// Tells one promotion from another. Nil from a failover.
     public var attempt: Int64?
 
     public init(_ step: Step, link: Link, _ successors: [Successor], validateOnly: Bool = false) {
@@ -95,14 +95,12 @@ public struct Supersede: ControllerCommand {
             generation: successor.generation, state: .superseded)
         // The successor still reads them while it drains, and the promotion may be given up.
         mirror.changedSettings = old?.changedSettings
-        if draft.image.supports(.failbackCuts) {
-            mirror.wasCompacted = old?.wasCompacted ?? configs.cleanupTerms(of: topic.name).compacts
-        }
+        mirror.wasCompacted = old?.wasCompacted ?? configs.cleanupTerms(of: topic.name).compacts
         draft.add(.link(.mirrorSet(mirror)))
     }
 
     private func noteAttempt(on topic: TopicImage, in draft: inout Draft) {
-        guard let attempt, draft.image.supports(.takeoverHistory), var mirror = draft.image.mirror(topic.id),
+        guard let attempt, var mirror = draft.image.mirror(topic.id),
             mirror.state == .superseded, mirror.attempts?.contains(attempt) != true
         else { return }
         mirror.attempts = (mirror.attempts ?? []).suffix(Self.attemptCountMax - 1) + [attempt]
@@ -127,9 +125,7 @@ public struct Supersede: ControllerCommand {
         let running = draft.image.openErasures().first {
             $0.progress.stage == .running && $0.order.scopes.contains { $0.id == topic.id }
         }
-        if let running, draft.image.supports(.erasureHistory) {
-            throw .erasureRuns(topic: topic.name, id: running.order.id)
-        }
+        if let running { throw .erasureRuns(topic: topic.name, id: running.order.id) }
         (mirror.state, mirror.link, mirror.changedSettings, mirror.attempts) = (.savingTail, link.name, nil, nil)
         draft.add(.link(.mirrorSet(mirror)))
         for (place, id) in topic.partitionIDs.enumerated() {

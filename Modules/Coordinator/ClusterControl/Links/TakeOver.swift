@@ -37,9 +37,7 @@ public struct TakeOver: ControllerCommand {
             let all = state.image.mirrors(of: link.name).filter { $0.state != .superseded }.map(\.topic)
             for id in topics ?? all { try begin(try state.topic(id), in: &draft) }
             if topics == nil { link.state = .idle }
-            if state.image.supports(.takeoverHistory),
-                (topics ?? all).contains(where: { state.image.mirror($0)?.state == .mirroring })
-            {
+            if (topics ?? all).contains(where: { state.image.mirror($0)?.state == .mirroring }) {
                 link.failoverLosses = losses
             }
             try draft.set(link)
@@ -57,8 +55,8 @@ public struct TakeOver: ControllerCommand {
         case .mirroring: break
         }
         mirror.state = .takingOver
-        mirror.changedSettings = draft.image.supports(.mirrorSettings) ? [] : nil
-        mirror.hasFailedOver = draft.image.supports(.keyRegistry) ? isFailover : nil
+        mirror.changedSettings = []
+        mirror.hasFailedOver = isFailover
         // A source that has deleted its own link is back at generation 0, so any higher one would supersede it.
         mirror.generation = supersedes ? max(mirror.generation, sourceGenerations[topic.id] ?? 0).successor : 0
         draft.add(.link(.mirrorSet(mirror)))

@@ -16,7 +16,7 @@ struct FitnessSettings {
     init(of controller: QuorumController) {
         let settings = controller.settings.overlaid(by: controller.image, for: controller.broker)
         imageEnd = controller.nextOffset
-        isEnabled = controller.image.supports(.fitness) && settings[.fitnessEnabled]
+        isEnabled = controller.image.metadataLevel != 0 && settings[.fitnessEnabled]
         slowDiskMilliseconds = Int64(settings[.slowDiskMilliseconds])
         quietMilliseconds = Int64(settings[.fitnessQuietMilliseconds])
     }

@@ -3,7 +3,7 @@
 package import Metadata
 package import Primitives
 
-/// What a voter tells the other voters about itself, from metadata level 13 on.
+/// What a voter tells the other voters about itself.
 ///
 /// - SeeAlso: docs/contributing/formats/rpc.md
 package struct VoterReport: Equatable {

@@ -10,6 +10,25 @@ struct WaitingCommand {
     let decide: (ControllerState, inout Entropy) -> DecidedCommand
     let refuse: (SubmitRefusal) -> Void
     let clockReport: (broker: NodeID, time: Timestamp)?
+
+    /// - Parameter reply: Also receives the offset that an image must reach to include the command's records.
+    init<Command: ControllerCommand>(
+        _ command: Command, validateOnly: Bool,
+        reply: @escaping (Result<Command.Outcome, SubmitRefusal>, Offset) -> Void
+    ) {
+        let refuse: (SubmitRefusal) -> Void = { reply(.failure($0), .zero) }
+        self.refuse = refuse
+        clockReport = validateOnly ? nil : command.clockReport
+        decide = { state, entropy in
+            let decision = command.decide(on: state, using: &entropy)
+            // Captures only the outcome, so that the decision's image is not kept alive until the answer.
+            let outcome = decision.outcome
+            return DecidedCommand(
+                records: validateOnly ? [] : decision.records, image: validateOnly ? nil : decision.image,
+                contact: validateOnly ? nil : decision.contact,
+                answer: CommandAnswer(succeed: { reply(.success(outcome), $0) }, refuse: refuse))
+        }
+    }
 }
 
 /// A command after its decision.

@@ -25,23 +25,12 @@ extension QuorumController {
     ) {
         counters.commandCount += 1
         if validateOnly { fitness.noteCopy(command) }
+        if let heartbeat = command as? BrokerHeartbeat { failIfTooOld(senderOf: heartbeat) }
         if let refusal = refusalNow {
             counters.refusedCommandCount += 1
             return reply(.failure(refusal), .zero)
         }
-        let refuse: (SubmitRefusal) -> Void = { reply(.failure($0), .zero) }
-        waiting.append(
-            WaitingCommand(
-                decide: { state, entropy in
-                    let decision = command.decide(on: state, using: &entropy)
-                    // Captures only the outcome, so that the decision's image is not kept alive until the answer.
-                    let outcome = decision.outcome
-                    return DecidedCommand(
-                        records: validateOnly ? [] : decision.records, image: validateOnly ? nil : decision.image,
-                        contact: validateOnly ? nil : decision.contact,
-                        answer: CommandAnswer(succeed: { reply(.success(outcome), $0) }, refuse: refuse))
-                },
-                refuse: refuse, clockReport: validateOnly ? nil : command.clockReport))
+        waiting.append(WaitingCommand(command, validateOnly: validateOnly, reply: reply))
     }
 
     private var refusalNow: SubmitRefusal? {
@@ -50,6 +39,7 @@ extension QuorumController {
             return .unavailable(fault)
         }
         guard isActive else { return .notController(leader: leader?.id) }
+        guard awaitedOldBrokers.isEmpty else { return .notController(leader: nil) }
         return waiting.count < Self.waitingCommandCountMax
             ? nil : .busy(commandCountMax: Self.waitingCommandCountMax)
     }
@@ -60,6 +50,7 @@ extension QuorumController {
     /// records together.
     func decideWaiting() {
         guard var draft = ProposalDraft(self) else { return }
+        if let raise = levelRaise(on: draft.image) { draft.decide(raise, using: &entropy) }
         var count = 0
         while count < waiting.count, draft.byteCount < Self.proposalByteCountMax {
             draft.decide(waiting[count], using: &entropy)

@@ -74,12 +74,11 @@ extension QuorumController {
         tellObservers()
     }
 
-    /// Finalizes the feature levels of a new cluster before anything else. An existing cluster moves to a newer level
-    /// only on request, because that ends the possibility of a downgrade.
+    /// Finalizes the feature levels of a new cluster before anything else. An existing cluster moves to this
+    /// release's level only on request, because the previous release cannot run there.
     private func finalizeFeatures() {
         guard image.metadataLevel == 0 else { return }
-        let isStandalone = member.host.isEmpty
-        submit(BeginCluster(on: isStandalone ? nil : member.directory)) { _ in }
+        submit(BeginCluster(on: member.isStandalone ? nil : member.directory)) { _ in }
     }
 
     /// Makes up for the mark after the metadata level has risen, or after a full disk has refused it.

@@ -41,6 +41,20 @@ public enum ControllerFailure: Error, Equatable, Sendable {
     case disk(DiskFault)
     /// Committed records cannot be decoded, or contradict this controller's image.
     case metadata(MetadataOpenError)
+    /// A broker of a release before the previous one is running, and raising the metadata level would end it.
+    case oldBroker(NodeID, level: Int16)
+}
+
+extension ControllerFailure: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .disk(let fault): "its disk has failed: \(fault)"
+        case .metadata(let error): "its metadata cannot be read: \(error)"
+        case .oldBroker(let id, let level):
+            "broker \(id) runs a release before \(MetadataFeature.previousRelease), and "
+                + (MetadataFeature.refusal(ofClusterAt: level) ?? "")
+        }
+    }
 }
 
 /// One member of the metadata quorum. It keeps the log and the metadata image, and decides commands while it is active.
@@ -100,6 +114,8 @@ public final class QuorumController {
     let marksHistory: Bool
     /// The mark of this controller's latest leadership.
     var historyMark: MarkHistory?
+    /// For the log, after this controller has raised the level of old metadata.
+    var raiseNotice: String?
     var waiting: [WaitingCommand] = []
     var flights: [Flight] = []
     var lastTicket = RaftTicket(0)
@@ -372,7 +388,8 @@ public final class QuorumController {
     static func unsupportedFeature(of image: MetadataImage) -> MetadataOpenError? {
         for feature in image.features() {
             let supported = Features.supported.first { $0.name == feature.name }
-            guard let supported, (supported.levelMin...supported.levelMax).contains(feature.level) else {
+            // Lower levels open too, and `RaiseOldLevel` raises them.
+            guard let supported, (1...supported.levelMax).contains(feature.level) else {
                 return .unsupportedFeature(name: feature.name, level: feature.level)
             }
         }

@@ -79,5 +79,6 @@ public struct QuorumMember: Sendable {
         self.cluster = cluster
     }
 
+    var isStandalone: Bool { host.isEmpty }
     var voter: Voter { Voter(id: id, directory: directory, host: host, port: port) }
 }

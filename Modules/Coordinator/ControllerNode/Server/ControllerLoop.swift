@@ -117,6 +117,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         controller.observe { [unowned self] in
             pumpFollowers()
             logLeadership()
+            if let notice = controller.takeRaiseNotice() { log.notice(notice) }
         }
         controller.subscribe { [unowned self] in logBrokers($0) }
         controller.subscribe { [unowned self] in logAgreedSettings($0) }
@@ -338,7 +339,19 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
                 .refused, "another process runs as controller \(peer.nodeID) already",
                 remedy: remedy, isRetryable: true)
         }
-        return clockRefusal(of: request, from: peer.nodeID)
+        return releaseRefusal(of: request, from: peer.nodeID) ?? clockRefusal(of: request, from: peer.nodeID)
+    }
+
+    /// Refuses a controller of a release before the previous one. With its vote, this one could become active and raise
+    /// the metadata level, which would end all nodes of that release.
+    private func releaseRefusal(of request: Controller.RaftRequest, from peer: NodeID) -> RPCError? {
+        guard Features.isTooOld(Self.features(of: request)) else { return nil }
+        let previous = MetadataFeature.previousRelease
+        let cause = "controller \(peer) runs a release before \(previous), which controller \(node) cannot run beside"
+        let remedy =
+            "Upgrade the cluster to \(previous) first, or stop all its nodes and start them with the new release."
+        log.error("\(cause). \(remedy)", limitedBy: "old-controller-\(peer)")
+        return RPCError(.refused, cause, remedy: remedy)
     }
 
     /// Refuses a controller whose clock is too far from this one's, because the two would accept different brokers. The
@@ -358,7 +371,11 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         senders[peer] = RaftSender(
             directory: request.directory, incarnation: request.incarnation, lastHeard: loop.now)
         learned[peer] = request.endpoint
-        peerFeatures[peer] = request.features.map {
+        peerFeatures[peer] = Self.features(of: request)
+    }
+
+    private static func features(of request: Controller.RaftRequest) -> [FeatureRange] {
+        request.features.map {
             FeatureRange(
                 name: $0.name, levelMin: Int16(clamping: $0.levelMin), levelMax: Int16(clamping: $0.levelMax))
         }

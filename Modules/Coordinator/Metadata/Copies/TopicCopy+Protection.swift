@@ -71,7 +71,7 @@ extension MetadataImage {
             return nil
         }
         return "the mirror of '\(name)' in cluster \(copy.cluster) has not confirmed the topic's "
-            + "\(Residency.settingName), and may be tiered outside it. That needs an upgrade of its cluster, or "
-            + "metadata level 12 here. Check there: myelin topic describe \(copy.name)"
+            + "\(Residency.settingName), and may be tiered outside it. That needs an upgrade of its cluster. "
+            + "Check there: myelin topic describe \(copy.name)"
     }
 }

@@ -49,11 +49,6 @@ extension ErasureProgress {
     public func found(in topic: String, of cluster: String = "") -> SubjectSet {
         findings.first { $0.topic == topic && $0.cluster == cluster }?.subjects ?? SubjectSet()
     }
-
-    /// Whether there is anything that only metadata level 12 can hold.
-    var hasEvidence: Bool {
-        isJudged || deletedVersionCount != nil || !findings.isEmpty || !gaps.isEmpty
-    }
 }
 
 extension MetadataImage {
@@ -68,13 +63,6 @@ extension MetadataImage {
     public var hasErasedKeysOrSecrets: Bool {
         openErasures().map(\.order).contains {
             $0.erasedKeyCount > 0 || $0.stampSecrets != nil || $0.subjects?.lowercaseHashes != nil
-        }
-    }
-
-    /// Whether an order needs metadata level 12.
-    public var hasErasureEvidence: Bool {
-        erasures().contains {
-            $0.order.subjects?.decodes == true || $0.order.rootTime != nil || $0.progress.hasEvidence
         }
     }
 }

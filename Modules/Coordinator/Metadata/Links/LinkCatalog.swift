@@ -152,12 +152,6 @@ extension MetadataImage {
     /// Whether there is any link, mirror or copy.
     public var hasLinks: Bool { linkCatalog != LinkCatalog() }
 
-    /// Whether a link has settings for its mirrors, or a topic remembers which of its settings have changed.
-    package var hasMirrorSettings: Bool {
-        linkCatalog.links.values.contains { $0.mirrorSettings != nil }
-            || linkCatalog.mirrors.values.contains { $0.changedSettings != nil }
-    }
-
     /// - Complexity: O(1).
     public func link(named name: String) -> Link? { linkCatalog.links[name] }
 
@@ -184,8 +178,6 @@ extension MetadataImage {
     public func continuity(of id: PartitionID) -> Continuity {
         linkCatalog.continuities[id.topic]?[id.index] ?? Continuity()
     }
-
-    public var hasContinuities: Bool { !linkCatalog.continuities.isEmpty }
 
     func hasOtherMirror(_ id: TopicID, than other: MetadataImage) -> Bool {
         guard topic(id) != nil else { return false }

@@ -58,6 +58,7 @@ final class SimulatedController: QuorumPort {
             return
         case .metadata(let error)?:
             return process.world.fail("committed metadata reads", "\(process.address): \(error)")
+        case .oldBroker(let id, _)?: return process.world.fail("every broker runs this release", "broker \(id)")
         case nil: break
         }
         controller.checkLogInvariants(thoroughly: process.world.checksThoroughly)

@@ -213,8 +213,8 @@ struct SnapshotFileTests {
         #expect(bench.controller.image.featureLevel(name) == Features.metadata.levelMax)
         #expect(bench.create("t") != nil)
         let before = bench.controller.counters.snapshotCount
-        _ = bench.run(UpdateFeatures([FeatureUpdate(name: name, level: 1, direction: .safeDowngrade)]))
-        #expect(bench.controller.image.featureLevel(name) == 1)
+        _ = bench.run(UpdateFeatures([FeatureUpdate(name: name, level: 14, direction: .safeDowngrade)]))
+        #expect(bench.controller.image.featureLevel(name) == 14)
         #expect(bench.controller.counters.snapshotCount == before + 1)
     }
 

@@ -153,59 +153,21 @@ struct AccessTests {
 
     // MARK: Metadata
 
-    @Test("all of it needs metadata level 4, which goes back to 3 only without any of it")
-    func levels() throws {
-        var deciding = try Deciding(level: 3)
-        let tooLow = AccessRefusal.levelTooLow(3, needed: 4)
-        #expect(try add(allow(), to: &deciding) == tooLow)
-        #expect(try deciding.run(AlterAccessEntries(removing: [AccessFilter()])).removed[0].refusal == tooLow)
-        let join = AlterRoles([.init("r", ann, isMember: true)]), leave = AlterRoles([.init("r", ann, isMember: false)])
-        #expect(try deciding.run(join)[0].refusal == tooLow)
-        let log = AlterScramCredentials([.init(user: "ann", .scramSHA256, sampleCredential)])
-        #expect(try deciding.run(log)[0].refusal == tooLow)
-        #expect(deciding.image.security == SecurityImage())
-
-        func move(to level: Int16) throws -> UpdateFeatureRefusal? {
-            let update = FeatureUpdate(
-                name: Features.metadata.name, level: level, direction: level < 4 ? .safeDowngrade : .upgrade)
-            return try deciding.run(UpdateFeatures([update]))[0].refusal
-        }
-        #expect(try move(to: 4) == nil)
-        #expect(try add(allow(), to: &deciding) == nil)
-        #expect(try move(to: 3) == .factsInUse(current: 4))
-        try deciding.run(AlterAccessEntries(removing: [AccessFilter()]))
-        #expect(try deciding.run(join)[0].refusal == nil)
-        #expect(try move(to: 3) == .factsInUse(current: 4))
-        try deciding.run(leave)
-        #expect(try deciding.run(log)[0].refusal == nil)
-        #expect(try move(to: 3) == .factsInUse(current: 4))
-        try deciding.run(AlterScramCredentials([.init(user: "ann", .scramSHA256, nil)]))
-        #expect(try move(to: 3) == nil)
-        let later = deciding.image.records().filter { if case .security = $0 { true } else { false } }
-        #expect(later.isEmpty, "a program that knows only level 3 reads the snapshot")
-    }
-
-    @Test("a masked grant is for topics only, and needs metadata level 12, which goes back only without one")
+    @Test("a masked grant is for topics only")
     func maskedGrants() throws {
         var deciding = try Deciding()
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 11, direction: .safeDowngrade)])
         #expect(try add(allow(.readMasked, .group), to: &deciding) == .operationNotOfKind(.readMasked, .group))
         #expect(try add(allow(.readMasked), to: &deciding) == nil)
         #expect(deciding.image.security.entries() == [allow(.readMasked)])
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: Features.metadata.levelMax))
-        try deciding.run(AlterAccessEntries(removing: [AccessFilter()]))
-        #expect(try deciding.run(lowering)[0].refusal == nil)
-        #expect(try add(allow(.readMasked), to: &deciding) == .levelTooLowForMaskedGrant(11, needed: 12))
     }
 
-    @Test("a group needs metadata level 14, which goes back only without one, and joins no role of the portal")
+    @Test("a group has rules and roles, but joins no role of the portal")
     func groups() throws {
         var deciding = try Deciding()
         let (staff, team) = (Principal.group("staff"), Principal.teamRole(of: "shop").name)
         func join(_ role: String, isMember: Bool = true) throws -> AccessRefusal? {
             try deciding.run(AlterRoles([.init(role, staff, isMember: isMember)]))[0].refusal
         }
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 13, direction: .safeDowngrade)])
         for name in ["*", "k8s::*"] { #expect(try add(allow(to: .group(name)), to: &deciding) == .invalidName(name)) }
         #expect(try join(team) == .roleTakesNoGroups(team))
         #expect(try add(allow(to: staff), to: &deciding) == nil)
@@ -213,12 +175,8 @@ struct AccessTests {
         var rebuilt = SecurityImage()
         for record in deciding.image.security.records() { rebuilt.replay(record) }
         #expect(rebuilt == deciding.image.security && rebuilt.roles(of: staff) == ["readers"])
-        try deciding.run(AlterAccessEntries(removing: [AccessFilter()]))
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: Features.metadata.levelMax))
         #expect(try join("readers", isMember: false) == nil)
-        #expect(try deciding.run(lowering)[0].refusal == nil)
-        #expect(try add(allow(to: staff), to: &deciding) == .levelTooLowForGroup(13, needed: 14))
-        #expect(try join("readers") == .levelTooLowForGroup(13, needed: 14))
+        #expect(deciding.image.security.roles(of: staff).isEmpty)
     }
 
     @Test("a delta tells of other rules, whether from records or from images, and of none that came and went")

@@ -65,22 +65,17 @@ struct AgreedSettingsTests {
         #expect(deciding.image.configValue(inSyncMin, of: .brokerDefaults) == "2")
     }
 
-    @Test("an upgrade applies the brokers' values except min.insync.replicas, and can be rolled back")
+    @Test("an upgrade applies the brokers' values except min.insync.replicas")
     func upgrade() throws {
-        var deciding = try Deciding(level: 12)
-        let before = deciding.image
+        var deciding = try Deciding(level: 14)
+        try deciding.image.replay(.featureLevelSet(name: Features.metadata.name, level: 12))
         let own = [factor: "2", inSyncMin: "3"]
-        try deciding.start(1, with: own)
-        #expect(deciding.image == before)
-        try deciding.run(UpdateFeatures([FeatureUpdate(name: Features.metadata.name, level: 13)]))
+        try deciding.run(RaiseOldLevel())
         try deciding.start(1, with: own)
         #expect(deciding.state.settings[.defaultReplicationFactor] == 2)
         let overruled = try deciding.overruled(own)
         #expect(overruled.map(\.inForce) == ["1"])
         #expect(overruled.map(\.isUnsafe) == [true])
-        try deciding.run(
-            UpdateFeatures([FeatureUpdate(name: Features.metadata.name, level: 12, direction: .safeDowngrade)]))
-        #expect(deciding.image.records() == before.records())
     }
 }
 

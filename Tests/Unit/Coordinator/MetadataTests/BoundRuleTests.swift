@@ -69,15 +69,4 @@ struct BoundRuleTests {
         try deciding.add(rule())
         #expect(deciding.image.security.topicID(of: rule()) == nil)
     }
-
-    @Test("become plain rules below metadata level 8")
-    func levels() throws {
-        var deciding = try Deciding()
-        let topic = try deciding.createTopic(NewTopic(name: "pay")).id
-        try deciding.add(rule(), boundTo: topic)
-        let lowering = FeatureUpdate(name: Features.metadata.name, level: 7, direction: .safeDowngrade)
-        #expect(try deciding.run(UpdateFeatures([lowering]))[0].refusal == nil)
-        #expect(try deciding.add(rule(.deny), boundTo: topic) == nil)
-        #expect(deciding.image.security.records() == [.entryAdded(rule(.deny)), .entryAdded(rule())])
-    }
 }

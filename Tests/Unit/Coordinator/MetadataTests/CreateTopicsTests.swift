@@ -98,27 +98,6 @@ struct CreateTopicsTests {
         #expect(deciding.image.partitionCount == 10)
     }
 
-    @Test("partitions whose files a broker could not keep open are refused, whatever asks for them")
-    func descriptorLimit() throws {
-        var deciding = try Deciding()
-        let broker = NodeID(1)
-        deciding.sessions.note(
-            BrokerContact(
-                broker: broker, epoch: deciding.epoch(of: 1), metadataOffset: deciding.nextOffset, replicaCountMax: 10),
-            at: deciding.now)
-        let outcome = try deciding.run(
-            CreateTopics([
-                NewTopic(name: "a", partitionCount: 6), NewTopic(name: "b", partitionCount: 5),
-                NewTopic(name: "c", partitionCount: 4),
-            ]))
-        let shortage = DescriptorShortage(broker: broker, replicaCount: 11, replicaCountMax: 10)
-        #expect(outcome[1] == .failure(.brokerIsFull(shortage)))
-        #expect(deciding.image.partitionCount == 10)
-        #expect(deciding.sessions.fullBrokers(on: deciding.image) == [broker])
-        let more = try deciding.run(CreatePartitions([MorePartitions(topic: "a", totalCount: 7)]))
-        #expect(more == [.failure(.brokerIsFull(shortage))])
-    }
-
     @Test("brokers chosen by hand are taken as they are, or refused with the reason")
     func assignments() throws {
         var deciding = try Deciding(brokers: [(1, nil), (2, nil), (3, nil)])

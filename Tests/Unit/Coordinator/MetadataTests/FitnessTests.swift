@@ -333,17 +333,12 @@ struct FitnessTests {
         #expect(ward.leader == 1)
     }
 
-    @Test("the registration that a snapshot holds keeps a demotion, and a lower metadata level ends it")
+    @Test("the registration that a snapshot holds keeps a demotion")
     func storage() throws {
         var ward = try Ward()
         ward.symptoms[1] = Symptoms(faults: [.diskFull])
         try ward.pass(seconds: 3)
         let record = MetadataRecord.brokerRegistered(try #require(ward.deciding.image.broker(NodeID(1))))
         #expect(try MetadataRecord(decoding: SharedBytes(encoded(record))) == record)
-        let lowering = FeatureUpdate(name: Features.metadata.name, level: 12, direction: .safeDowngrade)
-        _ = try ward.deciding.run(UpdateFeatures([lowering]))[0].get()
-        #expect(ward.first == nil)
-        try ward.pass(seconds: 5)
-        #expect(ward.first == nil)
     }
 }

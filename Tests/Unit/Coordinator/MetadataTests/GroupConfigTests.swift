@@ -74,21 +74,15 @@ struct GroupConfigTests {
         #expect(try alter(&deciding, "", Self.lock, "21000") == .invalidGroupID(byteCountMax: 1_024))
     }
 
-    @Test("settings of groups need level 9 and hold it, and Kafka's features follow that level")
-    func level() throws {
+    @Test("Kafka's features for groups are always on, and are not stored")
+    func impliedFeatures() throws {
         var deciding = try Deciding()
         func update(_ name: String, _ level: Int16) throws -> UpdateFeatureRefusal? {
             try deciding.run(UpdateFeatures([.init(name: name, level: level, direction: .safeDowngrade)]))[0].refusal
         }
-        #expect(try alter(&deciding, "g", Self.lock, "20000") == nil)
         #expect(try update("share.version", 1) == nil)
         #expect(deciding.image.announcedFeatures().map(\.name).contains("share.version"))
         #expect(deciding.image.featureLevel("share.version") == 0)
-        #expect(try update(Features.metadata.name, 8) == .factsInUse(current: Features.metadata.levelMax))
-        #expect(try alter(&deciding, "g", Self.lock, nil) == nil)
-        #expect(try update(Features.metadata.name, 8) == nil)
-        #expect(try alter(&deciding, "g", Self.lock, "20000") == .levelTooLow(8, needed: 9))
-        #expect(try update("share.version", 1) == .implied(byMetadataLevel: 9))
-        #expect(!deciding.image.announcedFeatures().map(\.name).contains("share.version"))
+        #expect(try update("share.version", 0) == .implied(byMetadataLevel: 14))
     }
 }

@@ -46,11 +46,6 @@ private struct World {
         return try deciding.run(command)[0].refusal
     }
 
-    mutating func setLevel(_ level: Int16) throws {
-        let update = FeatureUpdate(name: Features.metadata.name, level: level, direction: .safeDowngrade)
-        _ = try deciding.run(UpdateFeatures([update]))[0].get()
-    }
-
     var settings: [String: String] { deciding.image.ownConfigs(of: "t") }
 
     /// What Kafka's clients see as set on the topic itself.
@@ -130,18 +125,12 @@ struct HeldSettingsTests {
         #expect(try world.alter(masks, nil) == nil && world.settings == [masks: "card"] && world.shown.isEmpty)
     }
 
-    @Test("declarations survive a snapshot, and end with their topic or with the metadata level")
+    @Test("declarations survive a snapshot, and end with their topic")
     func lifetime() throws {
         var world = try World([masks: "card"], byKafka: true)
         let snapshot = MetadataSnapshot(image: world.deciding.image, nextOffset: .zero, term: Term(1))
         #expect(try MetadataSnapshot(decoding: snapshot.encoded()) == snapshot)
         _ = try world.deciding.run(DeleteTopics([.name("t")]))
         #expect(world.deciding.image.configEntries(of: .declarations(ofTopic: "t")).isEmpty)
-        try world.create("t", [masks: "card"], byKafka: true)
-        try world.setLevel(13)
-        #expect(try world.alter(owner, "shop") == nil && world.shown == [masks: "card", owner: "shop"])
-        #expect(world.deciding.image.configEntries(of: .declarations(ofTopic: "t")).isEmpty)
-        try world.setLevel(14)
-        #expect(try world.alter(masks, nil)?.isHeld == true)
     }
 }

@@ -12,11 +12,6 @@ extension Deciding {
     ) throws -> IdentityRefusal? {
         try run(AlterIdentities([.init(user: user, adding: added, removing: removed)]))[0].refusal
     }
-
-    fileprivate mutating func setLevel(_ level: Int16) throws -> Result<Done, UpdateFeatureRefusal> {
-        let update = FeatureUpdate(name: Features.metadata.name, level: level, direction: .safeDowngrade)
-        return try run(UpdateFeatures([update]))[0]
-    }
 }
 
 @Suite("Identity bindings in the metadata")
@@ -37,18 +32,14 @@ struct IdentityCommandTests {
         #expect(try deciding.alter("ann", adding: ten, removing: [sampleIdentity]) == nil)
     }
 
-    @Test("bindings need level 14, hold it, and survive a snapshot")
-    func levels() throws {
-        var deciding = try Deciding(level: 13)
-        #expect(try deciding.alter("ann", adding: [sampleIdentity]) == .levelTooLow(level: 13, needed: 14))
-        _ = try deciding.setLevel(14).get()
+    @Test("bindings survive a snapshot, and leave nothing behind")
+    func storage() throws {
+        var deciding = try Deciding()
         #expect(try deciding.alter("ann", adding: [sampleIdentity]) == nil)
         var copy = MetadataImage()
         for record in deciding.image.records() { try copy.replay(record) }
         #expect(copy.security == deciding.image.security && Array(copy.security.knownUsers()) == [.user("ann")])
-        #expect(try deciding.setLevel(13) == .failure(.factsInUse(current: 14)))
         #expect(try deciding.alter("ann", removing: [sampleIdentity]) == nil)
-        _ = try deciding.setLevel(13).get()
         #expect(deciding.image.security == SecurityImage())
     }
 }

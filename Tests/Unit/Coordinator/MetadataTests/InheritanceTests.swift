@@ -34,15 +34,6 @@ extension Deciding {
         return try run(command)[0].refusal
     }
 
-    fileprivate mutating func setLevel(_ level: Int16) throws -> Bool {
-        _ = try run(
-            UpdateFeatures([
-                FeatureUpdate(
-                    name: Features.metadata.name, level: level, direction: level < 12 ? .safeDowngrade : .upgrade)
-            ]))
-        return image.featureLevel(Features.metadata.name) == level
-    }
-
     fileprivate subscript(topic: String, setting: String) -> String? { image.configValue(setting, of: .topic(topic)) }
 }
 
@@ -281,26 +272,15 @@ struct InheritanceTests {
     @Test("copies from an earlier level are found by settings and names, and raised with the first mask")
     func earlierLevel() throws {
         var world = try Deciding(topics: [:])
-        #expect(try world.setLevel(11))
-        let topics = [
-            ("t", [letters: "dead", masks: ""]), ("dead", [:]), ("dead.unmirrored", [:]), ("_archive.1", [:]),
-        ]
-        _ = try world.run(CreateTopics(topics.map { Deciding.topic($0, $1) })).map { try $0.get() }
-        for (name, value) in [
-            (masks, "card"), (rank, "open"), (edges, "derived:x"), (Protection.subjectName, "field:id"),
-        ] {
-            #expect(try world.set("t", [name: value]) == .setting(.levelTooLow(name: name, level: 11, needed: 12)))
-        }
-        let wider = ResidencyProblem(
-            topic: "t", try #require(Residency("eu-*")), .deadLetters(topic: "dead", residency: ""))
-        #expect(try world.set("t", [residency: "eu-*"]) == .setting(.residency(wider)))
+        let names = ["t", "dead", "dead.unmirrored", "_archive.1"]
+        _ = try world.run(CreateTopics(names.map { Deciding.topic($0, [:]) })).map { try $0.get() }
+        // Below level 12, the setting was stored without an edge.
+        try world.image.replay(.configSet(.topic("t"), name: letters, value: "dead"))
         let found = CopyGraph(of: world.image).edges(below: ["t"], downTo: .possible)
         #expect(found.map(\.copy) == ["_archive.1", "dead", "dead.unmirrored"])
         #expect(found.map(\.evidence) == [.possible, .implied, .implied])
-        #expect(try world.setLevel(12))
         try world.set("t", [masks: "card"])
         #expect(world["dead.unmirrored", masks] == "card" && world["_archive.1", masks] == nil)
-        #expect(try !world.setLevel(11))
     }
 
     @Test("a mirror gets records only with its topic's protection, and only the link weakens it")

@@ -8,23 +8,21 @@ import Testing
 
 @Suite("safeguards from Kafka's settings")
 struct KafkaSafeguardTests {
-    @Test(
-        "delete.topic.enable=false keeps a topic, with a refusal that every broker can decode",
-        arguments: [(12, .isInternal), (13, .disabled)] as [(Int16, DeleteTopicRefusal)])
-    func deletion(level: Int16, refusal: DeleteTopicRefusal) throws {
+    @Test("delete.topic.enable=false keeps a topic")
+    func deletion() throws {
         let settings = try BrokerSettings(SettingLayers(file: ["delete.topic.enable": "false"]))
-        var deciding = try Deciding(level: level, settings: settings)
+        var deciding = try Deciding(settings: settings)
         let id = try deciding.run(CreateTopics([NewTopic(name: "t", partitionCount: 1)]))[0].get().id
         let outcome = try deciding.run(DeleteTopics([.id(id), .name("t"), .name("other")]))
-        #expect(outcome == [.failure(refusal), .failure(refusal), .failure(.unknown(.name("other")))])
-        #expect(try deciding.run(RemoveTopics(names: ["t"], validateOnly: false)) == [.failure(refusal)])
+        #expect(outcome == [.failure(.disabled), .failure(.disabled), .failure(.unknown(.name("other")))])
+        #expect(try deciding.run(RemoveTopics(names: ["t"], validateOnly: false)) == [.failure(.disabled)])
         #expect(deciding.image.topic(id) != nil)
     }
 
     @Test("delete.topic.enable=false keeps a mirror only while its link selects it")
     func withdrawnMirror() throws {
         let settings = try BrokerSettings(SettingLayers(file: ["delete.topic.enable": "false"]))
-        var deciding = try Deciding(level: 13, settings: settings)
+        var deciding = try Deciding(settings: settings)
         let link = Link(name: "west", source: ["kafka:9092"], topics: ["*"])
         _ = try deciding.run(AlterLink(link.name, [.create(link)])).get()
         let mirror = NewMirror(NewTopic(name: "t", partitionCount: 1), of: "t", id: .zero)

@@ -134,7 +134,7 @@ let sampleLinkCommands: [any ControllerCommand] = [
 ]
 
 let sampleLinkRefusals: [LinkRefusal] = [
-    .levelTooLow(level: 10), .invalidName("x"), .exists("x"), .unknown("x"), .tooMany(countMax: 1),
+    .invalidName("x"), .exists("x"), .unknown("x"), .tooMany(countMax: 1),
     .invalidSource(["x"]),
     .invalidTopics("x"), .tooManyPatterns(countMax: 1), .invalidPrefix("x"), .hasMirrors(["t"]),
     .isNotActive("x", .idle),

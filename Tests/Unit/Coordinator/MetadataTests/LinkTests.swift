@@ -23,8 +23,8 @@ private struct Linked {
     }
 
     /// `t` is an ordinary topic.
-    init(configs: [String: String], level: Int16 = MetadataFeature.clusterLinks.level) throws {
-        deciding = try Deciding(stores: ["a"], level: level)
+    init(configs: [String: String]) throws {
+        deciding = try Deciding(stores: ["a"])
         id = try deciding.create("t", configs).get().id
     }
 
@@ -74,34 +74,17 @@ private struct Linked {
 
 @Suite("links and mirrors in the metadata")
 struct LinkTests {
-    @Test("links need level 11, which cannot be lowered while there is a link or a copy")
-    func level() throws {
-        var old = try Deciding(level: 10)
-        #expect(try old.run(AlterLink("west", [.create(west)])).refusal == .levelTooLow(level: 10))
-
-        var deciding = try Deciding(level: 11)
-        let lowering = UpdateFeatures([
-            FeatureUpdate(name: Features.metadata.name, level: 10, direction: .safeDowngrade)
-        ])
-        _ = try deciding.run(AlterLink("west", [.create(west)])).get()
+    @Test("a link's settings and copied items are stored and end with it, and a source stores its copies")
+    func storage() throws {
+        var deciding = try Deciding()
+        _ = try deciding.checked(AlterLink("west", [.create(west), .mirrorSettings(["retention.ms": "5"])])).get()
         _ = try deciding.checked(NoteCopiedItems(CopiedItemsChange(link: "west", .acls, added: [CopiedItem(1)]))).get()
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 11))
+        #expect(deciding.image.link(named: "west")?.mirrorSettings == ["retention.ms": "5"])
         _ = try deciding.checked(AlterLink("west", [.delete])).get()
+        #expect(!deciding.image.hasLinks)
         let copy = AnnounceCopies.Copy(of: try deciding.createTopic(NewTopic(name: "t")).id, named: "t")
         _ = try deciding.checked(AnnounceCopies(cluster: "c", link: "l", region: nil, [copy])).get()
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 11))
-        try deciding.checked(DeleteTopics([.name("t")]))
-        #expect(try deciding.run(lowering)[0].refusal == nil)
-    }
-
-    @Test("settings for a link's mirrors need level 12, and keep the cluster there")
-    func mirrorSettings() throws {
-        let change = AlterLink("west", [.create(west), .mirrorSettings(["retention.ms": "5"])])
-        var (old, new) = (try Deciding(level: 11), try Deciding(level: 12))
-        #expect(try old.run(change).refusal == .levelTooLow(level: 11))
-        _ = try new.checked(change).get()
-        let lowering = FeatureUpdate(name: Features.metadata.name, level: 11, direction: .safeDowngrade)
-        #expect(try new.run(UpdateFeatures([lowering]))[0].refusal == .factsInUse(current: 12))
+        #expect(deciding.image.copies().count == 1)
     }
 
     @Test("a topic notes the settings that clients change after its takeover, until it is a mirror again")
@@ -236,18 +219,12 @@ struct LinkTests {
         "a topic takes writes again only when every promotion that has closed it has given up",
         arguments: [[1, 2], [2, 1]] as [[Int64]])
     func overlappingPromotions(order: [Int64]) throws {
-        var source = try Linked(configs: [:], level: MetadataFeature.mirrorSettings.level)
+        var source = try Linked(configs: [:])
         for attempt: Int64 in [1, 2, 1] { try source.supersede(.stopWrites, attempt: attempt) }
         for attempt in [order[0], order[0], 3, nil] { try source.supersede(.resumeWrites, attempt: attempt) }
         #expect(source.state == .superseded && source.image.mirror(source.id)?.attempts == [order[1]])
         try source.supersede(.resumeWrites, attempt: order[1])
         #expect(source.state == nil)
-
-        var older = try Linked(configs: [:])
-        try older.supersede(.stopWrites, attempt: 1)
-        #expect(older.state == .superseded && older.image.mirror(older.id)?.attempts == nil)
-        try older.supersede(.resumeWrites, attempt: 1)
-        #expect(older.state == nil)
     }
 
     @Test("a failback cuts at the stable offsets in new epochs, once all tails are saved, and names what it has cut")
@@ -278,27 +255,11 @@ struct LinkTests {
     }
 
     @Test(
-        "below level 12, a tier that reaches past a cut is replaced by an empty one, and can be restored",
-        arguments: [(30, "delete", false), (31, "delete", true), (30, "compact", true)] as [(Int64, String, Bool)])
-    func tiered(end: Int64, policy: String, isReplaced: Bool) throws {
-        var linked = try Linked(configs: ["remote.storage.enable": "true", "cleanup.policy": policy])
-        var commit = try linked.deciding.firstCommit()
-        commit.pointer.end = Offset(end)
-        try linked.deciding.run(CommitTier(broker: NodeID(1), commits: [commit]))
-        try linked.supersede(.failBack)
-        try linked.saveTails()
-        #expect(linked.cuts == (isReplaced ? [0, 0] : [30, 40]))
-        #expect(linked.image.tierPointer(of: commit.partition) == (isReplaced ? nil : commit.pointer))
-        #expect(linked.image.tier(of: linked.id) != nil && linked.image.hasRetiredTiers == isReplaced)
-        #expect(linked.image.retiredTiers().allSatisfy { $0.retirement.remains?.name == "t" })
-    }
-
-    @Test(
         "a failback ends a tier where it cuts the log, and keeps its folder",
         arguments: [(30, "delete", 30), (55, "delete", 30), (20, "compact", 0)] as [(Int64, String, Int64)])
     func shortened(end: Int64, policy: String, cut: Int64) throws {
         let configs = ["remote.storage.enable": "true", "cleanup.policy": policy]
-        var linked = try Linked(configs: configs, level: MetadataFeature.mirrorSettings.level)
+        var linked = try Linked(configs: configs)
         var commit = try linked.deciding.firstCommit()
         (commit.pointer.start, commit.pointer.end) = (Offset(10), Offset(end))
         try linked.deciding.run(CommitTier(broker: NodeID(1), commits: [commit]))
@@ -316,7 +277,7 @@ struct LinkTests {
         "a failback cuts by the cleanup policy that the topic had when it was superseded",
         arguments: [("compact", "delete", 0), ("delete", "compact", 30)] as [(String, String, Int64)])
     func changedDefault(before: String, after: String, cut: Int64) throws {
-        var linked = try Linked(configs: [:], level: MetadataFeature.mirrorSettings.level)
+        var linked = try Linked(configs: [:])
         for policy in [before, after] {
             let change = AlterConfigs.Change(.set, name: "log.cleanup.policy", value: policy)
             _ = try linked.deciding.run(AlterConfigs([(ConfigTarget(.broker, name: ""), [change])]))[0].get()
@@ -334,7 +295,7 @@ struct LinkTests {
 
     @Test("a partition that is copied anew remembers the offsets that it has dropped without saving them")
     func recopied() throws {
-        var linked = try Linked(configs: ["cleanup.policy": "compact"], level: MetadataFeature.mirrorSettings.level)
+        var linked = try Linked(configs: ["cleanup.policy": "compact"])
         var handover = Handover(end: Offset(40))
         handover.start = Offset(25)
         let successor = Successor(
@@ -351,29 +312,25 @@ struct LinkTests {
         handover.start = Offset(25)
         let cuts = FailbackCut.cuts(
             of: try #require(linked.image.topic(linked.id)), after: [handover, handover], in: linked.image,
-            EffectiveConfigs(settings: linked.deciding.settings, image: linked.image, node: .none), shortensTiers: true
+            EffectiveConfigs(settings: linked.deciding.settings, image: linked.image, node: .none)
         ) { Offset($0.index.rawValue == 0 ? 41 : 40) }
-        #expect(cuts.map(\.copiesAnew) == [.compactedTail, nil] && cuts[0].savesHistory)
+        #expect(cuts.map(\.copiesAnew) == [true, false] && cuts[0].savesHistory)
         #expect(cuts.map { $0.history(from: Offset(5)) } == [Offset(5)..<Offset(25), nil])
         #expect(cuts[0].history(from: Offset(25)) == nil)
     }
 
     @Test(
-        "only the present leader of a mirror changes its continuity, which keeps the level up and ends with the mirror")
+        "only the present leader of a mirror changes its continuity, which ends with the mirror")
     func continuity() throws {
         var linked = try Linked()
         let (id, skip) = (linked.partitions[0], Continuity.Skip(Offset(3)..<Offset(8), isTrim: false))
         let changes: [Continuity.Change] = [.skips(skip), .mayMissDeletes(from: Offset(9))]
         try linked.deciding.checked(NoteContinuity([.init(changes, of: id, in: LeaderEpoch(7))]))
-        #expect(!linked.image.hasContinuities)
+        #expect(linked.image.continuity(of: id) == Continuity())
         let note = NoteContinuity([.init(changes, of: id, in: linked.deciding[id].leaderEpoch)])
         for _ in 1...2 { try linked.deciding.checked(note) }
         #expect(linked.image.continuity(of: id).missedOffsetCount == 5)
         #expect(linked.image.continuity(of: id).awaitsOperator)
-        let lowering = FeatureUpdate(name: Features.metadata.name, level: 11, direction: .safeDowngrade)
-        #expect(
-            try linked.deciding.run(UpdateFeatures([lowering]))[0].refusal
-                == .factsInUse(current: Features.metadata.levelMax))
 
         try linked.deciding.checked(AcceptMirrorGaps(missedDeletes: [linked.id], skips: []))
         let accepted = linked.image.continuity(of: id)
@@ -388,7 +345,7 @@ struct LinkTests {
         resumed.apply(.skips(Continuity.Skip(rest, isTrim: false)))
         #expect(resumed.missedOffsetCount == 2 && resumed.unacceptedSkip(at: Offset(3)) == nil)
         try linked.deciding.checked(DeleteTopics([.name("t")]))
-        #expect(!linked.image.hasContinuities)
+        #expect(linked.image.continuity(of: id) == Continuity())
     }
 
     @Test("kept and unverified history is forgotten only when the mirror's start has passed it")

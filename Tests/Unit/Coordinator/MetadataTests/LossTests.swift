@@ -60,10 +60,9 @@ struct LossTests {
         #expect(last.acknowledgedEnd == Offset(20))
     }
 
-    @Test("lost outcomes need level 12 and the current leader, and no unclean election", arguments: [true, false])
-    func lostOutcomes(isUpgraded: Bool) throws {
-        var deciding = try Deciding(
-            stores: ["s"], level: isUpgraded ? MetadataFeature.lostOutcomes.level : MetadataFeature.tieredStorage.level)
+    @Test("lost outcomes need the current leader, and no unclean election")
+    func lostOutcomes() throws {
+        var deciding = try Deciding(stores: ["s"])
         let partition = try deciding.partition([1], topic: "t")
         let epoch = deciding[partition].leaderEpoch
         for reported in [epoch.next, epoch, epoch] {
@@ -71,7 +70,7 @@ struct LossTests {
                 ReportLoss(partition: partition, leaderEpoch: reported, fact: .lacksOutcomes(end: Offset(7))))
         }
         let losses = deciding.image.losses()
-        #expect(losses.map(\.undecidedEnd) == (isUpgraded ? [Offset(7)] : []))
+        #expect(losses.map(\.undecidedEnd) == [Offset(7)])
         #expect(losses.allSatisfy { $0.cause == .lostMarkers && $0.leaderEpoch == epoch })
     }
 

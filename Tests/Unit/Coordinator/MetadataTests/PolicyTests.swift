@@ -130,22 +130,6 @@ struct PolicyTests {
         #expect(subjects(try deciding.run(TestPolicies(topic, planned: [free]))) == [])
     }
 
-    @Test("policies need metadata level 5, which goes back to 4 only without them")
-    func levels() throws {
-        var deciding = try Deciding(level: 4)
-        #expect(try deciding.run(AlterPolicies(setting: [sizes])) == .failure(.levelTooLow(4, needed: 5)))
-        func move(to level: Int16) throws -> Result<Done, UpdateFeatureRefusal> {
-            let update = FeatureUpdate(
-                name: Features.metadata.name, level: level, direction: level < 5 ? .safeDowngrade : .upgrade)
-            return try deciding.run(UpdateFeatures([update]))[0]
-        }
-        #expect(try move(to: 5) == .success(Done()))
-        _ = try deciding.run(AlterPolicies(setting: [sizes])).get()
-        #expect(try move(to: 4) == .failure(.factsInUse(current: 5)))
-        _ = try deciding.run(AlterPolicies(removing: ["sizes"])).get()
-        #expect(try move(to: 4) == .success(Done()))
-    }
-
     @Test("a snapshot and a delta of images have the policies")
     func snapshot() throws {
         let before = try Deciding().image

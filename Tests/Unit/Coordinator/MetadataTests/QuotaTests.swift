@@ -118,23 +118,6 @@ struct QuotaTests {
         #expect(try alter(&deciding, QuotaEntity(clientID: .named("c7")), [("producer_byte_rate", 9)]) == nil)
     }
 
-    @Test("quotas need metadata level 3, which goes back to 2 only without them")
-    func levels() throws {
-        var deciding = try Deciding(level: 2)
-        #expect(try alter(&deciding, ann, [("producer_byte_rate", 1)]) == .levelTooLow(2, needed: 3))
-        func move(to level: Int16) throws -> UpdateFeatureRefusal? {
-            let update = FeatureUpdate(
-                name: Features.metadata.name, level: level, direction: level < 3 ? .safeDowngrade : .upgrade)
-            if case .failure(let refusal) = try deciding.run(UpdateFeatures([update]))[0] { return refusal }
-            return nil
-        }
-        #expect(try move(to: 3) == nil)
-        #expect(try alter(&deciding, ann, [("producer_byte_rate", 1)]) == nil)
-        #expect(try move(to: 2) == .factsInUse(current: 3))
-        #expect(try alter(&deciding, ann, [("producer_byte_rate", nil)]) == nil)
-        #expect(try move(to: 2) == nil)
-    }
-
     @Test("a snapshot and a delta of images have the quotas")
     func snapshot() throws {
         var deciding = try Deciding()
@@ -187,28 +170,6 @@ extension QuotaTests {
         #expect(!QuotaFilter().matches(pay))
         let snapshot = MetadataSnapshot(image: deciding.image, nextOffset: Offset(9), term: Term(1))
         #expect(try MetadataSnapshot(decoding: snapshot.encoded()).image.quota(.storageBytes, of: pay) == 1)
-    }
-
-    @Test("a quota of bytes in the object store needs metadata level 10, which goes back only without it")
-    func tierLevel() throws {
-        var old = try Deciding(level: 9)
-        #expect(try alter(&old, pay, [("tiered_bytes", 1)]) == .levelTooLow(9, needed: 10))
-        var deciding = try Deciding()
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 9, direction: .safeDowngrade)])
-        #expect(try alter(&deciding, pay, [("tiered_bytes", 1)]) == nil)
-        #expect(try deciding.run(lowering) == [.failure(.factsInUse(current: Features.metadata.levelMax))])
-    }
-
-    @Test("quotas of tenants need metadata level 7, which goes back to 6 only without them")
-    func tenantLevel() throws {
-        var old = try Deciding(level: 6)
-        #expect(try alter(&old, pay, [("storage_bytes", 1)]) == .levelTooLow(6, needed: 7))
-        var deciding = try Deciding()
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 6, direction: .safeDowngrade)])
-        #expect(try alter(&deciding, pay, [("producer_byte_rate", 1)]) == nil)
-        #expect(try deciding.run(lowering) == [.failure(.factsInUse(current: Features.metadata.levelMax))])
-        #expect(try alter(&deciding, pay, [("producer_byte_rate", nil)]) == nil)
-        #expect(try deciding.run(lowering) == [.success(Done())])
     }
 
     @Test("a tenant's partitions count together, within a request too, and a deletion makes room")

@@ -49,19 +49,6 @@ struct ReassignmentTests {
         #expect(deciding.image.partitions(on: NodeID(1)) == [])
     }
 
-    @Test("a broker without file descriptors for another replica gets none")
-    func descriptorLimit() throws {
-        var (deciding, partition) = try world([1, 2])
-        deciding.sessions.note(
-            BrokerContact(
-                broker: NodeID(3), epoch: deciding.epoch(of: 3), metadataOffset: deciding.nextOffset,
-                replicaCountMax: 0), at: deciding.now)
-        let shortage = DescriptorShortage(broker: NodeID(3), replicaCount: 1, replicaCountMax: 0)
-        #expect(try reassign(&deciding, to: [1, 3]) == .brokerIsFull(shortage))
-        #expect(deciding[partition].replicas == ids(1, 2))
-        #expect(try reassign(&deciding, to: [1, 4]) == nil)
-    }
-
     @Test("a leader that stays goes on leading, in its epoch")
     func leaderStays() throws {
         var (deciding, partition) = try world([1, 2])
@@ -230,8 +217,6 @@ struct DrainTests {
             try deciding.run(DrainBroker(NodeID(1)))
                 == .failure(.tooFewBrokers(replicationFactor: 2, brokerCount: 1)))
         #expect(try deciding.run(DrainBroker(NodeID(7))) == .failure(.unknownBroker(NodeID(7))))
-        var single = try Deciding(level: 1)
-        #expect(try single.run(DrainBroker(NodeID(1))) == .failure(.levelTooLow(1, needed: 2)))
     }
 }
 

@@ -6,7 +6,7 @@ import Testing
 
 /// Commands travel as the JSON that the compiler derives from their properties, so a renamed property would break a
 /// cluster in the middle of a rolling upgrade.
-@Suite("commands and outcomes of earlier releases")
+@Suite("commands and outcomes as they were released")
 struct ReleasedCommandTests {
     /// A line of `Tests/Vectors/commands`: a command's name, `command` or `outcome`, and JSON.
     private let vectors: [(name: String, kind: String, json: String)]

@@ -29,11 +29,6 @@ extension Deciding {
         _ = try run(registration).get()
         try beat(id)
     }
-
-    fileprivate mutating func setLevel(_ level: Int16) throws -> Result<Done, UpdateFeatureRefusal> {
-        try run(UpdateFeatures([FeatureUpdate(name: Features.metadata.name, level: level, direction: .safeDowngrade)]))[
-            0]
-    }
 }
 
 @Suite("what a cluster remembers of its security")
@@ -119,29 +114,13 @@ struct SafeguardTests {
         #expect(deciding.image.security.floor(of: .broker) == SecurityFloor(required: all))
     }
 
-    @Test("nothing is remembered before finalizing, and no rollback forgets it unasked")
-    func levels() throws {
-        var deciding = try Deciding(level: 11)
-        try deciding.restart(1, with: settings(secure))
-        #expect(deciding.image.security == SecurityImage())
-        #expect(
-            try deciding.run(RevokeCertificates([sampleRevocation])) == .failure(.levelTooLow(level: 11, needed: 12)))
-        _ = try deciding.setLevel(12).get()
-        try deciding.beat(1)
-        #expect(try deciding.setLevel(11) == .failure(.factsInUse(current: 12)))
-        _ = try deciding.run(LowerSecurity(Safeguard.allCases)).get()
-        _ = try deciding.setLevel(11).get()
-        #expect(deciding.image.security == SecurityImage())
-    }
-
-    @Test("floors and revocations survive a snapshot, and a revocation holds the level")
+    @Test("floors and revocations survive a snapshot")
     func revocations() throws {
         var deciding = try Deciding()
         var again = sampleRevocation
         again.revokedAt = Timestamp(9)
         _ = try deciding.run(RevokeCertificates([sampleRevocation, again])).get()
         #expect(deciding.image.security.revokedCertificates() == [sampleRevocation])
-        #expect(try deciding.setLevel(11) == .failure(.factsInUse(current: Features.metadata.levelMax)))
         try deciding.restart(1, with: settings(secure))
         var copy = MetadataImage()
         for record in deciding.image.records() { try copy.replay(record) }

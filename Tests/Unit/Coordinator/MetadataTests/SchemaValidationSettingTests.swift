@@ -11,29 +11,6 @@ import Testing
 struct SchemaValidationSettingTests {
     private let name = "myelin.schema.validation"
 
-    @Test("they need metadata level 6, which goes back to 5 only without them")
-    func levels() throws {
-        var deciding = try Deciding(level: 5)
-        func move(to level: Int16) throws -> Result<Done, UpdateFeatureRefusal> {
-            let update = FeatureUpdate(name: Features.metadata.name, level: level, direction: .safeDowngrade)
-            return try deciding.run(UpdateFeatures([update]))[0]
-        }
-        func alter(_ operation: AlterConfigs.Operation) throws -> Result<Done, AlterConfigRefusal> {
-            let change = AlterConfigs.Change(operation, name: name, value: "id")
-            return try deciding.run(AlterConfigs([(ConfigTarget(.topic, name: "orders"), [change])]))[0]
-        }
-        let tooLow = SettingError.levelTooLow(name: name, level: 5, needed: 6)
-        let topic = NewTopic(name: "orders", configs: [.init(name: name, value: "id")])
-        #expect(try deciding.run(CreateTopics([topic]))[0] == .failure(.config(tooLow)))
-        try deciding.createTopic(NewTopic(name: "orders"))
-        #expect(try alter(.set) == .failure(.setting(tooLow)))
-        #expect(try move(to: 6) == .success(Done()))
-        #expect(try alter(.set) == .success(Done()))
-        #expect(try move(to: 5) == .failure(.factsInUse(current: 6)))
-        #expect(try alter(.delete) == .success(Done()))
-        #expect(try move(to: 5) == .success(Done()))
-    }
-
     @Test(
         "a stored setting of an earlier release keeps the validation that it implied, until that is changed",
         arguments: [("myelin.schema.rules.enable", "payload"), ("myelin.schema.encryption.required", "id")])

@@ -46,27 +46,16 @@ struct SecondCredentialTests {
         #expect(deciding.image.security.credentials(of: "ann", .scramSHA256) == [other])
     }
 
-    @Test("with a webhook's secret needs metadata level 13, and takes the secret along when it ends")
+    @Test("takes its webhook's secret along when it ends")
     func webhookSecret() throws {
         var deciding = try Deciding()
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 12, direction: .safeDowngrade)])
+        func secretCount() -> Int {
+            deciding.image.security.credentials(of: "ann", .scramSHA256).count { $0.webhookSecret != nil }
+        }
         try deciding.rotate("a")
         #expect(try deciding.rotate("b", signingCredential) == nil)
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: Features.metadata.levelMax))
+        #expect(secretCount() == 1)
         try deciding.rotate("b", nil)
-        #expect(try deciding.run(lowering)[0].refusal == nil)
-        #expect(try deciding.rotate("b", signingCredential) == .levelTooLowForWebhookSecret(12, needed: 13))
-    }
-
-    @Test("needs metadata level 8, which goes back only without one")
-    func levels() throws {
-        var deciding = try Deciding()
-        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 7, direction: .safeDowngrade)])
-        for label in ["a", "b"] { try deciding.rotate(label) }
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: Features.metadata.levelMax))
-        try deciding.rotate("a", nil)
-        #expect(try deciding.run(lowering)[0].refusal == nil)
-        #expect(try deciding.rotate("c") == .levelTooLowForSecondCredential(7, needed: 8))
-        #expect(try deciding.rotate("b") == nil)
+        #expect(secretCount() == 0)
     }
 }

@@ -11,8 +11,8 @@ private let on = ["remote.storage.enable": "true"]
 private let off = ["remote.storage.enable": "false", "remote.log.delete.on.disable": "true"]
 
 extension Deciding {
-    init(stores: [String?], level: Int16 = MetadataFeature.tieredStorage.level) throws {
-        try self.init(brokers: [], level: level)
+    init(stores: [String?]) throws {
+        try self.init(brokers: [])
         for (place, store) in stores.enumerated() {
             _ = try register(Int32(place + 1), store: store).get()
             try beat(Int32(place + 1))
@@ -67,14 +67,12 @@ extension Deciding {
 
 @Suite("the tier in the metadata")
 struct TierTests {
-    @Test("the tier needs level 10 and one store, which a later broker must share")
+    @Test("the tier needs one store, which a later broker must share")
     func stores() throws {
-        func refusal(_ stores: [String?], level: Int16 = 10, name: String = "t") throws -> CreateTopicRefusal? {
-            var deciding = try Deciding(stores: stores, level: level)
+        func refusal(_ stores: [String?], name: String = "t") throws -> CreateTopicRefusal? {
+            var deciding = try Deciding(stores: stores)
             return try deciding.create(name).refusal
         }
-        #expect(
-            try refusal(["a"], level: 9) == .config(.levelTooLow(name: "remote.storage.enable", level: 9, needed: 10)))
         #expect(try refusal(["a", nil]) == .config(.tier(.noStore(broker: 2))))
         #expect(
             try refusal(["a", "b"]) == .config(.tier(.storesDiffer(broker: 1, store: "a", other: 2, otherStore: "b"))))
@@ -84,30 +82,25 @@ struct TierTests {
         _ = try deciding.create().get()
         #expect(try deciding.register(2, store: nil).refusal == .noStore)
         #expect(try deciding.register(2, store: "b").refusal == .otherStore(of: NodeID(1), store: "a"))
-        let lowering = UpdateFeatures([FeatureUpdate(name: Features.metadata.name, level: 9, direction: .safeDowngrade)]
-        )
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 10))
         // A stopped cluster can move to a copy of its store.
         try deciding.fence(1)
         #expect(try deciding.register(2, store: "b").refusal == nil)
     }
 
-    @Test("replication through the store needs one store for all brokers, and keeps its level")
+    @Test("replication through the store needs one store for all brokers")
     func relay() throws {
         let relayed = ["myelin.replication.via": "store"]
         let problem = SettingError.tier(.relayWithoutSharedStore(broker: 2))
         for other in [nil, "b"] as [String?] {
-            var apart = try Deciding(stores: ["a", other], level: MetadataFeature.clusterLife.level)
+            var apart = try Deciding(stores: ["a", other])
             #expect(try apart.create("t", relayed).refusal == .config(problem))
             _ = try apart.create("t", [:]).get()
             #expect(try apart.alter(relayed) == .setting(problem))
         }
-        var deciding = try Deciding(stores: ["a"], level: MetadataFeature.clusterLife.level)
+        var deciding = try Deciding(stores: ["a"])
         #expect(try deciding.create("_schemas", relayed).refusal == .config(.tier(.relayOfInternalTopic)))
         _ = try deciding.create("t", relayed).get()
         #expect(try deciding.register(2, store: nil).refusal == .noStore)
-        let lowering = FeatureUpdate(name: Features.metadata.name, level: 12, direction: .safeDowngrade)
-        #expect(try deciding.run(UpdateFeatures([lowering]))[0].refusal == .factsInUse(current: 13))
     }
 
     @Test("the settings of a tiered topic follow Kafka's rules")
@@ -139,12 +132,9 @@ struct TierTests {
         #expect(try deciding.run(forgetful)[0].refusal == .setting(.tier(.disableWithoutDelete)))
     }
 
-    @Test("tokens need level 12 and keep it, the one in the store is never forgotten, and only a claim adds another's")
+    @Test("the token in the store is never forgotten, and only a claim adds another's")
     func tokens() throws {
-        var old = try Deciding(stores: ["s"])
-        #expect(try !old.run(RotateStoreToken(seen: nil)) && old.image.storeOwnership == nil)
-
-        var deciding = try Deciding(stores: ["s"], level: MetadataFeature.manifestNonces.level)
+        var deciding = try Deciding(stores: ["s"])
         #expect(try deciding.run(RotateStoreToken(seen: 7)))
         let first = try #require(deciding.image.storeOwnership)
         #expect(first.tokens.count == 1 && first.claim == 0)
@@ -153,13 +143,11 @@ struct TierTests {
         for _ in 0..<40 { _ = try deciding.run(RotateStoreToken(seen: 7)) }
         let last = try #require(deciding.image.storeOwnership)
         #expect(last.tokens.count == 16 && last.tokens[0] == .init(7, at: .zero) && last.claim != 0)
-        let lowering = UpdateFeatures([FeatureUpdate(name: "myelin.metadata", level: 11, direction: .safeDowngrade)])
-        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 12))
     }
 
     @Test("a broker's folder and the grace period are recorded apart, and a claim of a known token gives a new mark")
     func folders() throws {
-        var deciding = try Deciding(stores: ["s"], level: MetadataFeature.manifestNonces.level)
+        var deciding = try Deciding(stores: ["s"])
         let (broker, mark) = (NodeID(1), FolderMark(files: 3, mount: -4))
         #expect(try !deciding.run(ConfirmStoreUse(by: broker, in: mark)))
         _ = try deciding.run(RotateStoreToken(seen: nil))

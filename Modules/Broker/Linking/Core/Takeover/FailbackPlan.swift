@@ -129,9 +129,9 @@ package struct FailbackPlan {
             }
             let ends = Dictionary(rows.map { ($0.partition, $0.endOffset ?? .zero) }) { $1 }
             let cuts = FailbackCut.cuts(
-                of: topic, after: successor.handovers, in: image, configs, shortensTiers: true
+                of: topic, after: successor.handovers, in: image, configs
             ) { ends[$0.index] ?? .zero }
-            result.isCopiedAnew = !rows.isEmpty && cuts.contains { $0.copiesAnew != nil }
+            result.isCopiedAnew = !rows.isEmpty && cuts.contains(where: \.copiesAnew)
             if result.unmirroredCount > 0 { result.savedIn = Mirror.unmirroredName(of: topic.name) }
             response.topics.append(result)
         }

@@ -347,11 +347,10 @@ struct QuorumTests {
         #expect(world.converge())
     }
 
-    @Test("below metadata level 13, a leader with a full disk refuses commands and hands over")
+    @Test("without reports of fitness, a leader with a full disk refuses commands and hands over")
     func fullDisk() throws {
-        let world = try QuorumWorld(count: 3, settings: calm)
+        let world = try QuorumWorld(count: 3, settings: calm.merging(["myelin.fitness.enable": "false"]) { $1 })
         #expect(world.register() != nil)
-        _ = world.run(ForgetFitness())
         let full = try #require(world.active)
         let capacity = full.disk.capacity
         full.disk.capacity = 0
@@ -389,14 +388,6 @@ struct QuorumTests {
         #expect(world.run { created != nil })
         #expect(created == "maybe")
         #expect(world.active?.controller?.logEndOffset == end)
-    }
-}
-
-private struct ForgetFitness: ControllerCommand {
-    static var name: String { "ForgetFitness" }
-
-    func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Done> {
-        Decision(Done(), records: [.featureLevelSet(name: Features.metadata.name, level: 12)])
     }
 }
 
