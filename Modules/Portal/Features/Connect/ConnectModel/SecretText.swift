@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+internal import Text
+
 /// A text in which parts are marked as hidden. Every search sees the original, so overlapping secrets are all found.
 struct SecretText: CustomStringConvertible {
     private static let blanks = Set(" \t\r\n".utf8)
@@ -46,7 +49,8 @@ struct SecretText: CustomStringConvertible {
             position = mark + 1
             if let range = password(inURIAt: mark, isSetting: isSetting), !isVariable(range) {
                 hide(range)
-                found += [Array(bytes[range]), percentDecoded(range)]
+                let password = Array(bytes[range])
+                found += [password, SharedBytes(password).percentDecoded?.array ?? password]
             } else if let range = secret(ofParameterAt: mark, isSetting: isSetting), !isVariable(range) {
                 hide(isSetting ? range.lowerBound..<bytes.count : range)
                 found.append(Array(bytes[range]))
@@ -99,14 +103,5 @@ struct SecretText: CustomStringConvertible {
     private func isInWord(_ index: Int) -> Bool {
         guard bytes.indices.contains(index) else { return false }
         return (0x30...0x39).contains(bytes[index]) || (0x61...0x7A).contains(bytes[index] | 0x20)
-    }
-
-    private func percentDecoded(_ range: Range<Int>) -> [UInt8] {
-        let parts = bytes[range].split(separator: UInt8(ascii: "%"), omittingEmptySubsequences: false)
-        return parts.dropFirst().reduce(into: Array(parts[0])) { decoded, part in
-            let byte = UInt8(String(decoding: part.prefix(2), as: UTF8.self), radix: 16)
-            decoded.append(byte ?? UInt8(ascii: "%"))
-            decoded += part.dropFirst(byte == nil ? 0 : 2)
-        }
     }
 }
