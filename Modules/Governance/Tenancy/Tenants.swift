@@ -104,6 +104,10 @@ extension Tenants<Draft> {
     ) throws -> Tenant {
         try Draft.check(name: name, "name", example: "payments")
         guard try find(Tenant.self, name) == nil else { throw TenancyRefusal.alreadyExists("tenant", name: name) }
+        // The role of an account that was just deleted would go to whoever registers its address next.
+        guard try find(Account.self, account.email) != nil else {
+            throw TenancyRefusal.notFound("account", name: account.email)
+        }
         let deleted = try find(DeletedTenant.self, name)
         let costCentre = try self.costCentre(costCentre, replacing: deleted?.tenant.costCentre ?? "")
         let contact = try draft.text(contact, "contact", countMax: 200, example: "#payments", isOptional: true)

@@ -117,6 +117,15 @@ struct PersonTests {
         #expect(try rows.members.roster(of: "pay").map(\.standing) == [.proved, .proved])
     }
 
+    @Test("an account that was deleted meanwhile founds no tenant")
+    mutating func deletedFounder() throws {
+        let bob = try register()
+        try rows.decide { try $0.accounts.delete(bob.email, by: bob) }
+        #expect(throws: TenancyRefusal.notFound("account", name: bob.email)) {
+            try rows.decide { try $0.tenants.create("late", by: bob) }
+        }
+    }
+
     private mutating func storeInvitationAsMember() throws {
         try rows.decide { draft in
             draft.delete(try #require(try draft.find(Invitation.self, "pay/\(Self.bob)")))
@@ -124,6 +133,7 @@ struct PersonTests {
             member.account = Self.bob
             draft.put(member)
         }
+        try rows.migrate()
     }
 
     @Test("an account that has only typed an address gets its role with a link of a platform administrator")
