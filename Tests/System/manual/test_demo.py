@@ -33,7 +33,7 @@ from manual.demo_tour import API, Guest, archive_usage, queries, registered
 CLOSED = {"/topics/{topic}/promotion": "The demo has one environment."}
 # The addresses that lead on to another page. The demo's product has one topic.
 REDIRECTS = {
-    "/admin": "/cluster", "/costs/value": "/adoption", "/products/{product}/table": "/topics/tills.sales/table",
+    "/admin": "/cluster", "/products/{product}/table": "/topics/tills.sales/table",
     "/products/{product}/records": "/topics/tills.sales/records", "/products/{product}/schemas": "/topics/tills.sales/schemas/value",
     "/products/{product}/consumers": "/topics/tills.sales/groups", "/products/{product}/lineage": "/topics/tills.sales/lineage",
     "/products/{product}/partitions": "/topics/tills.sales/partitions"}

@@ -216,6 +216,14 @@ class Visitor:
             consumer.close()
 
 
+def portal_rows(node: Node) -> dict[str, Any]:
+    """The portal's rows by their keys. They must have passed all migrations."""
+    lines = node.kcat("-C", "-t", "_portal", "-e", "-q", "-f", "%k %s\n").stdout.splitlines()
+    rows = {key: json.loads(value or "null") for key, _, value in (line.partition(" ") for line in lines)}
+    assert list(rows["migrations/portal"]) == ["finished"]
+    return rows
+
+
 @pytest.mark.parametrize("has_indexes", [True, *long(False)], ids=["indexes", "topics-only"])
 def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tmp_path, has_indexes):
     unpack(WITH_PORTAL / "standalone.tar.zst", tmp_path)
@@ -227,6 +235,8 @@ def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tm
     for line in (WITH_PORTAL / "expected.jsonl").read_text().splitlines():
         question, stored = json.loads(line)
         assert without_additions(visitor.answer(question), stored) == stored, question
+    waiting = portal_rows(node)["request/NseNSdWrRhyW"]
+    assert (waiting["topic"], waiting["application"]) == ("shop.customers", "risk.main")
     assert visitor.sign_in("viewer", "another password") == 401
     assert visitor.get("/me", visitor.accounts["shop"]["token"][:-1] + "0").status_code == 401
 

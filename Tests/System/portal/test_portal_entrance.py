@@ -23,7 +23,7 @@ RELEASED_PAGES = """
     /admin/teams/:team/quota /adoption /adoption/checks/:check /adoption/figures/:figure
     /adoption/figures/:figure/goal /applications /applications/:application /applications/:application/program
     /applications/new /applications/new-sender /community /community/following /completeness /connectors
-    /contracts/import /costs /costs/trial-balance /costs/value /deleted-topics /derived-topics /derived-topics/new
+    /contracts/import /costs /costs/trial-balance /deleted-topics /derived-topics /derived-topics/new
     /erasures /erasures/:erasure /forgotten-password /groups /groups/:group /groups/:group/replay /idle /invitation
     /notices /password /patterns /patterns/:pattern /patterns/:pattern/edit /patterns/:pattern/files
     /patterns/:pattern/use /patterns/new /posts/:post /posts/:post/edit /posts/:post/replies/:reply /posts/new

@@ -136,23 +136,6 @@ def test_a_topic_that_was_deleted_outside_can_be_made_again(portal):
     assert shop.get(f"topics/{shop.topic('orders')}")["live"]["partitions"] == 1
 
 
-def test_a_downgrade_waits_until_the_teams_roles_are_gone(portal: Portal) -> None:
-    pay = Team(portal, "pay")
-    application, orders = pay.application("checkout"), pay.topic("orders")
-
-    def has_role() -> bool:
-        return f"myelin-team-{pay.name}" in portal.node.myelin("role", "list").stdout
-    assert has_role()
-    portal.node.myelin("cluster", "features", "--set", "myelin.metadata=13", "--allow-downgrade", "--yes")
-    assert f"myelin-team-{pay.name}" not in portal.node.myelin("acl", "list").stdout
-    assert delete(application, orders) == KafkaError.TOPIC_AUTHORIZATION_FAILED
-    until(lambda: not has_role())
-    portal.node.myelin("cluster", "upgrade", "--finalize", "--yes")
-    until(lambda: orders not in portal.node.myelin("acl", "list", "--user", application.name).stdout)
-    assert has_role()
-    assert delete(application, orders) == KafkaError.TOPIC_AUTHORIZATION_FAILED
-
-
 def test_lost_rules_come_back_and_those_of_operators_stay(portal):
     shop, reports = Team(portal, "shop"), Team(portal, "reports")
     daily, topic = reports.application("daily"), shop.topic("orders")

@@ -17,7 +17,7 @@ struct DerivedAccessTests {
                 "allow all on transactional-id web.* to web.shop",
                 "allow describe-configs on topic pay.refunds to web.shop",
                 "allow read on topic pay.refunds to web.shop",
-                "deny delete on topic web.clicks to web.shop",
+                "deny delete on topic web.clicks to myelin-team-web",
             ])
         #expect(rules.allSatisfy { ($0.topicID != nil) == ($0.entry.pattern.match == .literal) })
     }
@@ -47,7 +47,7 @@ struct DerivedAccessTests {
         let (before, root) = (try world.access().rules, try world.account(.platformAdmin))
         try world.give("pay.orders", to: "web")
         func denied() throws -> Set<AccessOperation> {
-            let entries = try world.access(of: "pay.bill", to: "pay.orders").rules.map(\.entry)
+            let entries = try world.access(of: "pay.bill", to: "pay.orders").rulesOfApplications.map(\.entry)
             return Set(entries.filter { $0.permission == .deny }.map(\.operation))
         }
         #expect(try denied() == [.all])
@@ -67,14 +67,14 @@ struct DerivedAccessTests {
         try world.see("legacy", id: 10)
         try world.give("legacy", to: "web")
         try world.give("pay.orders", to: "web")
-        let whole = try world.access().rules
+        let whole = try world.access().rulesOfApplications
         for user in [nil, "pay.bill", "web.shop"] {
             for topic in [nil, "legacy", "pay.orders", "pay.refunds", "web.clicks"] {
                 let part = whole.filter { rule in
                     (user == nil || rule.entry.principal.name == user)
                         && (topic == nil || rule.entry.pattern.name == topic)
                 }
-                #expect(try world.access(of: user, to: topic).rules == part)
+                #expect(try world.access(of: user, to: topic).rulesOfApplications == part)
             }
         }
     }
@@ -116,7 +116,7 @@ struct AccessDriftTests {
     func emptyRows() throws {
         let found = try TenancyWorld.provisioned().access().rules
         let derived = try MemoryRows().access.derivedAccess(
-            in: AccessScope(environment: "production"), usesTeamRoles: true)
+            in: AccessScope(environment: "production"))
         #expect(AccessDrift(of: found, from: derived).isSettled)
     }
 
@@ -145,14 +145,5 @@ struct AccessDriftTests {
     func lateAddition() throws {
         let (late, derived) = (Self.reading("pay.orders", by: "gone.app"), try TenancyWorld.provisioned().access())
         #expect(AccessDrift(of: [late], from: derived, added: [late]).surplus == [late])
-    }
-
-    @Test("a cluster that cannot bind rules gets the grants by name, and no rule that could outlive its topic")
-    func lowLevel() throws {
-        let derived = try TenancyWorld.provisioned().access(of: "web.shop")
-        let drift = AccessDrift(of: [], from: derived, bindsRules: false)
-        #expect(drift.missing.count == 5 && drift.missing.contains(Self.reading("pay.refunds", by: "web.shop")))
-        #expect(drift.unsupported.map(\.description) == ["deny delete on topic web.clicks to web.shop"])
-        #expect(AccessDrift(of: Set(drift.missing), from: derived, bindsRules: false).isSettled)
     }
 }

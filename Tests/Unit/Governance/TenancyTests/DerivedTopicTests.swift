@@ -49,7 +49,7 @@ struct DerivedTopicTests {
     private func obstacle() throws -> String? { try world.rows.derived.obstacle(to: big(), at: Timestamp(1)) }
 
     private func rights(on topic: String? = nil) throws -> [String] {
-        try world.access(to: topic).rules.map(\.description)
+        try world.access(to: topic).rulesOfApplications.map(\.description)
             .filter { $0.hasSuffix(" to web.big") && !$0.contains("describe-configs") }
             .map { $0.replacing("allow ", with: "").replacing(" to web.big", with: "") }.sorted()
     }

@@ -13,7 +13,7 @@ struct FeatureRulesTests {
         let root = try world.account(.platformAdmin)
         var draft = Draft(RowsWithoutFeatures(base: world.rows), at: Timestamp(2_000))
         #expect(throws: FeaturesUnknown.self) {
-            try draft.access.derivedAccess(in: AccessScope(environment: "production"), usesTeamRoles: false)
+            try draft.access.derivedAccess(in: AccessScope(environment: "production"))
         }
         #expect(throws: FeaturesUnknown.self) { try draft.sinks.plans(in: "production") }
         #expect(throws: FeaturesUnknown.self) { try draft.topics.delete("web.clicks", in: "production", by: root) }

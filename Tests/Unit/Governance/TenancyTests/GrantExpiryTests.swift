@@ -9,7 +9,7 @@ import Testing
 extension TenancyWorld {
     func scheduledAccess(of user: String, to topic: String, at now: Int64 = 2_000) throws -> DerivedAccess {
         let scope = AccessScope(environment: "production", user: user, topic: topic)
-        return try rows.access.derivedAccess(in: scope, usesTeamRoles: false, at: Timestamp(now))
+        return try rows.access.derivedAccess(in: scope, at: Timestamp(now))
     }
 
     /// The operations that a user is allowed on a topic, each with its end.

@@ -52,7 +52,7 @@ extension TenancyWorld {
     /// How the derived rules let an application read a topic, as a broker decides it.
     fileprivate func reading(_ topic: String, by user: String = "web.shop") throws -> String {
         var authorizer = Authorizer(AccessPolicy())
-        for rule in try access().rules { authorizer.image.replay(.entryAdded(rule.entry)) }
+        for rule in try access().rulesOfApplications { authorizer.image.replay(.entryAdded(rule.entry)) }
         let client = ClientIdentity(.user(user), host: "127.0.0.1", listener: "")
         return authorizer.grants(client, .read, .topic, topic)
             ? "full" : authorizer.grants(client, .readMasked, .topic, topic) ? "masked" : "none"

@@ -88,7 +88,7 @@ struct PersonalDataRuleTests {
         var world = try TenancyWorld.provisioned()
         let before = try world.rules(on: "pay.orders")
         try edit(&world, residency: "eu-*")
-        let added = try world.access(to: "pay.orders").rules.filter { !before.contains($0.description) }
+        let added = try world.access(to: "pay.orders").rulesOfApplications.filter { !before.contains($0.description) }
         #expect(added.map(\.entry.operation) == [.alterConfigs] && added.map(\.entry.permission) == [.deny])
     }
 }

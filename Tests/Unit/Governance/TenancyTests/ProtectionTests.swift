@@ -235,12 +235,11 @@ struct ProtectionTests {
         }
     }
 
-    @Test("a promotion leaves out what a cluster of a lower metadata level refuses")
-    func promotionToLowerLevel() throws {
+    @Test("a promotion takes the origins and the erasure subject along")
+    func promotionOfOrigins() throws {
         var source = try TenancyWorld.protected().orders
         source.settings = [CopyOrigin.settingName: "derived:pay.refunds", Protection.subjectName: "field:id"]
         #expect(Promotion(of: source, over: nil).plan.settings == source.settings)
-        #expect(Promotion(of: source, over: nil, allowsProtection: false).plan.settings.isEmpty)
     }
 
     @Test("a promotion keeps the target's residency and erasure subject")

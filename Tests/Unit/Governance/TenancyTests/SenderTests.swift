@@ -29,7 +29,7 @@ struct SenderTests {
     }
 
     private func rules(of user: String = "pay.hook") throws -> [String] {
-        try world.access(of: user).rules.map(\.description).sorted()
+        try world.access(of: user).rulesOfApplications.map(\.description).sorted()
     }
 
     @Test("has one rule, and loses it when its team gives the topic away")

@@ -10,7 +10,11 @@ import Testing
 private struct RuleCluster {
     var rules: [AccessControlEntry: AccessRule] = [:]
     var memberships: Set<RoleMembership> = []
-    var usesTeamRoles = false
+
+    /// Each application has all its rules by itself, as in data from below metadata level 14.
+    static func withoutRoles(for world: TenancyWorld) throws -> RuleCluster {
+        RuleCluster(rules: Dictionary(try world.access().rulesOfApplications.map { ($0.entry, $0) }) { $1 })
+    }
 
     func drift(in scope: AccessScope, from world: TenancyWorld) throws -> AccessDrift {
         func isInScope(_ principal: Principal) -> Bool {
@@ -22,9 +26,9 @@ private struct RuleCluster {
             isInScope($0.entry.principal) && $0.entry.pattern.name == scope.topic ?? $0.entry.pattern.name
         }
         let found = FoundAccess(
-            Set(listed), memberships: memberships.filter { isInScope(.user($0.user)) }, usesTeamRoles: usesTeamRoles)
+            Set(listed), memberships: memberships.filter { isInScope(.user($0.user)) })
         let derived = try world.rows.access.derivedAccess(
-            in: scope, usesTeamRoles: usesTeamRoles, holders: Set(listed.map(\.entry.principal)))
+            in: scope, holders: Set(listed.map(\.entry.principal)))
         return AccessDrift(of: found, from: derived)
     }
 
@@ -84,7 +88,7 @@ struct TeamRoleTests {
         }
         try world.give("legacy", to: "pay")
         try world.give("pay.orders", to: "web")
-        try cluster.settle(Self.whole, with: world)
+        cluster = try .withoutRoles(for: world)
     }
 
     private mutating func create(_ name: String, as program: Program = .client) throws {
@@ -94,16 +98,10 @@ struct TeamRoleTests {
     }
 
     private mutating func useRoles() throws {
-        cluster.usesTeamRoles = true
         try cluster.settle(Self.whole, with: world)
     }
 
-    /// The rights of a new cluster in which each application has all its rules by itself.
-    private func plainRights() throws -> Set<String> {
-        var plain = RuleCluster()
-        try plain.settle(Self.whole, with: world)
-        return plain.rights
-    }
+    private func plainRights() throws -> Set<String> { try RuleCluster.withoutRoles(for: world).rights }
 
     @Test("a further application adds no rule for the team's topics")
     mutating func growth() throws {
@@ -116,7 +114,7 @@ struct TeamRoleTests {
         #expect(try cluster.rights == plainRights())
     }
 
-    @Test("no request of a migration changes a right, in any order of scopes and in both directions", arguments: 0..<12)
+    @Test("no request of a migration changes a right, in any order of scopes", arguments: 0..<12)
     mutating func migration(seed: UInt64) throws {
         var scopes = ["pay", "web"].map { AccessScope(environment: "production", team: $0) }
         for user in [nil] + Self.users {
@@ -124,17 +122,14 @@ struct TeamRoleTests {
                 scopes.append(AccessScope(environment: "production", user: user, topic: topic))
             }
         }
-        let (rights, rules) = (cluster.rights, cluster.rules)
+        let rights = cluster.rights
         var entropy = Entropy(seed: seed)
-        for usesTeamRoles in [true, false] {
-            cluster.usesTeamRoles = usesTeamRoles
-            #expect(try cluster.drift(in: Self.whole, from: world).isMigration)
-            for scope in (0..<8).map({ _ in scopes[entropy.index(below: scopes.count)] }) + scopes.prefix(2) {
-                try cluster.settle(scope, with: world) { #expect($0.rights == rights, "in \(scope)") }
-            }
-            #expect(try cluster.drift(in: Self.whole, from: world).isSettled)
+        #expect(try cluster.drift(in: Self.whole, from: world).isMigration)
+        for scope in (0..<8).map({ _ in scopes[entropy.index(below: scopes.count)] }) + scopes.prefix(2) {
+            try cluster.settle(scope, with: world) { #expect($0.rights == rights, "in \(scope)") }
         }
-        #expect(cluster.rules == rules && cluster.memberships.isEmpty)
+        #expect(try Set(cluster.rules.values) == world.access().rules)
+        #expect(try cluster.drift(in: Self.whole, from: world).isSettled)
     }
 
     @Test("a new application never has a right that it loses again")

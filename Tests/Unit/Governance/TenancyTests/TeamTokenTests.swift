@@ -177,4 +177,13 @@ struct TeamTokenTests {
         try world.rows.decide { $0.put(tenant) }
         #expect(try world.rows.accounts.token("pay.ci") == nil)
     }
+
+    @Test("the migration deletes a token only if its tenant is gone", arguments: [false, true])
+    mutating func migration(isTenantGone: Bool) throws {
+        try create()
+        let tenant = try #require(try world.rows.find(Tenant.self, "pay"))
+        if isTenantGone { try world.rows.decide { $0.delete(tenant) } }
+        try world.rows.migrate()
+        #expect(try world.rows.all(TeamToken.self, where: "tenant", is: "pay").isEmpty == isTenantGone)
+    }
 }

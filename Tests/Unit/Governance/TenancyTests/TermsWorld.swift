@@ -163,7 +163,7 @@ struct TermsWorld {
 
     /// Whether the derived rules let an application read a topic.
     func reads(_ topic: String, _ application: String = "web.shop") throws -> Bool {
-        let rules = try world.access(of: application, to: topic).rules.map(\.description)
+        let rules = try world.access(of: application, to: topic).rulesOfApplications.map(\.description)
         return rules.contains { $0.hasPrefix("allow") }
     }
 }

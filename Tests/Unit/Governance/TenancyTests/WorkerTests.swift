@@ -41,13 +41,8 @@ struct WorkerTests {
         for row in try world.rows.workers.topics(of: deleted) { _ = try world.rows.decide { try $0.confirm(row) } }
     }
 
-    private mutating func review() throws {
-        let names = try world.rows.workers.unreserved(among: [], in: "production")
-        _ = try world.rows.decide { try $0.workers.reserve(names, in: "production") }
-    }
-
     private func readers(of topic: String = configs) throws -> [String] {
-        let entries = try world.access().rules.map(\.entry).filter {
+        let entries = try world.access().rulesOfApplications.map(\.entry).filter {
             $0.pattern.kind == .topic && [.all, .read].contains($0.operation) && topic.hasPrefix($0.pattern.name)
         }
         return Dictionary(grouping: entries, by: \.principal.name)
@@ -117,7 +112,7 @@ struct WorkerTests {
         for share in sharings { try world.act(as: .platformAdmin, share) }
         #expect(try readers() == ["pay.bill", "web.shop"])
         let worker = try createReleasedWorker()
-        try review()
+        try world.rows.migrate()
         #expect(try readers() == ["pay.cdc"])
         #expect(try ["grant", "copy"].map { try world.request($0)?.state } == [.revoked, .revoked])
         #expect(try world.rows.lake.entry("production/\(Self.configs)") == nil)
@@ -148,9 +143,8 @@ struct WorkerTests {
     mutating func namesake() throws {
         try world.see("pay.cdc-status", id: 40)
         _ = try createReleasedWorker()
-        try review()
+        try world.rows.migrate()
         try see([Self.configs, "pay.cdc-offsets"])
-        try review()
         #expect(try readers(of: "pay.cdc-status") == ["pay.bill", "pay.cdc"])
     }
 
@@ -208,7 +202,7 @@ struct WorkerTests {
         _ = try world.act(as: .admin) {
             try $0.applications.setProgram(.connect, of: "pay.cdc", in: "production", by: $1)
         }
-        try review()
+        try world.rows.migrate()
         let table = try #require(try world.rows.lake.entry("production/\(Self.configs)"))
         #expect(try world.rows.lake.reasonToWithhold(table, inRegion: nil)?.contains("storage topic") == true)
         let product = try #require(try world.rows.products.list(ofTopic: Self.configs, in: "production").first)
@@ -217,7 +211,7 @@ struct WorkerTests {
         #expect(throws: TenancyRefusal.self) { try open(by: .admin) }
         try open(by: .platformAdmin)
         try recognize(writers: ["pay.cdc"])
-        try review()
+        try world.rows.migrate()
         #expect(try readers() == ["pay.bill", "pay.cdc", "web.shop"])
         #expect(try world.rows.lake.reasonToWithhold(table, inRegion: nil) == nil)
     }

@@ -199,10 +199,8 @@ struct DirectoryTests {
     @Test("groups end when SCIM has been off for as long as a token's groups count")
     mutating func windUp() throws {
         world.now += 3_700_000
-        #expect(try world.rows.accounts.excludesOlderPortals())
         world.rules.servesSCIM = false
         try world.watch()
-        #expect(try !world.rows.accounts.excludesOlderPortals())
         let user = try world.rows.directory.user("ann")
         for (days, role) in [(13, TenantRole.developer), (1, nil)] {
             world.now += Int64(days) * 86_400_000

@@ -115,8 +115,8 @@ struct ChartTests {
     }
 
     @Test(
-        "the period comes from the address, also from those of earlier releases",
-        arguments: [("7d", .week), ("days", .week), ("day", .day), ("90d", .hour), ("", .hour)]
+        "the period comes from the address",
+        arguments: [("7d", .week), ("24h", .day), ("90d", .hour), ("", .hour)]
             as [(String, ChartPeriod)])
     func period(parameter: String, expected: ChartPeriod) {
         let periods = PeriodSwitch([.hour, .day, .week], standard: .hour, at: .home, FormValues("period=\(parameter)"))

@@ -88,25 +88,18 @@ struct ReconciliationTests {
         }
     }
 
-    @Test("the rules follow the metadata level to the applications and back, and that is no repair")
+    @Test("an application's copies of its team's rules move to the role, and that is no repair")
     func migration() async throws {
         try await TestPortal.with { portal, root in
             try await fill(portal, by: root)
-            let round = portal.worker.rounds(of: .reconciliation)
-            try await round()
-            let lowering = Admin.FeatureUpdate.with { ($0.name, $0.level) = ("myelin.metadata", 13) }
-            let refusal = await #expect(throws: RPCError.self, "an earlier tool would not wait for the portal") {
-                try await portal.node.client.updateFeatures([lowering], allowsDowngrade: true)
-            }
-            #expect("\(refusal as Any)".contains("roles of teams"))
-            for (level, principal) in [(Int32(13), "User:web.shop"), (14, "Role:\(Self.role)")] {
-                try await round()
-                let update = Admin.FeatureUpdate.with { ($0.name, $0.level) = ("myelin.metadata", level) }
-                _ = try await portal.node.client.updateFeatures([update], allowsDowngrade: true, awaitsTeamRoles: true)
-                portal.pass(seconds: 60)
-                try await round()
-                #expect(try await deniedPrincipals(portal) == [principal])
-            }
+            let (client, ofRole) = (portal.node.client, Admin.AccessRule.with { $0.principal = "Role:\(Self.role)" })
+            var copies = try await client.accessRules(ofRole).rules
+            for index in copies.indices { copies[index].principal = "User:web.shop" }
+            try await client.alterAccess(adding: copies, removing: [ofRole])
+            try await client.alterRole(Self.role, removing: ["web.shop"])
+            #expect(try await deniedPrincipals(portal) == ["User:web.shop"])
+            try await portal.run(.reconciliation)
+            #expect(try await deniedPrincipals(portal) == ["Role:\(Self.role)"])
             #expect(try await portal.rows(AccessRepair.self).isEmpty)
         }
     }

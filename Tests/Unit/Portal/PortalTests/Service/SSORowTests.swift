@@ -22,24 +22,6 @@ struct SSORowTests {
         }
     }
 
-    @Test("a portal of 0.5.0 cannot read an account while single sign-on is enforced")
-    func olderPortals() async throws {
-        struct OlderAccount: Decodable { var tokenCreator: String? }
-        try await TestPortal.with { portal, root in
-            let round = PortalWorker(service: portal.service).rounds(of: .olderPortals)
-            func isReadableAfterRound() async throws -> Bool {
-                try await round()
-                let document = try await portal.store.read { try $0.rows.document(Account.kind, root.email) } ?? ""
-                return (try? JSONDecoder().decode(OlderAccount.self, from: Data(document.utf8))) != nil
-            }
-            #expect(try await isReadableAfterRound())
-            try await portal.store.change { try $0.accounts.enforceSSO() }
-            #expect(try await !isReadableAfterRound())
-            try await portal.service.accounts.allowPasswords(by: root)
-            #expect(try await isReadableAfterRound())
-        }
-    }
-
     @Test("a request that is under way ends with its personal token")
     func revokedToken() async throws {
         try await TestPortal.with { portal, root in
