@@ -649,7 +649,11 @@ let clients: [Target] = [
         ]),
     tests(
         "KafkaClient",
-        ["Primitives", "Text", "ClusterSecurity", "Transport", "HTTPCalls", "Kerberos", "KafkaClient", "TestServer"]),
+        [
+            "Primitives", "Text", "ClusterSecurity", "WireProtocol", "AdminProtocol", "Transport", "HTTPCalls",
+            "Kerberos",
+            "AdminClient", "KafkaClient", "TestNode", "TestServer",
+        ]),
     tests("KafkaRouting", ["Primitives", "KafkaProtocol", "Transport", "KafkaRouting", "MyelinClient"]),
     tests("TopicLog", ["Primitives", "AdminClient", "MyelinClient", "TopicLog", "TestNode"]),
     tests("RowStore", ["Primitives", "AdminClient", "MyelinClient", "RowStore", "TestNode"]),

@@ -117,7 +117,10 @@ struct AccessCommandTests {
         try await withNode { myelin in
             #expect(await myelin(["role", "grant", "auditors", "ann", "CN=reports"]).status == .success)
             _ = await myelin(["acl", "allow", "--role", "auditors", "--operation", "read", "--topic", "*"])
-            _ = await myelin(["role", "revoke", "auditors", "ann"])
+            _ = await myelin(["role", "grant", "auditors", "bob", "--user-group", "ops"])
+            let both = await myelin(["role", "list"]).output
+            #expect(both.contains("bob") && both.contains("ops"), "\(both)")
+            _ = await myelin(["role", "revoke", "auditors", "ann", "bob", "--user-group", "ops"])
             let role = try #require(
                 (await myelin(["role", "list", "-o", "json"]).json?["roles"] as? [NSDictionary])?.first)
             #expect(role["users"] as? [String] == ["CN=reports"])
