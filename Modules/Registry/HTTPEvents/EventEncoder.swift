@@ -44,7 +44,8 @@ public struct EventEncoder: Sendable {
                 .success(try mapping.record(of: CloudEvent(binary: request, body: content)))
             }
         }
-        return try Self.collect(JSONBody(content, type, budget).records(), budget) { value throws(EventRefusal) in
+        let values = try JSONBody(content, type, in: mapping.dialect, budget).records()
+        return try Self.collect(values, budget) { value throws(EventRefusal) in
             .success(try type.isJSON ? mapping.record(of: value) : mapping.record(of: CloudEvent(value, budget)))
         }
     }

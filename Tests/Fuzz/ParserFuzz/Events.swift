@@ -47,8 +47,12 @@ func checkEvents(_ bytes: SharedBytes) {
 /// HTTP produce takes exactly the objects that the rest of the platform can parse.
 private func checkEventSyntax(_ bytes: SharedBytes) {
     let stored = values(of: EventRequest(.events, topic: "t", query: [:], headers: [:], body: bytes.array))
-    if case .object? = try? JSONValue(parsing: bytes) { require(stored.count == 1, "an object is refused") }
-    for value in stored { require((try? JSONValue(parsing: value)) != nil, "invalid JSON is stored") }
+    if case .object? = try? JSONValue(parsing: bytes, dialect: .lenient) {
+        require(stored.count == 1, "an object is refused")
+    }
+    for value in stored {
+        require((try? JSONValue(parsing: value, dialect: .lenient)) != nil, "invalid JSON is stored")
+    }
 }
 
 private func values(of request: EventRequest, _ image: RegistryImage = RegistryImage()) -> [SharedBytes] {

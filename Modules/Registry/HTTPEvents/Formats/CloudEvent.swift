@@ -47,13 +47,13 @@ struct CloudEvent {
     var contentType: String? { attributes["datacontenttype"] }
 
     /// Nil if the event has no data.
-    func jsonData(_ budget: WorkBudget) throws(EventRefusal) -> JSONSlice? {
+    func jsonData(in dialect: JSONDialect, _ budget: WorkBudget) throws(EventRefusal) -> JSONSlice? {
         guard let data else { return nil }
         guard ContentType(contentType).isJSON else {
             throw .unsupported(
                 "The event's data is '\(contentType ?? "")', but a schema or a key from the data needs JSON.")
         }
-        return try JSONBody(data, .json, budget).value()
+        return try JSONBody(data, .json, in: dialect, budget).value()
     }
 
     /// The attributes as the binary mode of the Kafka binding stores them.

@@ -33,6 +33,10 @@ struct EventMapping {
         self.budget = budget
     }
 
+    /// Without a schema, a value is stored as it was sent, and its readers accept what common producers write. To encode
+    /// it, the broker would have to choose between the values of a repeated name.
+    var dialect: JSONDialect { schema == nil ? .lenient : .strict }
+
     func record(of json: JSONSlice) throws(EventRefusal) -> EventRecord {
         guard json.isObject || schema != nil else { throw .invalid("A record has to be a JSON object.") }
         let value = try schema?.encoded(json, budget)
@@ -47,7 +51,7 @@ struct EventMapping {
             if let whole = event.structured { return record(key, whole.bytes, [Self.structuredHeader] + keptHeaders) }
             return record(key, event.data, event.headers(contentType: event.contentType) + keptHeaders)
         }
-        let data = try event.jsonData(budget)
+        let data = try event.jsonData(in: dialect, budget)
         // Only a sender in binary mode expects that an event without data deletes its key.
         guard data != nil || event.structured == nil else {
             throw .invalid("The topic has a schema, so the event needs data.", field: "data")
@@ -60,7 +64,7 @@ struct EventMapping {
     private func key(of event: CloudEvent) throws(EventRefusal) -> SharedBytes? {
         guard let field = keyField else { return nil }
         if field.path.hasPrefix(Self.dataPrefix) {
-            guard let data = try event.jsonData(budget) else { return try field.key(from: nil, budget) }
+            guard let data = try event.jsonData(in: dialect, budget) else { return try field.key(from: nil, budget) }
             return try field.key(from: field.value(in: data, from: Self.dataPrefix.utf8.count, budget), budget)
         }
         if let attribute = event.attributes[field.path] { return try field.key(from: .string(attribute), budget) }

@@ -27,6 +27,9 @@ struct KeyField {
             guard end == pathBytes.count || end < pathBytes.count && pathBytes[end] == UInt8(ascii: "."),
                 pathBytes.slice(start..<end) == name
             else { return }
+            guard end != found?.end else {
+                throw .malformed("The field '\(path)' is the key, but the record has it twice.", field: path)
+            }
             if end > found?.end ?? -1 { found = (value, end) }
         }
         guard let found else { return nil }

@@ -12,8 +12,12 @@ struct JSONBody {
     private static let lineByteCount = 128
 
     private let text: SharedBytes
+    private let dialect: JSONDialect
 
-    init(_ content: SharedBytes, _ type: ContentType, _ budget: WorkBudget) throws(EventRefusal) {
+    init(_ content: SharedBytes, _ type: ContentType, in dialect: JSONDialect = .strict, _ budget: WorkBudget)
+        throws(EventRefusal)
+    {
+        self.dialect = dialect
         if type == .form, content.slice(0..<min(content.count, Self.formPrefix.count)) == Self.formPrefix {
             try budget.pay(steps: content.count, bytes: 4 * content.count)
             let field = content.slice(Self.formPrefix.count..<content.count)
@@ -39,9 +43,9 @@ struct JSONBody {
         var cursor = JSONCursor(text)
         var names = JSONNames()
         do {
-            let place = try cursor.checkValue(&names)
+            let value = try readValue(&cursor, &names)
             try cursor.finish()
-            return JSONSlice(bytes: text.slice(place))
+            return value
         } catch {
             throw refusal(for: error)
         }
@@ -61,7 +65,7 @@ struct JSONBody {
             }
             let start = cursor.position
             do {
-                values.append(JSONSlice(bytes: text.slice(try cursor.checkValue(&names))))
+                values.append(try readValue(&cursor, &names))
             } catch {
                 (cursor, names) = (JSONCursor(text, at: start), JSONNames())
                 guard failingAlone, error.isAmbiguity, let place = cursor.skipValue() else {
@@ -79,6 +83,18 @@ struct JSONBody {
         }
         do { try cursor.finish() } catch { throw refusal(for: error) }
         return values
+    }
+
+    private func readValue(_ cursor: inout JSONCursor, _ names: inout JSONNames) throws(JSONFault) -> JSONSlice {
+        let start = cursor.position
+        do { return JSONSlice(bytes: text.slice(try cursor.checkValue(&names))) } catch {
+            guard dialect == .lenient else { throw error }
+            var lenient = JSONCursor(text, at: start, dialect: .lenient)
+            names = JSONNames()
+            let place = try lenient.checkValue(&names)
+            cursor = JSONCursor(text, at: place.upperBound)
+            return JSONSlice(bytes: text.slice(place), isStrict: false)
+        }
     }
 
     private func refusal(for fault: JSONFault) -> EventRefusal {

@@ -7,6 +7,8 @@ internal import Text
 /// One valid JSON value as it was sent, without the space around it.
 struct JSONSlice {
     let bytes: SharedBytes
+    /// False if it may have what only the lenient dialect allows. `tree` refuses such parts.
+    var isStrict = true
 
     var isObject: Bool { bytes[0] == UInt8(ascii: "{") }
     var isNull: Bool { bytes[0] == UInt8(ascii: "n") }
@@ -24,7 +26,7 @@ struct JSONSlice {
     /// Visits the members in their order. A value that is not an object has none.
     ///
     /// - Parameter path: Lets it skip members whose name does not begin this text, since slices count references, and
-    ///   stop after the member whose name is the whole text.
+    ///   stop after the member whose name is the whole text, unless that name may come again.
     func forEachMember(
         towards path: SharedBytes? = nil, _ budget: WorkBudget,
         _ visit: (_ name: SharedBytes, JSONSlice) throws(EventRefusal) -> Void
@@ -37,8 +39,8 @@ struct JSONSlice {
         while let place = cursor.skipItem(), let value = cursor.skipItem() {
             if let path, !mayBegin(path, nameAt: place) { continue }
             let name = try JSONSlice(bytes: bytes.slice(place)).content(budget)
-            try visit(name, JSONSlice(bytes: bytes.slice(value)))
-            if name == path { return }
+            try visit(name, JSONSlice(bytes: bytes.slice(value), isStrict: isStrict))
+            if isStrict, name == path { return }
         }
     }
 

@@ -39,6 +39,14 @@ struct CloudEventTests {
         #expect(try ["Müller", "M%C3%BCller", "%EF%BF%BD"].map(subject) == ["Müller", "Müller", "\u{fffd}"])
     }
 
+    @Test("an event's data may repeat a name, but its attributes may not")
+    func repeatedNames() throws {
+        let sent = event(#","data":{"k":7,"a":NaN,"a":2}"#)
+        let record = try topic.post(sent, query: ["key": "data.k"], headers: structured).first
+        #expect(record?.value?.string == sent && record?.key?.string == "7")
+        #expect(refusal(try topic.post(event(#","id":"2""#), headers: structured)) == "400 0 id")
+    }
+
     @Test("a batch becomes one structured record for each event")
     func batches() throws {
         let events = [event(#","partitionkey":"k""#), event()]

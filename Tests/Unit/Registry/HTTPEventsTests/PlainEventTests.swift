@@ -3,6 +3,7 @@
 import HTTPEvents
 import Primitives
 import RecordBatch
+import SchemaRegistry
 import Testing
 import Text
 
@@ -37,11 +38,26 @@ struct PlainEventTests {
     func syntax(value: String) { #expect(refusal(try topic.post("{}\n{\"a\":\(value)}")) == "400 1") }
 
     @Test(
-        "JSON that masks and tables could not read is refused",
+        "JSON that common producers write is stored as it was sent, but is not encoded with a schema",
         arguments: [
             (#"{"a":1,"\u0061":2}"#, "400 1 a"), (#"{"b":[{"a":1,"a":2}]}"#, "400 1"), (#"{"a":"\ud83d"}"#, "400 1"),
+            (#"{"a":[NaN,-Infinity]}"#, "400 1"),
         ])
-    func ambiguities(record: String, expected: String) { #expect(refusal(try topic.post("{}\n" + record)) == expected) }
+    func ambiguities(record: String, expected: String) throws {
+        #expect(try topic.post("[\(record), {}, \(record)]").map { $0.value?.string } == [record, "{}", record])
+        topic.register(.json, "{}")
+        #expect(refusal(try topic.post("{}\n" + record)) == expected)
+    }
+
+    @Test("a key is read beside such JSON, but not from it")
+    func keyBesideAmbiguities() throws {
+        #expect(try topic.post(#"{"x":NaN,"x":1,"a":{"b":7}}"#, query: ["key": "a.b"]).first?.key?.string == "7")
+        for record in [
+            #"{"a":{"b":1,"b":2}}"#, #"{"a":{"b":1},"a":{}}"#, #"{"a":{"b":NaN}}"#, #"{"a":{"b":"\ud83d"}}"#,
+        ] {
+            #expect(refusal(try topic.post(record, query: ["key": "a.b"])).hasPrefix("400 0"))
+        }
+    }
 
     @Test("a body that is cut short anywhere is refused")
     func prefixes() {
