@@ -33,6 +33,8 @@ package struct FileOptions: Sendable {
     package var lastLine: Int64?
     package var decimalMark: DecimalMark?
     package var textColumns: [String] = []
+    /// Their cells are numbers, also where they could be codes or lists.
+    package var numberColumns: [String] = []
     package var knownTypes = KnownTypes()
     /// A cell with one of these texts counts as empty.
     package var nullTexts: [String] = []

@@ -116,6 +116,51 @@ struct CSVLoadingTests {
         #expect(file.values == [#"{"zip":"10115","No.":1}"#])
     }
 
+    @Test(
+        "an export loads back into the fields from which a table makes the same columns",
+        arguments: [
+            ("v,V__2", ["v", "V"]), ("v,V__2,V__2__2", ["v", "V", "V__2"]), ("_offset__2,a_x2Eb", ["_offset", "a.b"]),
+            ("a_x5Fx2Eb,a_x2Eb", ["a_x2Eb", "a.b"]), ("n,n__2", ["n", "n__2"]), ("a,_x", ["a", ""]),
+            ("race___1,X__2", ["race___1", "X__2"]),
+        ])
+    func exportedNames(columns: String, fields: [String]) throws {
+        let names = columns.split(separator: ",")
+        func object(_ names: [some StringProtocol]) -> String {
+            "{\(names.map { "\"\($0)\":1" }.joined(separator: ","))}"
+        }
+        let row = names.map { _ in "1" }.joined(separator: ",")
+        #expect(try LoadedFile("\u{feff}\(columns)\r\n\(row)\r\n").values == [object(fields)])
+        let nested = try LoadedFile("\u{feff}id,at\r\n1,\(CSVWriter.cell(object(names)))\r\n")
+        #expect(nested.values == [#"{"id":1,"at":\#(object(fields))}"#])
+    }
+
+    @Test("the topic's records show which field a numbered column is, and a download has the fields' own names")
+    func exportedKnownNames() throws {
+        let alone = try LoadedFile("\u{feff}V__2\n1\n") { $0.knownTypes.add(SharedBytes(#"{"v":1,"V":1}"#)) }
+        #expect(alone.values == [#"{"V":1}"#])
+        let both = try LoadedFile("\u{feff}v,V__2\n1,2\n") { $0.knownTypes.add(SharedBytes(#"{"v":1}"#)) }
+        #expect(both.values == [#"{"v":1,"V":2}"#])
+        let download = try LoadedFile("\u{feff}_timestamp,_partition,_offset,_key,v,V,V__2,a_x2Eb\nt,0,0,k,1,2,3,4\n")
+        #expect(download.values.first?.hasSuffix(#""v":1,"V":2,"V__2":3,"a_x2Eb":4}"#) == true)
+    }
+
+    @Test("the decimal comma of one column does not make a fraction of a list in another")
+    func listsBesideDecimalComma() throws {
+        let text = "share,areas\n\"2,5\",1\n3,\"91,267\"\n4,250\n"
+        func row(_ configure: (inout FileOptions) -> Void) throws -> String {
+            try LoadedFile(text) {
+                $0.decimalMark = .comma
+                configure(&$0)
+            }.values[1]
+        }
+        let failure = #expect(throws: Failure.self) { try row { _ in } }
+        #expect(failure?.message.hasPrefix("line 3 has '91,267' in column 'areas', which can be") == true)
+        #expect(try row { $0.textColumns = ["areas"] } == #"{"share":3,"areas":"91,267"}"#)
+        #expect(try row { $0.numberColumns = ["areas"] } == #"{"share":3,"areas":91.267}"#)
+        let word = #expect(throws: Failure.self) { try LoadedFile("a,b\nx,y\n") { $0.numberColumns = ["b"] } }
+        #expect(word?.message == "column 'b' cannot be read as numbers: line 2 has 'y'")
+    }
+
     @Test("a word in a column that has numbers in the topic is refused")
     func wordAmongKnownNumbers() {
         let failure = #expect(throws: Failure.self) {

@@ -45,6 +45,9 @@ struct FileInputOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Keeps this column as text. Can be repeated.", valueName: "name"))
     var textColumn: [String] = []
 
+    @Option(help: ArgumentHelp("Has numbers, and no codes or lists. Can be repeated.", valueName: "name"))
+    var numberColumn: [String] = []
+
     @Option(
         parsing: .unconditionalSingleValue,
         help: ArgumentHelp("A cell with this text is empty. Can be repeated.", valueName: "text"))
@@ -61,7 +64,8 @@ struct FileInputOptions: ParsableArguments {
         let forTables = [
             "--delimiter": delimiter != nil, "--names-line": namesLine != nil, "--first-line": firstLine != nil,
             "--last-line": lastLine != nil, "--decimal-mark": decimalMark != nil, "--text-column": !textColumn.isEmpty,
-            "--null": !null.isEmpty, "--quotes": quotes == true, "--no-quotes": quotes == false,
+            "--number-column": !numberColumn.isEmpty, "--null": !null.isEmpty, "--quotes": quotes == true,
+            "--no-quotes": quotes == false,
         ]
         try Self.require(input?.isTable == true, "--input csv or --input tsv", for: forTables)
         try Self.require(input == .json, "--input json", for: ["--records-in": recordsIn != nil])
@@ -85,6 +89,7 @@ struct FileInputOptions: ParsableArguments {
         options.lastLine = lastLine
         options.decimalMark = decimalMark
         options.textColumns = textColumn
+        options.numberColumns = numberColumn
         options.nullTexts = null
         options.recordsPath = recordsIn
         return options

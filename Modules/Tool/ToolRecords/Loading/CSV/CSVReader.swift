@@ -16,11 +16,11 @@ struct CSVReader: RowReader {
     private var rows: CSVRows
     private let members: [Member]
     private let decimalMark: DecimalMark
-    private let hasGuards: Bool
+    private let hasGuards, hasTableNames: Bool
 
     init(_ rows: CSVRows, _ plan: ColumnPlan) {
         self.rows = rows
-        (decimalMark, hasGuards) = (plan.decimalMark, plan.hasGuards)
+        (decimalMark, hasGuards, hasTableNames) = (plan.decimalMark, plan.hasGuards, plan.hasTableNames)
         members = plan.columns.map { column in
             Member(
                 column: column, prefix: Array("\(JSONValue.string(column.name).text):".utf8),
@@ -80,7 +80,7 @@ struct CSVReader: RowReader {
             expectation = "true or false"
         case .json:
             if let value = try? JSONValue(parsing: cell.text(in: bytes)) {
-                json += value.text.utf8
+                json += (hasTableNames ? ExportedNames.restoring(in: value) : value).text.utf8
                 return true
             }
             expectation = "an object or an array in JSON"

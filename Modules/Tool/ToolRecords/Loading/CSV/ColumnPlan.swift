@@ -26,6 +26,8 @@ struct ColumnPlan {
         let known: Kind?
         /// Whether the user, the file, the topic or the schema rules out numbers.
         let isText: Bool
+        /// Whether the user has said that it has numbers.
+        let isNumber: Bool
         /// Whether cells that are objects and arrays in JSON stand for these.
         let mayBeNested: Bool
     }
@@ -37,42 +39,58 @@ struct ColumnPlan {
     private(set) var notes: [String] = []
     /// Whether an apostrophe at the start of a cell is dropped.
     let hasGuards: Bool
+    /// Whether the file may be the export of a table, whose names `ExportedNames` restores.
+    let hasTableNames: Bool
 
     init(
         _ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions, fields: SchemaFields?, hasGuards: Bool
     ) throws(Failure) {
         self.hasGuards = hasGuards
+        hasTableNames = layout.hasByteOrderMark && !layout.names.starts(with: ExportedNames.downloadStart)
         if hasGuards { notes.append("the apostrophes that protect cells from spreadsheets are dropped") }
         let names = named(layout, profiles, options)
+        let writtenNames = Set(names.map(\.name))
         let sources = names.map { index, written in
-            let name = options.knownTypes.field(for: written) ?? written
+            let name =
+                options.knownTypes.field(for: written).flatMap { writtenNames.contains($0) ? nil : $0 } ?? written
+            let isNumber = options.numberColumns.contains { $0 == name || $0 == written }
             let field = fields?.field(for: name)
             // An export shows its types itself.
             let known = hasGuards ? nil : options.knownTypes.kinds[name]
             var profile = profiles[index]
-            if known == .number, options.knownTypes.quantities.contains(name) { profile.assumeQuantities() }
+            if isNumber || known == .number && options.knownTypes.quantities.contains(name) {
+                profile.assumeQuantities()
+            }
             let isText =
                 field?.kind.map { $0 != .number && $0 != .integer }
                 ?? (options.textColumns.contains { $0 == name || $0 == written } || profile.isMarkedAsText
-                    || known == .text)
+                    || known == .text && !isNumber)
             return Source(
                 index: index, name: name, profile: profile, field: field, known: known, isText: isText,
-                mayBeNested: layout.hasByteOrderMark || known == .json)
+                isNumber: isNumber, mayBeNested: layout.hasByteOrderMark || known == .json)
         }
         let renamed = zip(sources, names).filter { $0.name != $1.name }.map { source, _ in source.name }
         if !renamed.isEmpty { notes.append("names are spelled as in the topic's records: \(Self.list(renamed))") }
         let allNames = sources.map(\.name) + names.map(\.name)
-        if let unknown = options.textColumns.first(where: { !allNames.contains($0) }) {
+        if let unknown = (options.textColumns + options.numberColumns).first(where: { !allNames.contains($0) }) {
             throw Failure("the table has no column '\(unknown)'", advice: ["It has \(Self.list(sources.map(\.name)))."])
         }
         if let mark = options.decimalMark {
             decimalMark = mark
+            if mark == .comma, layout.delimiter != UInt8(ascii: ";") {
+                try checkLists(sources.filter { $0.field?.kind == nil && kind(of: $0) == .number }, among: sources)
+            }
         } else if !hasGuards {
             try findDecimalMark(in: sources, delimiter: layout.delimiter)
             try checkGrouping(sources.filter { $0.field?.kind == nil && kind(of: $0) == .number })
         }
         if !hasGuards {
             try checkNearlyNumeric(sources.filter { !$0.isText && $0.field?.kind == nil }, below: layout.lastHeadLine)
+        }
+        if let other = sources.first(where: { $0.isNumber && kind(of: $0) != .number }) {
+            let numbers = other.profile.numbers(with: decimalMark)
+            let example = (numbers.other ?? numbers.id).map { ": \($0)" } ?? ""
+            throw Failure("column '\(other.name)' cannot be read as numbers\(example)")
         }
         columns = sources.map { source in
             var column = Column(index: source.index, name: source.field?.name ?? source.name, kind: kind(of: source))
@@ -86,14 +104,25 @@ struct ColumnPlan {
 
     // MARK: Names
 
-    /// Leaves out columns with neither a name nor a value. Names differ in more than case, because SQL ignores it.
+    /// Leaves out columns with neither a name nor a value. Names differ in more than case, because SQL ignores it,
+    /// unless they come from Myelin's own records.
     private mutating func named(_ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions)
         -> [(index: Int, name: String)]
     {
-        let written = layout.names.map { [hasGuards] name in
-            let words = name.trimmingPrefix(hasGuards ? "'" : "").split(whereSeparator: \.isWhitespace)
-            // A table has this escape for a dot in a field's name, and so has an export of it.
-            return words.joined(separator: " ").replacing("_x2E", with: ".")
+        let columns = layout.names.map { [hasGuards] name in
+            name.trimmingPrefix(hasGuards ? "'" : "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        }
+        let isDownload = columns.starts(with: ExportedNames.downloadStart)
+        // A spreadsheet may have saved the export without its byte order mark.
+        let written = isDownload ? columns : columns.map(ExportedNames.unescaped)
+        let fields =
+            hasTableNames ? ExportedNames.fields(of: columns, known: Set(options.knownTypes.kinds.keys)) : written
+        if isDownload || fields != written, !columns.contains(""), Set(fields).count == fields.count {
+            let changed = zip(fields, columns).filter { $0 != $1 }.map(\.0)
+            if !changed.isEmpty {
+                notes.append("names are spelled as before a table changed them: \(Self.list(changed))")
+            }
+            return fields.enumerated().map { ($0, $1) }
         }
         let reserved = Set(written.map { $0.lowercased() })
         var counts: [String: Int] = [:]
@@ -149,7 +178,26 @@ struct ColumnPlan {
         case (nil, nil):
             let doubts = numeric.compactMap(\.profile.ambiguous)
             guard let doubt = doubts.first(where: { $0.text.contains(",") || hasSemicolons }) else { return }
-            throw Failure("the decimal mark is unclear: \(doubt), which can be read in two ways", advice: advice)
+            throw Failure(
+                "the decimal mark is unclear: \(doubt), which can be read in two ways",
+                advice: advice + ["If it is a list: --text-column NAME"])
+        }
+    }
+
+    /// `--decimal-mark comma` may have been given for another column. Among whole numbers, a rare `91,267` is as likely
+    /// a list.
+    private func checkLists(_ numeric: [Source], among sources: [Source]) throws(Failure) {
+        guard sources.contains(where: { !$0.isText && $0.profile.numbers(with: .comma).proof != nil }) else { return }
+        for source in numeric where !source.profile.assumesQuantities {
+            let numbers = source.profile.numbers(with: .comma)
+            guard numbers.proof == nil, let cell = source.profile.ambiguous, cell.text.contains(","),
+                2 * source.profile.ambiguousCount < numbers.count
+            else { continue }
+            throw Failure(
+                "\(cell) in column '\(source.name)', which can be a number with a decimal comma, or a list",
+                advice: [
+                    "For a number: --number-column '\(source.name)'", "For a list: --text-column '\(source.name)'",
+                ])
         }
     }
 
@@ -160,7 +208,9 @@ struct ColumnPlan {
             guard let cell = numbers.grouped, !numbers.provesGrouping, !numbers.hasQuantity else { continue }
             throw Failure(
                 "\(cell) in column '\(source.name)', which can be one number or a list",
-                advice: ["For a number: --decimal-mark \(decimalMark.rawValue)", "For a list: --text-column NAME"])
+                advice: [
+                    "For a number: --number-column '\(source.name)'", "For a list: --text-column '\(source.name)'",
+                ])
         }
     }
 

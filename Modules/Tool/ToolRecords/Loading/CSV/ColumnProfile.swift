@@ -68,11 +68,13 @@ struct ColumnProfile {
     private(set) var missing: CellExample?
     /// A number such as `1,234`, whose value depends on the decimal mark.
     private(set) var ambiguous: CellExample?
+    private(set) var ambiguousCount: Int64 = 0
     private(set) var isMarkedAsText = false
     /// How many cells are a number of 12 digits or more behind an apostrophe, as Myelin exports it.
     private(set) var guardedNumberCount: Int64 = 0
     /// Whether one of those has no quotation marks, which an export puts around every text that it guards.
     private(set) var hasLongNumber = false
+    private(set) var assumesQuantities = false
     private var withPoint = Numbers()
     private var withComma = Numbers()
 
@@ -80,8 +82,10 @@ struct ColumnProfile {
 
     func numbers(with mark: DecimalMark) -> Numbers { mark == .point ? withPoint : withComma }
 
-    /// Counts the topic's numbers like cells of the file, so that they refute the doubt that a cell is a code.
-    mutating func assumeQuantities() { (withPoint.hasQuantity, withComma.hasQuantity) = (true, true) }
+    /// Refutes the doubt that a cell is a code or a list, as a cell with a fraction would.
+    mutating func assumeQuantities() {
+        (assumesQuantities, withPoint.hasQuantity, withComma.hasQuantity) = (true, true, true)
+    }
 
     mutating func add(_ cell: CSVCell, in bytes: SharedBytes, line: Int64) {
         func example() -> CellExample { CellExample(cell, in: bytes, line: line) }
@@ -89,7 +93,10 @@ struct ColumnProfile {
         let point = CellNumber(range, in: bytes, mark: .point)
         let comma = point?.dependsOnMark == false ? point : CellNumber(range, in: bytes, mark: .comma)
         switch (point, comma) {
-        case (let point?, _?): if point.dependsOnMark, ambiguous == nil { ambiguous = example() }
+        case (let point?, _?):
+            guard point.dependsOnMark else { break }
+            ambiguous = ambiguous ?? example()
+            ambiguousCount += 1
         case (_?, nil): if withPoint.proof == nil { withPoint.proof = example() }
         case (nil, _?): if withComma.proof == nil { withComma.proof = example() }
         case (nil, nil):
