@@ -277,16 +277,6 @@ public struct SecurityImage: Equatable, Sendable {
         }
     }
 
-    /// Whether any user has two credentials for a mechanism.
-    ///
-    /// - Complexity: O(users).
-    public var hasSecondCredentials: Bool { credentials.values.contains { $0.values.contains { $0.count > 1 } } }
-
-    /// - Complexity: O(users).
-    public var hasWebhookSecrets: Bool {
-        credentials.values.contains { $0.values.joined().contains { $0.webhookSecret != nil } }
-    }
-
     /// Whether the client's password has been replaced or removed since its login, or its external identity would no
     /// longer log in as the same user.
     public func hasEnded(loginOf client: ClientIdentity) -> Bool {

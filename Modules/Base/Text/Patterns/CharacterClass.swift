@@ -8,7 +8,7 @@ package struct CharacterClass: Sendable {
     var isNegated: Bool
     var ignoresCase = false
 
-    package init(ranges: [ClosedRange<Unicode.Scalar>] = [], isNegated: Bool = false) {
+    init(ranges: [ClosedRange<Unicode.Scalar>] = [], isNegated: Bool = false) {
         (self.ranges, self.isNegated) = (ranges, isNegated)
     }
 

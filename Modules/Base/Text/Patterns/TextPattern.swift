@@ -80,13 +80,6 @@ package struct TextPattern: Sendable {
         (self.text, programs) = (text, compiler.programs)
     }
 
-    /// A pattern in another syntax, which the caller has parsed into `tree`. Nil if it takes too many steps.
-    package init?(_ text: String, meaning tree: PatternTree) {
-        var compiler = TextPatternCompiler()
-        do { try compiler.compile(tree, isBackwards: false) } catch { return nil }
-        (self.text, programs) = (text, compiler.programs)
-    }
-
     /// A pattern that keeps a text which cannot be read.
     package init(unsupported text: String) { self.text = text }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A regular expression as a tree.
-package indirect enum PatternTree: Sendable {
+indirect enum PatternTree: Sendable {
     case character(CharacterClass)
     case sequence([PatternTree])
     case choice([PatternTree])
