@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Exponential backoff: pauses that double from a first one up to a limit. The caller supplies the clock and any chance.
+/// Exponential backoff: pauses that double from a first one up to a limit. The caller has the clock and any chance.
 public struct Backoff: Hashable, Sendable {
     private let firstMilliseconds: Int64
     private let millisecondsMax: Int64

@@ -33,8 +33,8 @@ struct EventMapping {
         self.budget = budget
     }
 
-    /// Without a schema, a value is stored as it was sent, and its readers accept what common producers write. To encode
-    /// it, the broker would have to choose between the values of a repeated name.
+    /// Without a schema, a value is stored as it was sent, and its readers accept what common producers write. To
+    /// encode it, the broker would have to choose between the values of a repeated name.
     var dialect: JSONDialect { schema == nil ? .lenient : .strict }
 
     func record(of json: JSONSlice) throws(EventRefusal) -> EventRecord {

@@ -6,7 +6,7 @@ internal import CExpat
 ///
 /// Of a malformed answer it has the elements that end before the fault, so that an error keeps its code.
 struct XMLElements {
-    /// `text` leaves out that of inner elements. `end` is the index behind the last of those; nil until the element ends.
+    /// `text` leaves out that of inner elements. `end` is the index behind the last of those; nil while it is open.
     private typealias Element = (name: String, text: [UInt8], end: Int?)
 
     /// All elements in the order in which they begin.

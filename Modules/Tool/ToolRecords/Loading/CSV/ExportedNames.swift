@@ -4,7 +4,8 @@ import Text
 
 /// Undoes what a table has done to the names of fields, so that its export loads back into the same columns.
 ///
-/// A table escapes a dot and an empty name, and appends `__2` to a name that is taken in any letter case, or that ends so itself.
+/// A table escapes a dot and an empty name, and appends `__2` to a name that is taken in any letter case, or
+/// that ends so itself.
 enum ExportedNames {
     /// A download of records begins with these columns, and has the fields' own names.
     static let downloadStart = ["_timestamp", "_partition", "_offset", "_key"]
