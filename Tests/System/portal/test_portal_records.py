@@ -159,9 +159,6 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     assert tombstone["key"] == "gone" and "value" not in tombstone and committed["value"] == "committed"
     assert cut["isCut"] and len(cut["value"]) == 4_000
     assert team.account.get(f"topics/{team.topic}/records/0/2").json()["value"] == huge
-    download = team.account.get(f"topics/{team.topic}/records/download")
-    assert f'filename="{team.topic}-incomplete.jsonl"' in download.headers["content-disposition"]
-    assert [json.loads(line).get("value") for line in download.content.splitlines()] == ["committed", huge, None, binary["value"]]
     assert "There is no record at offset 3" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records/0/3")
 
     team.produce("behind")
@@ -171,10 +168,28 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     assert hidden in problem(team.account.get(f"{records}/0/8"), 409)["detail"]
     assert hidden in (page := pages.text(f"/{records}")) and "no more" not in page
     assert "warnings" not in team.account.get(f"{records}?offset=2&order=newest").json()
+    assert hidden in problem(team.account.get(f"{records}/download"), 409)["detail"]
     producer.abort_transaction(PATIENCE)
     until(lambda: found(team, contains="behind"))
     assert "There are no more" in pages.text(f"/{records}")
-    assert f'filename="{team.topic}.jsonl"' in team.account.get(f"{records}/download").headers["content-disposition"]
+    download = team.account.get(f"{records}/download")
+    assert f'filename="{team.topic}.jsonl"' in download.headers["content-disposition"]
+    assert [json.loads(line).get("value") for line in download.content.splitlines()] == ["behind", "committed", huge, None, binary["value"]]
+
+
+def test_a_download_has_all_records(portal: Portal) -> None:
+    team, count = Team(portal), 16_000
+    producer = Producer(team.key["clientConfig"])
+    for number in range(count):
+        producer.produce(team.topic, json.dumps({"n": number} | ({"late": True} if number == count - 1 else {})), partition=0)
+    assert producer.flush(PATIENCE) == 0
+    path = f"topics/{team.topic}/records/download"
+    lines = team.account.get(path).content.splitlines()
+    assert [json.loads(line)["offset"] for line in lines] == list(reversed(range(count)))
+    header, *rows = team.account.get(path, params={"format": "csv", "order": "oldest"}).content.decode().splitlines()
+    assert header.endswith("_key,n,_value,_headers") and [row.split(",")[4] for row in rows] == [str(number) for number in range(count)]
+    # A field that the first records lack has no column, and is not lost.
+    assert '""late""' in rows[-1]
 
 
 def test_a_table_drops_the_padding_of_decimals_and_shows_markup_as_text(portal: Portal) -> None:

@@ -49,7 +49,7 @@ package struct Deadline: Sendable {
     static let nextRecord = Deadline(seconds: 30)
     /// A whole request with an `Idempotency-Key`, which continues after the listener has answered 503 at 30 s.
     package static let keyedRequest = Deadline(seconds: 60)
-    /// The wait for a client to take the next part of an SQL export, and the whole transfer.
+    /// The wait for a client to take the next part of an export, and the whole transfer.
     static let exportPart = Deadline(seconds: 120)
     static let export = Deadline(seconds: 3_600)
 
@@ -59,6 +59,7 @@ package struct Deadline: Sendable {
     package static let recordScan = Deadline(seconds: 2)
     /// The search for transaction markers in an audit of completeness.
     static let markerSearch = Deadline(seconds: 3)
+    /// The part of a download of records that is scanned before its first byte.
     static let download = Deadline(seconds: 10)
     /// A trial of a schema or of validation on recent records.
     static let trial = Deadline(seconds: 10)

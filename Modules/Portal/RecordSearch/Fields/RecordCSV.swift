@@ -5,7 +5,7 @@ package import Text
 /// Records as CSV (RFC 4180) that a spreadsheet opens without running or changing a cell.
 ///
 /// - SeeAlso: docs/reference/topics.md
-package struct RecordCSV {
+package struct RecordCSV: Sendable {
     private static let leading = ["_timestamp", "_partition", "_offset", "_key"]
     private static let trailing = ["_value", "_headers"]
     /// Spreadsheets show a longer integer with an exponent, and save it so.
@@ -16,35 +16,37 @@ package struct RecordCSV {
             + "oct october nov november dec december").split(separator: " "))
 
     private let columns: RecordColumns
-    /// Begins with a byte order mark, without which Excel does not read UTF-8.
-    package private(set) var text = "\u{feff}"
 
+    /// - Parameter rows: They decide the columns. A later record with another field has its whole value in `_value`.
     package init(for rows: some Sequence<RecordFields>) {
         columns = RecordColumns(of: rows, countMax: RecordFields.countMax)
+    }
+
+    package var header: String {
         let names = columns.names.map { (Self.leading + Self.trailing).contains($0) ? "value.\($0)" : $0 }
-        add((Self.leading + names + Self.trailing).map { Self.cell($0) })
+        return Self.header(Self.leading + names + Self.trailing)
     }
 
     /// - Parameter value: It is written only if the columns do not have all of it.
-    package mutating func add(
+    package func line(
         time: String, partition: Int32, offset: Int64, key: String?, value: String?, fields: RecordFields?,
         headers: String?
-    ) {
+    ) -> String {
         let cells = columns.cells(of: fields)
         func count(_ fields: [RecordFields.Field?]) -> Int { fields.count { $0 != nil && $0?.kind != .null } }
         let isComplete = fields.map { $0.isComplete && count($0.all) == count(cells) } ?? false
-        add(
+        return CSVWriter.row(
             [time, "\(partition)", Self.figure("\(offset)"), Self.cell(json: key)] + cells.map(Self.cell(of:))
                 + [Self.cell(json: isComplete ? nil : value), Self.cell(json: headers)])
     }
 
-    /// Begins any table, such as the result of a query, by the same rules.
-    package static func header(_ columns: [String]) -> String { "\u{feff}" + line(columns.map { cell($0) }) }
+    /// Begins any table, such as the result of a query. Excel reads UTF-8 only after a byte order mark.
+    package static func header(_ columns: [String]) -> String { "\u{feff}" + CSVWriter.row(columns.map { cell($0) }) }
 
     /// The rows after a `header`.
     package static func lines(_ rows: [[JSONValue]]) -> String {
         rows.reduce(into: "") { text, row in
-            text += line(
+            text += CSVWriter.row(
                 row.map { value in
                     switch value {
                     case .null: ""
@@ -57,10 +59,6 @@ package struct RecordCSV {
         }
     }
 
-    private static func line(_ cells: [String]) -> String { cells.joined(separator: ",") + "\r\n" }
-
-    private mutating func add(_ cells: [String]) { text += Self.line(cells) }
-
     private static func cell(of field: RecordFields.Field?) -> String {
         guard let field, field.kind != .null else { return "" }
         if field.kind == .json, field.text == "true" || field.text == "false" { return field.text }
@@ -72,8 +70,7 @@ package struct RecordCSV {
         number.utf8.drop { $0 == 0x2d }.prefix { $0 &- 0x30 < 10 }.count > digitCountMax ? "'\(number)" : number
     }
 
-    /// An apostrophe marks a text that a spreadsheet would take for something else. A text that begins with one gets
-    /// another, so that a program can always take the first off.
+    /// Also marks a text that a spreadsheet would take for a number or a date, or a program for JSON.
     package static func cell(_ text: String?) -> String { cell(text, marksJSON: true) }
 
     /// For a cell that may stand for an object or an array. A text that only looks like one is marked.
@@ -81,17 +78,8 @@ package struct RecordCSV {
 
     private static func cell(_ text: String?, marksJSON: Bool) -> String {
         guard let text else { return "" }
-        let scalars = text.unicodeScalars
-        let first = scalars.first { !$0.properties.isWhitespace && !$0.isControl }
-        let isFormula = [scalars.first, first].contains { $0.map("=+-@＝＋－＠'\t\r\n".unicodeScalars.contains) == true }
         let isLikeJSON = marksJSON && "[{".utf8.contains(text.utf8.first ?? 0) && (try? JSONValue(parsing: text)) != nil
-        let mark = isFormula || isLikeJSON || isConverted(text) ? "'" : ""
-        let isEmptyOrPadded = text.isEmpty || scalars.first == " " || scalars.last == " "
-        guard !mark.isEmpty || isEmptyOrPadded || text.utf8.contains(where: ",;\"\t\r\n".utf8.contains) else {
-            return text
-        }
-        let parts = text.utf8.split(separator: UInt8(ascii: "\""), omittingEmptySubsequences: false)
-        return "\"\(mark)\(parts.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "\"\""))\""
+        return CSVWriter.cell(text, marksAsText: isLikeJSON || isConverted(text))
     }
 
     /// Whether a spreadsheet would make a number, a date or a truth value of a text. An ISO date keeps its meaning.

@@ -278,19 +278,19 @@ struct RecordTableTests {
         ])
     func cells(value: String, cell: String) {
         let rows = fields([#"{"=v":\#(value)}"#])
-        var csv = RecordCSV(for: rows)
-        csv.add(time: "t", partition: 1, offset: 2, key: "k", value: "whole", fields: rows[0], headers: nil)
+        let csv = RecordCSV(for: rows)
+        let line = csv.line(time: "t", partition: 1, offset: 2, key: "k", value: "whole", fields: rows[0], headers: nil)
         let head = "\u{feff}_timestamp,_partition,_offset,_key,\"'=v\",_value,_headers\r\n"
-        #expect(csv.text == "\(head)t,1,2,k,\(cell),,\r\n")
+        #expect(csv.header + line == "\(head)t,1,2,k,\(cell),,\r\n")
     }
 
     @Test("CSV has the whole value of a record that its columns do not hold")
     func rest() {
         let rows = fields([#"{"a.b":1,"a":{"b":2}}"#])
-        var csv = RecordCSV(for: rows)
-        for row in [rows[0], nil] {
-            csv.add(time: "t", partition: 1, offset: 2, key: nil, value: "whole", fields: row, headers: nil)
+        let csv = RecordCSV(for: rows)
+        let lines = [rows[0], nil, fields([#"{"later":3}"#])[0]].map {
+            csv.line(time: "t", partition: 1, offset: 2, key: nil, value: "whole", fields: $0, headers: nil)
         }
-        #expect(csv.text.hasSuffix("t,1,2,,1,whole,\r\nt,1,2,,,whole,\r\n"))
+        #expect(lines == ["t,1,2,,1,whole,\r\n", "t,1,2,,,whole,\r\n", "t,1,2,,,whole,\r\n"])
     }
 }

@@ -216,6 +216,8 @@ struct RecordScan {
             sieve.schemas.note(known?.schema, encrypting: known?.encrypted, for: missing)
             if known?.isOfKeys == true { sieve.schemas.note(ownKeyTag: missing.tag) }
             if let encrypted = known?.encrypted { blindSpots.note(encrypted, of: missing.part) }
+            // A download without conditions has such records all the same, as bytes.
+            guard query.downloadEnd == nil || !filter.isEmpty else { return }
             // Binary keys, and small binary numbers, often look like tags.
             if known == nil, missing.part == .value, missing.tag != .id(SchemaID(rawValue: 0)) {
                 warn(

@@ -16,7 +16,8 @@ package struct RecordService: SubjectService {
     let grantReads = GrantReads()
 
     private static let conditionLengthMax = 1_000
-    package static let downloadCountMax = 10_000
+    private static let downloadStepCount = 5_000
+    private static let transactionPause = Duration.milliseconds(100)
 
     /// Scans a topic for committed records, and gives them decoded and masked. On a topic with personal data, the scan
     /// is written to the audit log.
@@ -81,45 +82,45 @@ package struct RecordService: SubjectService {
         return try await records(of: name, in: environment, matching: query, for: account).records
     }
 
-    /// Goes on scanning until it has all records of a query, whole, or as many as fit a download.
+    /// All records of a query that are committed now, whole. A refusal or a later failure takes the place of a gap.
     package func download(
         of name: String, in environment: String?, matching query: RecordQuery, for account: Account, from host: String
-    ) async throws -> FoundRecords {
-        var (query, all, byteCount) = (query, FoundRecords(), 0)
-        let (deadline, isFromStart) = (clock.end(of: .download), query.cursor == nil)
-        query.isWhole = true
-        query.keepsEnvelopes = true
-        repeat {
-            query.count = min(1_000, Self.downloadCountMax - all.records.count)
-            let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
-            // A flaw holds for the download only if each of its scans has found one.
-            if all.flaw != nil || all.scannedCount == 0 { all.flaw = found.flaw }
-            all.scannedCount += found.scannedCount
-            all.records += found.records
-            all.warnings += found.warnings
-            byteCount += found.records.reduce(0) { $0 + max($1.byteCount, $1.textByteCount) }
-            (all.next, query.cursor) = (found.next, found.next)
-        } while all.next != nil && all.records.count < Self.downloadCountMax && byteCount < 16 << 20
-            && clock.uptime < deadline
-        if let flaw = all.flaw, flaw.isCertain, isFromStart, all.warnings.isEmpty { throw TenancyRefusal(flaw) }
-        return all
+    ) async throws -> RecordExport {
+        try Self.check(query)
+        try requireReader(of: try await currentEntry(of: name, in: environment, for: account))
+        let cluster = try self.environment(environment)
+        var whole = query
+        (whole.isWhole, whole.keepsEnvelopes, whole.count) = (true, true, Self.downloadStepCount)
+        whole.downloadEnd = try await committedEnd(of: name, query, in: cluster)
+        let export = try RecordExport(in: cluster) { [whole] cursor in
+            var step = whole
+            step.cursor = cursor
+            let found = try await records(of: name, in: cluster.name, matching: step, for: account, from: host)
+            guard let gap = found.warnings.first else { return found }
+            throw Self.refusalOfDownload(because: "\(gap) Narrow the search, or use 'myelin topic consume'")
+        }
+        if let flaw = try await export.begin(at: query.cursor), flaw.isCertain { throw TenancyRefusal(flaw) }
+        return export
     }
 
-    /// The records of a download as CSV. They need their `fields`.
-    package func csv(of records: [SeenRecord], in environment: String?) async throws -> String {
-        try await ScanWorker.searching.admitting(in: self.environment(environment)) {
-            try await ScanWorker.searching.run { budget in
-                var csv = RecordCSV(for: records.lazy.compactMap(\.fields))
-                for record in records where budget.spend(steps: 100) {
-                    let headers = record.joinedHeaders.sorted(by: <).map { JSONMember($0, .string($1)) }
-                    csv.add(
-                        time: TimeText.format(record.timestamp), partition: record.partition, offset: record.offset,
-                        key: record.exportedKey, value: record.exportedValue,
-                        fields: record.fields, headers: headers.isEmpty ? nil : JSONValue.object(headers).text)
-                }
-                return csv.text
+    /// Waits for the transactions that are open now, since a topic with transactional producers nearly always has some.
+    private func committedEnd(of name: String, _ query: RecordQuery, in cluster: ClusterEnvironment) async throws
+        -> ScanPosition
+    {
+        let highWatermarks = try await ScanBounds.highWatermarks(of: name, query, in: cluster)
+        let deadline = clock.end(of: .question)
+        while true {
+            let bounds = try await ScanBounds(of: name, query, in: cluster)
+            guard let transaction = bounds.openTransaction(below: highWatermarks) else { return bounds.end }
+            guard clock.uptime < deadline else {
+                throw Self.refusalOfDownload(because: "\(transaction) Download them when it has ended")
             }
+            try await clock.sleep(for: Self.transactionPause)
         }
+    }
+
+    private static func refusalOfDownload(because gap: String) -> TenancyRefusal {
+        .conflict(.wrongState, "the download would be incomplete. \(gap)")
     }
 
     /// One record, whole.

@@ -45,9 +45,17 @@ package struct ScanBounds: Sendable {
             if query.from != nil { lower = max(lower, firsts[partition] ?? upper) }
             if let later = laters[partition] { upper = min(upper, later + Self.disorderOffsetCount) }
             let isStopped = query.isNewestFirst && query.offset.map { $0 < upper.rawValue } == true
-            if upper == end.offsets[index], !isStopped { openEnds.append((partition, upper)) }
+            if upper == end.offsets[index], !isStopped, query.downloadEnd == nil { openEnds.append((partition, upper)) }
             // A position lacks the partitions that were added since. They began at offset 0.
             func offset(of position: ScanPosition) -> Offset { position.offsets.dropFirst(index).first ?? .zero }
+            if let last = query.downloadEnd.map(offset) {
+                upper = min(upper, last)
+                let isOvertaken =
+                    !query.isNewestFirst && cursor.map(offset) ?? upper < min(starts[partition] ?? .zero, upper)
+                if isOvertaken || end.offsets[index] < last {
+                    warnings.append("Records of \(partition) were deleted before they were read.")
+                }
+            }
             lower = max(lower, after.map(offset) ?? lower)
             if query.isNewestFirst {
                 let first = query.offset.map { Offset(min($0, .max - 1)).next }

@@ -62,12 +62,12 @@ struct RecordAPI: SubjectAPI {
     }
 }
 
-/// Records as JSON lines or CSV. The file's name says if it is incomplete, and the header `Myelin-Next` where to go on.
+/// Records as JSON lines or CSV. After a failure, the body lacks its last chunk, so no client takes it for the whole file.
 struct RecordFile: Reply {
     static let kinds = ["application/jsonl", "text/csv"].map { ReplyKind(status: .ok, body: nil, mediaType: $0) }
 
-    private var headers: HTTPFields
-    private var bytes = ByteBuffer()
+    private let headers: HTTPFields
+    private let body: ResponseBody
 
     init(
         of topic: String, in environment: String?, matching query: RecordQuery, as format: RecordFileFormat,
@@ -75,24 +75,24 @@ struct RecordFile: Reply {
     ) async throws {
         var query = query
         query.isTabular = format == .csv
-        let found = try await service.download(of: topic, in: environment, matching: query, for: account, from: host)
-        let name = found.next == nil && found.warnings.isEmpty ? topic : "\(topic)-incomplete"
+        let export = try await service.download(of: topic, in: environment, matching: query, for: account, from: host)
         headers = [
             .contentType: format == .csv ? "text/csv; charset=utf-8" : "application/jsonl", .cacheControl: "no-store",
-            .contentDisposition: "attachment; filename=\"\(name).\(format.rawValue)\"",
+            .contentDisposition: "attachment; filename=\"\(topic).\(format.rawValue)\"",
         ]
-        if let field = HTTPField.Name("myelin-next") { headers[field] = found.next }
-        guard format == .jsonl else {
-            bytes = ByteBuffer(string: try await service.csv(of: found.records, in: environment))
-            return
+        let line: @Sendable (SeenRecord) throws -> String = {
+            String(decoding: try RecordView($0, in: form).json(), as: UTF8.self) + "\n"
         }
-        for record in found.records {
-            bytes.writeBytes(try RecordView(record, in: form).json())
-            bytes.writeString("\n")
+        body = ResponseBody { writer in
+            switch format {
+            case .csv: try await export.writeCSV { try await writer.write(ByteBuffer(string: $0)) }
+            case .jsonl: try await export.write(lines: line) { try await writer.write(ByteBuffer(string: $0)) }
+            }
+            try await writer.finish(nil)
         }
     }
 
-    func response() -> Response { Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: bytes)) }
+    func response() -> Response { Response(status: .ok, headers: headers, body: body) }
 }
 
 extension RecordView {

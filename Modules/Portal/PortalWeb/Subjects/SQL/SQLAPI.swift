@@ -36,9 +36,6 @@ struct SQLAPI: SubjectAPI {
 }
 
 extension CSVFile {
-    /// Proxies refuse long headers.
-    private static let warningLengthMax = 2_000
-
     /// After a failure, the body lacks its last chunk, so no client takes it for the whole file.
     init(_ export: QueryExport) {
         let body = ResponseBody { writer in
@@ -46,8 +43,5 @@ extension CSVFile {
             try await writer.finish(nil)
         }
         self.init(name: "query.csv", body: body)
-        guard let text = export.warnings?.joined(separator: " ") else { return }
-        let bytes = text.utf8.prefix(Self.warningLengthMax).map { (0x20..<0x7f).contains($0) ? $0 : UInt8(ascii: "?") }
-        headers[QueryAnswer.warningHeader] = String(decoding: bytes, as: UTF8.self)
     }
 }
