@@ -39,7 +39,7 @@ package struct PlainJSONChange {
             return ["_value is null for new records\(remedy)"]
         }
         let paths = schema?.fields.filter { OwnColumn($0) == nil }.map { [$0.name] } ?? []
-        return valueLosses + (schema.map { losses(below: paths, of: $0.merged) } ?? [])
+        return valueLosses + (schema.map { losses(below: paths, of: $0) } ?? [])
     }
 
     /// - Parameter namesFields: False if the caller must not learn of the query's fields.

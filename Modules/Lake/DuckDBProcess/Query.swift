@@ -77,7 +77,7 @@ public final class Query: Sendable {
     private let source: QuerySource
     private var text: String { source.text }
     private let maySkipFiles: Bool
-    private let aliases: ValueAliases
+    package let aliases: ValueAliases
     private let duckDB: DuckDB
     /// Starts while the parser's process does, since a start takes about as long as a sum over millions of rows.
     private let runner: Mutex<Child?>
@@ -115,6 +115,8 @@ public final class Query: Sendable {
         self.folders = folders
     }
 
+    package var columnCheck: ColumnCheck { ColumnCheck(source: source, duckDB: duckDB) }
+
     /// Asks a process that can read no file of a table. In doubt, the plan needs all files.
     public func plan(on schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault) -> QueryPlan
     {
@@ -140,7 +142,7 @@ public final class Query: Sendable {
     /// Runs the query in a process that is told only of `tables`, and can write no file.
     ///
     /// - Parameters:
-    ///   - toleratesText: Whether `->>` gives null for text that is not JSON. The caller warns of such rows.
+    ///   - toleratesText: Whether `->>` gives null for text that is not JSON.
     ///   - spool: Gets the rows in place of the result. The limit of rows then acts as a `LIMIT`, and cuts nothing off.
     public func run(
         on tables: [TableName: LocalTable], toleratesText: Bool = false, into spool: ResultSpool? = nil,
@@ -200,7 +202,7 @@ public final class Query: Sendable {
     }
 
     /// The process knows only what the caller may read, so its messages are for the caller, but for the node's paths.
-    private static func fault(_ error: any Error, in source: QuerySource, files: [String]) -> DuckDBFault {
+    static func fault(_ error: any Error, in source: QuerySource, files: [String]) -> DuckDBFault {
         guard let failure = error as? Script.Failure else { return error as? DuckDBFault ?? .failed("\(error)") }
         let folders = Set(files.map(DuckDB.folder))
         guard failure.kind != "IO", !folders.contains(where: { failure.message.firstRange(of: $0) != nil }) else {

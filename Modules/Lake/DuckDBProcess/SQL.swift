@@ -19,6 +19,14 @@ enum SQL {
     /// An expression for any text, of which the shell sees no character.
     static func encoded(_ text: String) -> String { "decode(from_base64('\(Base64.encode(text.utf8))'))" }
 
+    /// An expression for the bound plan of the query that an expression gives, or for its error.
+    ///
+    /// DuckDB writes NaN and the infinities bare, which JSON does not allow. Here they are 0.
+    static func plan(of query: String) -> String {
+        "regexp_replace(json_serialize_plan(\(query),skip_null:=true,skip_empty:=true),"
+            + #"'"value":-?(nan|infinity)','"value":0','gi')"#
+    }
+
     static func hasControlCharacter(_ text: String) -> Bool {
         var text = text
         return text.withUTF8 { bytes in

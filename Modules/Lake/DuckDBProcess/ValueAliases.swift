@@ -29,7 +29,6 @@ package struct ValueAliases: Sendable {
         }
         let inferred = schema.fields.prefix { $0.name != "_partition" }
         let hidden = inferred.filter { names.contains($0.name.lowercased()) }
-            .flatMap { [$0] + $0.overflows(among: schema.fields) }
         return IcebergSchema(id: schema.id, fields: schema.fields.filter { !hidden.contains($0) })
     }
 

@@ -89,8 +89,8 @@ def test_a_table_keeps_the_ciphertext_and_labels_its_column(portal: Portal, paym
     answered(account.call("PUT", f"topics/{topic}/table", {"lagSeconds": 1}))
     rows = until(lambda: account.post("sql", {"query": f"SELECT card FROM {topic}"}).json().get("rows"))
     assert {"card": rows[0][0]} == json.loads(payments.team.get(f"topics/{topic}/records")["items"][0]["value"])
-    answer = answered(account.post("sql", {"query": f"SELECT 1 FROM {topic} WHERE card = '{number}'"}))
-    assert answer["rows"] == [] and "only the ciphertext of encrypted columns: card" in answer["warnings"][0]
+    refusal = answered(account.post("sql", {"query": f"SELECT 1 FROM {topic} WHERE card = '{number}'"}), 422)
+    assert "'card' is encrypted, so the query sees only its ciphertext" in refusal["detail"]
     assert "varchar, encrypted" in Pages(portal.address, account).text(f"/sql/columns?table={topic}")
 
 

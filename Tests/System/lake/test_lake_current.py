@@ -46,7 +46,7 @@ def test_the_state_has_the_last_value_of_each_key_for_the_topics_readers(portal:
     assert other.account.post("sql", query).status_code == 403
     shop.grant(other.application("reports"), topic)
     answer = answered(until(lambda: other.account.post("sql", query)))
-    assert answer["rows"] == [[2, 6]] and "have no key" in answer["warnings"][0]
+    assert answer["rows"] == [[2, 6]]
     assert answered(other.account.post("sql", {"query": "SHOW TABLES"}))["rows"] == [[table.name], [f"{table.name}_current"]]
     assert [one["name"] for one in shop.get("tables")["items"]] == ["prices"]
     assert "current state" in tool(portal, shop.account, "table", "describe", f"{table.name}_current").stdout

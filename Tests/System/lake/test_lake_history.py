@@ -72,7 +72,7 @@ def test_a_restore_keeps_all_rows_and_an_erasure_tells_their_generations_apart(t
         (span,) = table.until(state="current", records=5, lostRecords=3)["lostRanges"]
         assert (span["generation"], span["from"], span["to"]) == (0, 0, 3)
         answer = answered(shop.account.post("sql", {"query": f"SELECT count(*) FROM {topic}"}), 200)
-        assert "has lost 3 of the records" in " ".join(answer["warnings"])
+        assert answer["rows"] == [[5]] and "has lost 3 of the records" in str(table.describe()["warnings"])
         assert "table.only-copy" in shop.account.get("notices").text
 
         shutil.rmtree(folder)

@@ -36,6 +36,8 @@ public struct DerivedQuery: Sendable {
 
     package var valueAliases: ValueAliases { ValueAliases(in: syntax) }
 
+    package var columnCheck: ColumnCheck { ColumnCheck(source: QuerySource(text: text, tree: syntax), duckDB: duckDB) }
+
     /// The one table that is not a lookup. Also refuses all that the syntax alone rules out.
     public func stream(
         isLookup: (TableName) -> Bool = { $0.name.hasSuffix("_current") }
@@ -142,11 +144,7 @@ public struct DerivedQuery: Sendable {
         }
     }
 
-    /// DuckDB writes NaN and the infinities bare, which JSON does not allow. Lineage needs no numeric constant.
-    private static func planning(_ query: String) -> String {
-        "SELECT regexp_replace(json_serialize_plan(\(query),skip_null:=true,skip_empty:=true),"
-            + #"'"value":-?(nan|infinity)','"value":0','gi')"#
-    }
+    private static func planning(_ query: String) -> String { "SELECT \(SQL.plan(of: query))" }
 
     private static func answers(
         to statements: [String], count: Int, about source: QuerySource?, by duckDB: DuckDB, limits: QueryLimits

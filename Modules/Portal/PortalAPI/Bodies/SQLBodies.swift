@@ -45,11 +45,8 @@ package struct QueryAnswer: APIBody {
     package var isCut: Bool
     package var tables: [Source]
     package var milliseconds: Int64
-    /// What to know about its tables, such as their rows with `_error`; absent if there is nothing.
+    /// Counts the rows with `_error` in each table; absent if there are none.
     package var warnings: [String]?
-
-    /// Has the warnings of an answer in CSV.
-    package static let warningHeader = "myelin-warning"
 
     package init(
         columns: [String], types: [String], rows: [[JSONValue]], isCut: Bool, tables: [Source], milliseconds: Int64,

@@ -12,15 +12,6 @@ struct QueriedTableTests {
         field(22, "_value", .string),
     ]
 
-    /// A column of integers, and its overflow column.
-    private static func numbers(from id: Int) -> [IcebergField] {
-        let column = field(id, "n", .long)
-        return [
-            column,
-            IcebergField(id: id + 1, name: "n__2", type: .decimal(precision: 38, scale: 9), doc: column.overflowNote),
-        ]
-    }
-
     private func run(_ text: String, _ fields: [IcebergField], _ lines: String...) async throws -> QueryResult {
         let fixture = try Fixture()
         let schema = IcebergSchema(fields: fields + Self.own)
@@ -29,19 +20,6 @@ struct QueriedTableTests {
         return try await query.run(
             on: [query.tables[0]: LocalTable(schema: schema, copies: [file])], toleratesText: true,
             limits: Fixture.limits)
-    }
-
-    @Test("a sum includes the overflow columns of version 0.6.0, also within lists and maps")
-    func overflows() async throws {
-        let items = field(3, "items", .list(field(4, "element", .structure(Self.numbers(from: 5)))))
-        let map = IcebergType.map(
-            key: field(8, "key", .string), value: field(9, "value", .structure(Self.numbers(from: 10))))
-        let result = try await run(
-            "SELECT sum(n), sum(items[1].n), sum(byday['a'].n) FROM a.b",
-            Self.numbers(from: 1) + [items, field(7, "byday", map)],
-            #"{"1":1,"3":[{"5":10}],"7":[{"k":"a","v":{"10":100}}]}"#,
-            #"{"2":"0.5","3":[{"6":"0.25"}],"7":[{"k":"a","v":{"11":"100"}}]}"#, "{}")
-        #expect(result.rows == [[.number("1.5"), .number("10.25"), 200]])
     }
 
     @Test("a query of _value keeps its aliases, and passes over text")
@@ -56,6 +34,6 @@ struct QueriedTableTests {
     func star() async throws {
         #expect(try await run("FROM a.b", [], "{}").columns == ["_value", "_partition", "_rest"])
         #expect(
-            try await run("FROM a.b", Self.numbers(from: 1), "{}").columns == ["n", "_partition", "_rest", "_value"])
+            try await run("FROM a.b", [field(1, "n", .long)], "{}").columns == ["n", "_partition", "_rest", "_value"])
     }
 }

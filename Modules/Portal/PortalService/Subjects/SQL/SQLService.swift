@@ -2,7 +2,6 @@
 
 internal import DuckDBProcess
 internal import Iceberg
-internal import LakeRows
 internal import Logging
 internal import ObjectStorage
 package import PortalAPI
@@ -185,6 +184,10 @@ package struct SQLService: SubjectService {
                 "\(empty.table.fullName) has no rows yet, and gets its columns from the first ones. \(cause)")
         }
         if case .failure(.refused(let cause)) = outcome {
+            for topic in entries.map(\.topic) {
+                guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
+                throw DuckDBFault.refused("'\(mask)' is masked in '\(topic.name)', so its table lacks it. \(cause)")
+            }
             let advice = selections.compactMap {
                 TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.schema)
             }
@@ -204,19 +207,8 @@ package struct SQLService: SubjectService {
                     name: $0.table.fullName, topic: $0.topic.name, completeUntil: $0.completeUntil.map(Moment.init),
                     records: $0.head.recordCount, sizeBytes: $0.head.byteCount, scannedBytes: $1.byteCount)
             }, milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
-            warnings: entries.flatMap { entry in entry.queryWarnings.map { "\(entry.table.fullName): \($0)" } }
-                + selections.compactMap { Self.encryptionWarning(about: $0, in: text) })
+            warnings: entries.compactMap { entry in entry.head.errorWarning.map { "\(entry.table.fullName): \($0)" } })
         return Outcome(answer: answer, entries: entries, spool: spool)
-    }
-
-    /// A condition on ciphertext finds nothing, which must not pass for an answer.
-    private static func encryptionWarning(about selection: TableCache.Selection, in query: String) -> String? {
-        let paths = selection.schema.encryptedPaths
-        guard !paths.isEmpty, case let text = query.lowercased() else { return nil }
-        let named = paths.filter { $0.contains { text.contains($0.lowercased()) } }
-        guard !named.isEmpty else { return nil }
-        return "\(selection.entry.table.fullName): The query sees only the ciphertext of encrypted columns: "
-            + named.prefix(10).map { $0.joined(separator: ".") }.joined(separator: ", ") + "."
     }
 
     private func requireState() throws -> State {
@@ -296,7 +288,11 @@ package struct SQLService: SubjectService {
             tables.append(
                 try await fetching(until: end, in: cluster) { try await cache.table(of: entry, at: clock.uptime) })
         }
-        // The answer warns of those rows.
+        let checked = zip(entries, tables).map {
+            ColumnRefusals.Table(topic: $0.topic.name, schema: query.aliases.hidingColumns(of: $1.metadata.schema))
+        }
+        try await ColumnRefusals(tables: named(checked), coversCiphertext: true)
+            .require(query.columnCheck, limits: limits())
         let hasText = entries.contains { $0.table.infersColumns == true && $0.head.hasRawValues == true }
         for attempt in 0...Self.planCountMax {
             let plan =

@@ -17,7 +17,7 @@ package struct TableColumn: Sendable {
 
     static func all(in schema: IcebergSchema, masks: [String]) -> [TableColumn] {
         let masked = masks.map { TableColumn(path: [$0], type: nil) }
-        let columns = flattened(schema.merged.fields, in: []).filter { !masks.contains($0.path.joined(separator: ".")) }
+        let columns = flattened(schema.fields, in: []).filter { !masks.contains($0.path.joined(separator: ".")) }
         return columns + masked
     }
 

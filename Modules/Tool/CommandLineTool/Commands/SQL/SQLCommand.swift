@@ -72,8 +72,6 @@ struct SQLCommand: ParsableCommand, PortalCommand {
             context.console.tell("the export has broken off, so the output lacks rows")
             throw failure
         }
-        let warnings = response.headers[QueryAnswer.warningHeader].map { [$0] } ?? []
-        for line in warnings.asWarnings { context.console.tell(line) }
         // A portal of 0.6.0 cuts an export off, and says so only in the file's name.
         if max == nil, response.headers["content-disposition"]?.contains("incomplete") == true {
             throw Failure(Self.cutOff, advice: ["Ask the platform's operator to upgrade the portal."])

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package import Iceberg
+import Text
+
+/// Finds out whether a query treats a `MarkedColumn` as plain text without saying so, or expects `//` to cut off a
+/// fraction that it keeps.
+///
+/// DuckDB binds the query to empty tables in which each such column has a type of its own. Its binder then carries that
+/// type through all subqueries, aliases, stars and nested values, and `MarkedPlan` sees where it arrives.
+/// - SeeAlso: docs/guides/sql.md
+package struct ColumnCheck: Sendable {
+    let source: QuerySource
+    let duckDB: DuckDB
+
+    /// DuckDB gives these errors for a plan that it could run, but cannot describe.
+    private static let serializationErrors: [JSONValue?] = ["serialization", "not implemented"]
+
+    /// The parts of the query's references to columns, in its own spelling.
+    package var spelledNames: Set<String> { QueryOutline(of: source.tree).names }
+
+    /// Starts no process unless the query may read a marked column or has a `//`.
+    ///
+    /// - Returns: Nil also for a query that is wrong in another way, whose error running it will tell.
+    package func misuse(of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> ColumnMisuse?
+    {
+        guard !schemas.isEmpty, !marked.isEmpty || source.text.contains("//") else { return nil }
+        let outline = QueryOutline(of: source.tree)
+        let read = marked.filter { outline.mayRead($0.path[0]) }
+        guard !read.isEmpty || outline.hasIntegerDivision else { return nil }
+        let (real, plan) = try await plans(marking: read, on: schemas, limits: limits)
+        guard let root = plan.list("plans").first else { return misuse(failingAs: plan, unmarked: real, read) }
+        var walk = MarkedPlan(columns: read, casts: outline.casts)
+        do { _ = try walk.outputs(of: root) } catch {
+            return ColumnMisuse(problem: source.message(error.problem, at: error.offset), column: error.column)
+        }
+        return nil
+    }
+
+    /// - Returns: The error of the query on its real columns, if any, and its plan or error on the marked ones.
+    private func plans(marking read: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> (real: JSONValue, marked: JSONValue)
+    {
+        func tables(marking columns: [MarkedColumn]) -> [String] {
+            schemas.flatMap { table, schema in
+                let values = QueriedTable(schema).fields.map { field in
+                    let type = Self.type(field.type, at: [field.name]) { path in
+                        columns.firstIndex { $0.table == table && path.starts(with: $0.path) }
+                    }
+                    return "NULL::\(type) AS \(SQL.name(field.name))"
+                }
+                return table.creation(
+                    of: "OR REPLACE TABLE", from: "(SELECT \(values.joined(separator: ",")) WHERE false)")
+            }
+        }
+        let plan = SQL.plan(of: SQL.encoded(source.text))
+        let error = "SELECT if((plan->>'error')='true',plan,'{}') FROM (SELECT \(plan) AS plan)"
+        let script = Script(
+            statements: tables(marking: []) + [error] + tables(marking: read) + ["SELECT \(plan)"],
+            memoryBytes: limits.memoryBytes, timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true,
+            outputBytesMax: 16 << 20)
+        let answers: [JSONValue]
+        do {
+            answers = try await script.values(by: duckDB)
+        } catch is ParseError {
+            throw .refused("the query is nested too deeply")
+        } catch {
+            throw Query.fault(error, in: source, files: [])
+        }
+        guard answers.count == 2 else { throw .failed("it left a question unanswered") }
+        return (answers[0], answers[1])
+    }
+
+    private func misuse(failingAs marked: JSONValue, unmarked real: JSONValue, _ read: [MarkedColumn]) -> ColumnMisuse?
+    {
+        let named = MarkedPlan.index(in: marked["error_message"]?.stringValue ?? "").flatMap {
+            read.indices.contains($0) ? read[$0] : nil
+        }
+        guard let cause = real["error_message"]?.stringValue, !Self.serializationErrors.contains(real["error_type"])
+        else {
+            // A slice and a collation take only text, for example.
+            let names = Set(spelledNames.map { $0.lowercased() })
+            let spelled = read.first { names.contains($0.path[$0.path.count - 1].lowercased()) }
+            return (named ?? spelled ?? read.first).map { column in
+                let problem = "it would read \(column.quotedPath) as text"
+                return ColumnMisuse(
+                    problem: source.message(problem, at: QuerySource.Location(marked)?.start), column: column)
+            }
+        }
+        return named.map { column in
+            let problem = String(cause.prefix { $0 != "\n" }.prefix(1_000))
+            return ColumnMisuse(problem: source.message(problem, at: QuerySource.Location(real)?.start), column: column)
+        }
+    }
+
+    /// - Parameter mark: Gives the index of the marked column that has the values at a path.
+    private static func type(_ type: IcebergType, at path: [String], mark: ([String]) -> Int?) -> String {
+        switch type {
+        case .structure(let fields):
+            let members = fields.map { "\(SQL.name($0.name)) \(Self.type($0.type, at: path + [$0.name], mark: mark))" }
+            return "STRUCT(\(members.joined(separator: ",")))"
+        case .list(let element): return Self.type(element.type, at: path, mark: mark) + "[]"
+        case .map(let key, let value):
+            return "MAP(\(SQL.type(key.type)),\(Self.type(value.type, at: path, mark: mark)))"
+        default: return mark(path).map(MarkedPlan.type(ofColumn:)) ?? SQL.type(type)
+        }
+    }
+}
+
+extension MarkedColumn {
+    var quotedPath: String { "'\(path.joined(separator: "."))'" }
+}

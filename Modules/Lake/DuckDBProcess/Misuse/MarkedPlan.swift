@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+import Iceberg
+import Text
+
+/// Goes through a plan in which each `MarkedColumn` is an enum, and throws at the first operation that would give a
+/// wrong result on its text.
+///
+/// A cast that the author has written, or a function of text, makes plain text of such a value. A cast that DuckDB adds,
+/// as in `coalesce(total, '0')`, does not. Its result has lost the enum, so this type follows it by its position.
+struct MarkedPlan {
+    struct Finding: Error {
+        let problem: String
+        let column: MarkedColumn?
+        /// In the query's text, in bytes.
+        let offset: Int?
+    }
+
+    /// A value of a marked column.
+    struct Value {
+        /// In `columns`.
+        let index: Int
+        var isEnum = true
+        var offset: Int?
+    }
+
+    /// The marked values among the columns of an operator, by position.
+    typealias Outputs = [Int: Value]
+    /// Gives the value that has lost its enum at a position of an expression's input. Nil stands for any position.
+    private typealias Input = (Int?) -> Value?
+
+    let columns: [MarkedColumn]
+    /// See `QueryOutline.casts`.
+    let casts: Set<[Int?]>
+    private var commonTables: [Int?: Outputs] = [:]
+
+    private static let label = "myelin:marked:"
+    private static let castName = "__cast"
+    private static let equalities: Set = [
+        "COMPARE_EQUAL", "COMPARE_NOTEQUAL", "COMPARE_IN", "COMPARE_NOT_IN", "COMPARE_DISTINCT_FROM",
+        "COMPARE_NOT_DISTINCT_FROM",
+    ]
+    /// DuckDB has several names for most functions, so these three sets have the words that the names are made of.
+    private static let orderWords: Set<Substring> = [
+        "min", "max", "argmin", "argmax", "least", "greatest", "median", "quantile", "sort", "grade",
+    ]
+    private static let searchWords: Set<Substring> = ["contains", "has", "position", "indexof", "intersect"]
+    private static let containerWords: Set<Substring> = ["list", "array", "map", "struct", "row", "element"]
+
+    init(columns: [MarkedColumn], casts: Set<[Int?]>) {
+        self.columns = columns
+        self.casts = casts
+    }
+
+    static func type(ofColumn index: Int) -> String { "ENUM('\(label)\(index)')" }
+
+    /// Of the first marked column whose type a text names.
+    static func index(in text: String) -> Int? {
+        text.firstRange(of: label).flatMap { Int(text[$0.upperBound...].prefix(while: \.isNumber)) }
+    }
+
+    // MARK: Operators
+
+    mutating func outputs(of node: JSONValue) throws(Finding) -> Outputs {
+        let type = (node["type"]?.stringValue ?? "").trimmingPrefix("LOGICAL_")
+        var inputs: [Outputs] = []
+        for child in node.list("children") {
+            inputs.append(try outputs(of: child))
+            if type == "MATERIALIZED_CTE", inputs.count == 1 { commonTables[node.integer("table_index")] = inputs[0] }
+        }
+        let first = inputs.first ?? [:]
+        let input = Self.input(first)
+        for condition in node.list("conditions") {
+            guard let left = condition["left"], let right = condition["right"] else {
+                _ = try value(of: condition, input)
+                continue
+            }
+            let values = [try value(of: left, input), try value(of: right, Self.input(inputs.last ?? [:]))]
+            try compare([left, right], values, by: condition["comparison"]?.stringValue ?? "")
+        }
+        let others = SyntaxTree.parts(of: node, except: ["children", "conditions", "groups", "expressions"])
+        _ = try values(of: others, input)
+        let computed = try values(of: node.list("groups") + node.list("expressions"), input)
+        switch type {
+        case "PROJECTION", "AGGREGATE_AND_GROUP_BY":
+            return Dictionary(uniqueKeysWithValues: zip(0..., computed)).compactMapValues(\.self)
+        case "MATERIALIZED_CTE": return inputs.last ?? [:]
+        case "CTE_REF": return commonTables[node.integer("cte_index")] ?? [:]
+        case "UNION": return inputs.reduce([:]) { $0.merging($1) { first, _ in first } }
+        case "EXCEPT", "INTERSECT":
+            if let value = inputs.flatMap(\.values).first { throw finding("compare", value) }
+            return [:]
+        default:
+            // Most operators begin with the columns of their first input. The other positions are unknown here.
+            let picks = !node.list("projection_map").isEmpty || !node.list("left_projection_map").isEmpty
+            let keepsFirst = !picks && type != "GET" && type != "RECURSIVE_CTE"
+            let lost = inputs.dropFirst(keepsFirst ? 1 : 0).flatMap(\.values) + computed.compactMap(\.self)
+            if let value = lost.first(where: { !$0.isEnum }) { throw finding("read", value) }
+            return keepsFirst ? first : [:]
+        }
+    }
+
+    private static func input(_ outputs: Outputs) -> Input {
+        let converted = outputs.filter { !$0.value.isEnum }
+        return { position in
+            guard let position else { return converted.values.first }
+            return converted[position]
+        }
+    }
+
+    // MARK: Expressions
+
+    private func values(of nodes: [JSONValue], _ input: Input) throws(Finding) -> [Value?] {
+        var found: [Value?] = []
+        for node in nodes { found.append(try value(of: node, input)) }
+        return found
+    }
+
+    /// For a node that is no expression, the first marked value within it.
+    private func value(of node: JSONValue, _ input: Input) throws(Finding) -> Value? {
+        switch node["expression_class"]?.stringValue {
+        case nil:
+            let value = try values(of: SyntaxTree.parts(of: node), input).compactMap(\.self).first
+            if let value, node["null_order"] != nil, node["expression"] != nil { throw finding("order", value) }
+            return value
+        // The `function_data` of its function repeats the body of a lambda.
+        case "BOUND_CONSTANT", "BOUND_LAMBDA": return nil
+        case "BOUND_REF", "BOUND_COLUMN_REF":
+            return typedValue(of: node) ?? (SQLType(of: node).mayHoldDocument ? input(node.integer("index")) : nil)
+        default: return try value(ofCall: node, input)
+        }
+    }
+
+    private func value(ofCall call: JSONValue, _ input: Input) throws(Finding) -> Value? {
+        let (name, type) = (SyntaxTree.function(of: call), call["type"]?.stringValue ?? "")
+        let (arguments, result) = (call.list("children"), SQLType(of: call))
+        let values = try values(of: arguments, input)
+        let converted = values.compactMap(\.self).first { !$0.isEnum }
+        let branchNames = ["case_checks", "else_expr", "child"]
+        let branches = try self.values(of: branchNames.compactMap { call[$0] }, input)
+        // Lambdas, and the aggregates of lists, number their own inputs.
+        let inner = try value(of: call["function_data"] ?? .null) { _ in converted }
+        let rest = SyntaxTree.parts(of: call, except: Set(branchNames + ["children", "function_data", "return_type"]))
+        _ = try self.values(of: rest, input)
+        if name == Self.castName { return try cast(values.first ?? nil, by: call) }
+        if name == "//", !result.isInteger {
+            throw Finding(
+                problem: "// cuts off the fraction only if both sides are integers, and an inferred column becomes a "
+                    + "decimal with its first fraction. Write trunc(a / b), or / to keep the fraction",
+                column: nil, offset: call.integer("query_location"))
+        }
+        let words = Set(name.split(separator: "_"))
+        if type.hasPrefix("COMPARE_") {
+            try compare(arguments, values, by: type)
+        } else if !words.isDisjoint(with: Self.searchWords), case .list? = arguments.first.map(SQLType.init(of:)) {
+            try compare(arguments, values, by: "COMPARE_EQUAL")
+        } else if !words.isDisjoint(with: Self.orderWords) {
+            // `arg_max` and `max_by` only return their first argument.
+            let ordered = values.dropFirst(name.hasPrefix("arg") || words.contains("by") ? 1 : 0)
+            if let value = ordered.compactMap(\.self).first { throw finding("order", value) }
+        }
+        let isScalar = call["expression_class"] == "BOUND_FUNCTION" && words.isDisjoint(with: Self.containerWords)
+        if isScalar || name == "string_agg" {
+            if let converted, columns[converted.index].kinds == nil, !type.hasPrefix("COMPARE_") {
+                throw finding("read", converted)
+            }
+            return typedValue(of: call)
+        }
+        let passed = (values + branches + [inner]).compactMap(\.self).first { !$0.isEnum }
+        return typedValue(of: call) ?? (result.mayHoldDocument ? passed : nil)
+    }
+
+    private func cast(_ value: Value?, by call: JSONValue) throws(Finding) -> Value? {
+        guard let value, !casts.contains(QueryOutline.place(of: call)) else { return nil }
+        let converted = Value(index: value.index, isEnum: false, offset: call.integer("query_location"))
+        // DuckDB rounds the text 12.4 to compare it with the integer 12.
+        guard SQLType(of: call).mayHoldDocument else { throw finding("convert", converted) }
+        return typedValue(of: call) ?? converted
+    }
+
+    private func compare(_ sides: [JSONValue], _ values: [Value?], by comparison: String) throws(Finding) {
+        let marked = values.compactMap(\.self)
+        guard let first = marked.first else { return }
+        guard Self.equalities.contains(comparison) else { throw finding("compare", first) }
+        if marked.count == sides.count {
+            // Deterministic ciphertext can be joined.
+            if marked.allSatisfy({ columns[$0.index].kinds == nil }) { return }
+            // This is how DuckDB returns the result of a correlated subquery to its outer row.
+            if comparison == "COMPARE_NOT_DISTINCT_FROM", marked.allSatisfy({ $0.index == first.index }) { return }
+        }
+        let others = zip(sides, values).filter { $1 == nil }.map(\.0)
+        guard marked.count == 1, others.allSatisfy({ Self.isMeantAsText($0, beside: columns[first.index]) }) else {
+            throw finding("compare", first)
+        }
+    }
+
+    /// Whether it is null, or a constant in quotes such as `'n/a'`. SQL writes a time in quotes too.
+    private static func isMeantAsText(_ node: JSONValue, beside column: MarkedColumn) -> Bool {
+        if SyntaxTree.function(of: node) == castName, let inner = node.list("children").first {
+            return isMeantAsText(inner, beside: column)
+        }
+        guard node["expression_class"] == "BOUND_CONSTANT" else { return false }
+        if node["value"]?["is_null"] == true { return true }
+        guard let kinds = column.kinds, SQLType(of: node).isText, let text = node["value"]?["value"]?.stringValue
+        else { return false }
+        return !kinds.contains(.times) || text.prefixMatch(of: #/\s*\d{4}-\d\d?-\d/#) == nil
+    }
+
+    private func typedValue(of node: JSONValue) -> Value? {
+        guard let details = node["return_type"]?["type_info"], let index = Self.index(in: details.text),
+            columns.indices.contains(index)
+        else { return nil }
+        return Value(index: index)
+    }
+
+    private func finding(_ verb: String, _ value: Value) -> Finding {
+        let column = columns[value.index]
+        let problem =
+            verb == "convert"
+            ? "it would convert \(column.quotedPath) without a cast" : "it would \(verb) \(column.quotedPath) as text"
+        return Finding(problem: problem, column: column, offset: value.offset)
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+
+/// Refuses a query, for SQL or for a derived topic, that would silently misread a column of its tables.
+struct ColumnRefusals {
+    struct Table {
+        let topic: String
+        let schema: IcebergSchema
+    }
+
+    let tables: [TableName: Table]
+    /// Whether a condition or a function on ciphertext is refused too. `PassedCiphertext` judges derived topics.
+    let coversCiphertext: Bool
+
+    /// - Throws: `.refused` with the column, the cause and the remedies.
+    func require(_ check: ColumnCheck, limits: QueryLimits) async throws(DuckDBFault) {
+        try requireDistinctNames(check)
+        let marked = tables.flatMap { name, table in
+            let mixed = table.schema.mixedColumns.map { MarkedColumn(table: name, path: $0, kinds: $1.mixedKinds) }
+            let encrypted = coversCiphertext ? table.schema.encryptedPaths : []
+            return mixed + encrypted.map { MarkedColumn(table: name, path: $0, kinds: nil) }
+        }
+        guard let misuse = try await check.misuse(of: marked, on: tables.mapValues(\.schema), limits: limits) else {
+            return
+        }
+        throw .refused(([misuse.problem] + [misuse.column.map(advice)].compactMap(\.self)).joined(separator: ". "))
+    }
+
+    /// The mask that explains why DuckDB has not found a column; nil for any other error.
+    static func mask(among masks: [String], missedIn error: String) -> String? {
+        let cause = error.prefix { $0 != "\n" }.lowercased()
+        guard ["not found", "does not have a column", "could not find key"].contains(where: { cause.contains($0) })
+        else {
+            return nil
+        }
+        return masks.first { cause.contains("\"\(($0.split(separator: ".").last ?? "").lowercased())\"") }
+    }
+
+    private func advice(for column: MarkedColumn) -> String {
+        let (path, name) = (column.path.joined(separator: "."), column.path[column.path.count - 1])
+        guard let kinds = column.kinds, let table = tables[column.table] else {
+            return "'\(path)' is encrypted, so the query sees only its ciphertext. Decrypt it in a consumer, or write "
+                + "\(name)::VARCHAR to work on the ciphertext"
+        }
+        let field = table.schema.mixedColumns.first { $0.path == column.path }?.field
+        let type = kinds.contains(.numbers) ? "DOUBLE" : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
+        let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : "TRY_CAST(\(name) AS \(type)), or "
+        return (field?.mixedKindsAdvice(at: path, topic: table.topic) ?? "")
+            + ". Or cast it in the query: \(casts)\(name)::VARCHAR if you mean its text"
+    }
+
+    /// SQL ignores letter case, so `E` would find the column of the field `e`.
+    private func requireDistinctNames(_ check: ColumnCheck) throws(DuckDBFault) {
+        let collisions = tables.values.flatMap { ColumnCoverage.collisions(in: $0.schema) }
+        guard !collisions.isEmpty else { return }
+        let spelled = check.spelledNames
+        for paths in collisions {
+            let names = paths.map { String($0.split(separator: ".").last ?? "") }
+            let field = ColumnName.field(of: names[1])
+            guard field != names[0], spelled.contains(field) else { continue }
+            throw .refused(
+                "the records have both '\(names[0])' and '\(field)', and SQL ignores letter case. Write \(names[1]) "
+                    + "for the field '\(field)', or \(names[0]) for the other")
+        }
+    }
+}

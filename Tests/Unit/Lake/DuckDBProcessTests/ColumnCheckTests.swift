@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import DuckDBProcess
+import Iceberg
+import TestDuckDB
+import Testing
+
+/// Each case starts DuckDB, so they take turns.
+@Suite(.serialized, .needsDuckDB)
+struct ColumnCheckTests {
+    private static let orders = TableName(namespace: "s", name: "o")
+    private static let schema = IcebergSchema(fields: [
+        field(1, "id", .long), field(2, "name", .string), field(3, "v", .string), field(4, "ts", .string),
+        field(5, "items", .list(field(6, "element", .structure([field(7, "p", .string), field(8, "q", .string)])))),
+        field(9, "l", .list(field(10, "element", .string))), field(11, "card", .string),
+        field(12, "amount", .decimal(precision: 38, scale: 4)),
+    ])
+    private static let marked = [
+        MarkedColumn(table: orders, path: ["v"], kinds: [.numbers, .strings]),
+        MarkedColumn(table: orders, path: ["ts"], kinds: [.times, .strings]),
+        MarkedColumn(table: orders, path: ["items", "p"], kinds: [.numbers, .strings]),
+        MarkedColumn(table: orders, path: ["l"], kinds: [.numbers, .strings]),
+        MarkedColumn(table: orders, path: ["card"], kinds: nil),
+    ]
+
+    private static let exact = [
+        "SELECT *, coalesce(v, 'none'), {a: v}, 'nan'::DOUBLE FROM s.o WHERE name > 'a' ORDER BY id LIMIT 5",
+        "SELECT v, count(*), count(DISTINCT ts), arg_max(ts, id), string_agg(ts) FROM s.o GROUP BY v ORDER BY 2",
+        "SELECT id FROM s.o WHERE v = 'n/a' OR v IN ('', '10115') OR ts <> '' OR v IS NULL OR 'x' IN l",
+        "SELECT max(TRY_CAST(v AS DOUBLE)), sum(nullif(v, 'n/a')::DOUBLE), min(CAST(ts AS TIMESTAMPTZ)) FROM s.o",
+        "SELECT v::VARCHAR AS t FROM s.o WHERE v LIKE '1%' AND length(v) > 1 AND (v->>'a') > 'a' ORDER BY t, upper(v)",
+        "SELECT max(items[1].q), max(list_transform(l, lambda x: x::INT)) FROM s.o",
+        "SELECT id FROM s.o a WHERE EXISTS (FROM s.o b WHERE b.id = a.id AND length(a.v) > 1)",
+        "SELECT lag(name) OVER (PARTITION BY v ORDER BY id) AS n FROM s.o, json_each(ts) ORDER BY n",
+        "SELECT v FROM s.o UNION ALL SELECT ts FROM s.o",
+        "FROM (PIVOT (SELECT id, v FROM s.o) ON v IN ('a', 'b') USING count(*))",
+        "SELECT a.card, length(a.card::VARCHAR) FROM s.o a JOIN s.o b USING (card) WHERE a.card IS NOT NULL",
+        "SELECT id // 2, 'http://a' FROM s.o", "DESCRIBE s.o", "SELECT v, misspelled FROM s.o",
+    ]
+    private static let wrong: [(String, String)] = [
+        ("SELECT id FROM s.o WHERE v > '10'", "compare 'v' as text (line 1, column 26)"),
+        ("SELECT id FROM s.o WHERE v > 10", "Cannot compare values of type VARCHAR"),
+        ("SELECT id FROM s.o WHERE v = 12", "convert 'v'"),
+        ("SELECT id FROM s.o WHERE ts = '2027-01-05 12:00'", "compare 'ts'"),
+        ("SELECT id FROM s.o WHERE ts BETWEEN '2027' AND '2028'", "compare 'ts'"),
+        ("SELECT max(V) FROM s.o", "order 'v'"), ("SELECT arg_min(id, v) FROM s.o", "order 'v'"),
+        ("SELECT greatest(v, '0') FROM s.o", "order 'v'"), ("SELECT list_max(l) FROM s.o", "order 'l'"),
+        ("FROM s.o ORDER BY 3", "order 'v'"), ("SELECT id FROM s.o x ORDER BY x", "order 'v'"),
+        ("SELECT c FROM s.o t(a, b, c) ORDER BY c", "order 'v'"), ("SUMMARIZE s.o", "order 'v'"),
+        ("SELECT rank() OVER (ORDER BY ts) FROM s.o", "order 'ts'"),
+        ("SELECT list(id ORDER BY ts) FROM s.o", "order 'ts'"),
+        ("WITH t AS (SELECT v AS w FROM (FROM s.o)) SELECT min(w) FROM t", "order 'v'"),
+        ("WITH t AS (SELECT coalesce(v, '0') AS w FROM s.o) SELECT w FROM t WHERE w < '5'", "compare 'v'"),
+        ("SELECT name FROM s.o UNION ALL SELECT v FROM s.o ORDER BY 1", "order 'v'"),
+        ("SELECT CASE WHEN id > 1 THEN v ELSE '' END AS w FROM s.o GROUP BY w ORDER BY w", "order 'v'"),
+        ("SELECT max(item.p) FROM (SELECT unnest(items) AS item FROM s.o)", "order 'items.p'"),
+        ("SELECT list_filter(l, lambda x: x > '5') FROM s.o", "compare 'l'"),
+        ("SELECT a.id FROM s.o a JOIN s.o b ON a.name = b.v", "compare 'v'"),
+        ("SELECT a.id FROM s.o a JOIN s.o b USING (v)", "compare 'v'"),
+        ("SELECT id FROM s.o WHERE name IN (SELECT v FROM s.o)", "compare 'v'"),
+        ("SELECT name FROM s.o EXCEPT SELECT v FROM s.o", "compare 'v'"),
+        ("SELECT v[1:2] FROM s.o", "read 'v'"),
+        ("SELECT id FROM s.o WHERE card = '4711'", "compare 'card'"),
+        ("SELECT id FROM s.o WHERE card LIKE '47%'", "read 'card'"),
+        ("SELECT amount // 5 FROM s.o", "trunc(a / b)"),
+    ]
+
+    private func misuse(_ text: String, timeoutMilliseconds: Int = Fixture.limits.timeoutMilliseconds) async throws
+        -> ColumnMisuse?
+    {
+        let query = try await DerivedQuery(parsing: text, by: Fixture().duckDB, limits: Fixture.limits)
+        var limits = Fixture.limits
+        limits.timeoutMilliseconds = timeoutMilliseconds
+        return try await query.columnCheck.misuse(of: Self.marked, on: [Self.orders: Self.schema], limits: limits)
+    }
+
+    @Test("a query may select, count and cast a marked column, and pass it to a function of text", arguments: exact)
+    func allowed(query: String) async throws { #expect(try await misuse(query)?.problem == nil) }
+
+    @Test("a query that compares, orders or joins it is refused, wherever it has passed it", arguments: wrong)
+    func refused(query: String, problem: String) async throws {
+        let found = try #require(try await misuse(query))
+        #expect(found.problem.contains(problem), "\(found.problem)")
+        #expect((found.column == nil) == query.contains("//"))
+    }
+
+    @Test("a query that reads no marked column needs no process, so it passes without any time")
+    func free() async throws {
+        let query = "SELECT count(*), max(name) FROM s.o WHERE name = 'http://a'"
+        #expect(try await misuse(query, timeoutMilliseconds: 0) == nil)
+        await #expect(throws: DuckDBFault.timedOut) { try await misuse("SELECT v FROM s.o", timeoutMilliseconds: 0) }
+    }
+}
