@@ -26,7 +26,7 @@ package actor DerivationEngine {
     private var isRunning = false
 
     /// - Parameters:
-    ///   - schemaID: The id under which `plan.avroSchema` is registered. Plain JSON has no use for it.
+    ///   - schemaID: The id under which the plan's schema is registered. Plain JSON has no use for it.
     ///   - folder: Chooses the disk for unnamed files.
     ///   - countCPUTime: Gets the CPU time of each call to DuckDB, also when the slice fails.
     package init(

@@ -4,14 +4,14 @@ package import DuckDBProcess
 package import Iceberg
 internal import LakeRows
 internal import Primitives
-internal import SchemaRegistry
+package import SchemaRegistry
 package import Text
 
 /// A query whose result can be written as records.
 package struct DerivationPlan: Sendable {
     enum Encoding {
         case avro(ParsedSchema)
-        case json([JSONForm.Member])
+        case json([JSONForm.Member], hasSchema: Bool)
     }
 
     let query: ResidentQuery.Definition
@@ -21,13 +21,15 @@ package struct DerivationPlan: Sendable {
     /// - Parameters:
     ///   - schemas: Those with which the query was analyzed. The query never sees other columns.
     ///   - key: The name of a column of the result, in any letter case.
-    ///   - hasSchema: Whether the output is Avro. Otherwise it is plain JSON.
-    package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], key: String?, hasSchema: Bool)
+    ///   - format: Avro or JSON Schema; nil for plain JSON.
+    package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], key: String?, format: SchemaFormat?)
         throws(DerivedRefusal)
     {
+        precondition(format != .protobuf, "a derived topic writes no Protobuf")
+        let isAvro = format == .avro
         var query = ResidentQuery.Definition(analysis, schemas: schemas)
         let record = OutputType.record(query.fields)
-        if hasSchema, let name = record.firstInvalidName {
+        if isAvro, let name = record.firstInvalidName {
             throw .invalid(
                 "'\(name.prefix(200))' cannot be the name of an Avro field; give it a name of letters, digits and "
                     + "underscores with AS")
@@ -39,11 +41,11 @@ package struct DerivationPlan: Sendable {
                 throw .invalid("the key '\(key.prefix(200))' is not a column of the result, which has \(names)")
             }
         }
-        if let key = query.key { try Self.requireMaskable(key, hasSchema: hasSchema) }
+        if let key = query.key { try Self.requireMaskable(key, isAvro: isAvro) }
         self.query = query
         valuePlaces = try ValuePlaces(readBy: query)
-        guard hasSchema else {
-            encoding = .json(JSONForm.members(of: query))
+        guard isAvro else {
+            encoding = .json(JSONForm.members(of: query), hasSchema: format != nil)
             return
         }
         do { encoding = .avro(try ParsedSchema(.avro, SchemaSource(record.avroSchema(in: "derived").text))) } catch {
@@ -51,23 +53,29 @@ package struct DerivationPlan: Sendable {
         }
     }
 
-    /// Every field can be null and defaults to null, so an edit that adds or drops a column is fully compatible.
-    package func avroSchema(forTopic topic: String) -> JSONValue {
-        OutputType.record(query.fields).avroSchema(in: AvroName.namespace(ofTopic: topic))
+    /// The schema of the output's values; nil for plain JSON. Every field can be null, so an edit can add columns.
+    package func schema(forTopic topic: String) -> JSONValue? {
+        switch encoding {
+        case .avro: OutputType.record(query.fields).avroSchema(in: AvroName.namespace(ofTopic: topic))
+        case .json(let members, hasSchema: true): JSONForm.schema(of: members).adding(["title": .string(topic)])
+        case .json: nil
+        }
     }
 
     /// The record's value as people read it, by the names of the columns; null if it is too large to decode.
     package func row(of record: DerivedRecord) -> JSONValue {
+        let payload = record.value.array.dropFirst(hasSchema ? RowEncoder.tagByteCount : 0)
         guard case .avro(let schema) = encoding else {
-            guard case .object(let members)? = try? JSONValue(parsing: record.value, depthMax: 256) else {
+            guard case .object(let members)? = try? JSONValue(parsing: Array(payload), depthMax: 256) else {
                 return .null
             }
             return .object(zip(query.fields, members).map { JSONMember($0.name, $1.value) })
         }
-        let payload = record.value.array.dropFirst(RowEncoder.tagByteCount)
         guard let value = try? schema.plainValue(of: payload) else { return .null }
         return OutputType.record(query.fields).withoutUnions(value)
     }
+
+    var hasSchema: Bool { if case .json(_, hasSchema: false) = encoding { false } else { true } }
 
     /// Whether the query names `_tombstone`. It then reads a compacted input as a log, and deals with deletions itself.
     package var readsTombstones: Bool { valuePlaces.contains(.tombstone) }
@@ -81,14 +89,14 @@ package struct DerivationPlan: Sendable {
     }
 
     /// A broker hides a key that repeats a masked value, so it has to recognize the key's text in the field.
-    private static func requireMaskable(_ key: OutputType.Field, hasSchema: Bool) throws(DerivedRefusal) {
+    private static func requireMaskable(_ key: OutputType.Field, isAvro: Bool) throws(DerivedRefusal) {
         let isRecognized: Bool
         switch key.type {
         case .list, .map, .record:
             throw .invalid("the key '\(key.name)' has to be a single value; use ->> or concat_ws")
         case .boolean, .float: isRecognized = false
-        case .double, .decimal: isRecognized = !hasSchema
-        case .bytes: isRecognized = hasSchema
+        case .double, .decimal: isRecognized = !isAvro
+        case .bytes: isRecognized = isAvro
         case .int, .long, .string, .json, .uuid, .date, .time, .localTimestamp, .timestamp: isRecognized = true
         }
         guard isRecognized else {

@@ -3,6 +3,7 @@
 package import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
+internal import SchemaRegistry
 package import Settings
 package import Tenancy
 internal import Text
@@ -34,8 +35,8 @@ extension QueryLineage {
         let columns = analysis.columns.map { column in
             let equated = column.revealed.subtracting(column.sources).sorted().map(field)
             let members = column.rewritten.sorted().map { field($0).anyMember }
-            // Plain JSON has bytes in Base64, where no erasure would recognize them.
-            let isChanged = !definition.hasSchema && column.type == .scalar("BLOB")
+            // JSON has bytes in Base64, where no erasure would recognize them.
+            let isChanged = definition.format != .avro && column.type == .scalar("BLOB")
             return Column(
                 name: column.name, sources: column.sources.sorted().map(field), equated: equated + members,
                 copyOf: isChanged ? nil : column.copyOf.map(field))

@@ -113,6 +113,8 @@ class Derived:
     def decode(self, record: Message) -> Row:
         if record.value().startswith(b"{"):
             return json.loads(record.value())
+        if record.value()[5:].startswith(b'{"'):
+            return json.loads(record.value()[5:])
         _, schema_id = struct.unpack_from(">bi", record.value())
         while schema_id not in self._schemas:
             version = self.team.get(f"topics/{self.topic}/schemas/value/versions/{len(self._schemas) + 1}")

@@ -310,6 +310,24 @@ def test_a_query_of_plain_json_misses_no_record_after_the_topic_gets_a_schema(sh
     assert derived.rows(2) == numbered(1, 2)
 
 
+def test_an_input_with_a_json_schema_gives_an_output_with_one(shop: Team) -> None:
+    topic, writer = shop.topic("typed"), shop.application("writer")
+    schema = {"type": "object", "properties": {"id": {"type": "integer"}, "email": {"type": "string"}}}
+    version = answered(shop.account.post(f"topics/{topic}/schemas/value/versions", {"format": "JSON", "schema": json.dumps(schema)}), 201)
+    order = {"key": "a", "value": version["id"].to_bytes(5, "big") + b'{"id":1,"email":"ann@example.com"}'}
+    assert not writer.write(topic, [order])
+    derived = Derived(shop, "copy", f"SELECT id FROM {topic} -- id: The number of the order")
+    own = shop.get(f"topics/{derived.topic}/schemas/value/versions/1")
+    assert own["format"] == "JSON" and json.loads(own["schema"])["properties"]["id"]["description"] == "The number of the order"
+    assert derived.records(1)[0].value() == own["id"].to_bytes(5, "big") + b'{"id":1}'
+    assert "To drop a column" in derived.edit(f"SELECT email FROM {topic}", 409)["detail"]
+    answered(shop.account.call("PATCH", f"topics/{topic}", {"maskedFields": ["email"]}))
+    derived.edit(f"SELECT id, upper(email) AS contact FROM {topic}")
+    assert not writer.write(topic, [order])
+    assert derived.rows(2)[1] == {"id": 1, "contact": "ANN@EXAMPLE.COM"}
+    assert json.loads(shop.get(f"topics/{derived.topic}/records")["items"][0]["value"]) == {"id": 1, "contact": "•••"}
+
+
 def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
 

@@ -39,12 +39,17 @@ def test_plain_json_keeps_its_columns_and_its_protection(portal: Portal) -> None
     assert not writer.write(topic, [{"key": "d", "value": "hello"}])
     table.until(records=4, state="current", errorRecords=0)
     assert ask(f"SELECT total FROM {table.name} WHERE id IS NOT NULL ORDER BY id")[0] == [["5"], ["0.1"], ["many"]]
-    assert f"myelin table create {topic} --column total:TYPE" in sql(shop.account, f"SELECT sum(total) FROM {table.name}", 422)["detail"]
+    refusals = [sql(shop.account, f"SELECT {function}(total) FROM {table.name}", 422) for function in ("sum", "max")]
+    larger = {"name": "larger", "query": f"SELECT id FROM {topic} WHERE total > '1'"}
+    for refusal in (*refusals, answered(shop.account.post(f"tenants/{shop.name}/derived-topics", larger), 422)):
+        assert f"myelin table create {topic} --column total:double" in refusal["detail"] and "TRY_CAST(total AS DOUBLE)" in refusal["detail"]
     assert "unknown type" in tool(portal, shop.account, "table", "create", topic, "--column", "total:money").stderr
     assert tool(portal, shop.account, "table", "create", topic, "--column", "total:decimal(9,2)").returncode == 0
     assert "1 record was not read in full" in str(table.until(errorRecords=1, columnTypes={"total": "decimal(9,2)"})["warnings"])
     answer, warnings = ask(f"SELECT sum(total), count(store), count(_value->>'id'), count(_value) FROM {table.name}")
     assert answer == [[5.1, 1, 3, 4]] and "1 record was" in warnings and "split" not in warnings
+    preview = answered(shop.account.post(f"tenants/{shop.name}/derived/preview", {"query": larger["query"]}))
+    assert preview["rows"] == [["a"]]
     assert "total" not in json.dumps(answered(Team(portal, "other").account.get(table.path)))
 
     subject = f"topics/{topic}/schemas/value"

@@ -12,6 +12,8 @@ package struct StreamSource: Sendable {
     package var isCompacted = false
     package var home = RowWriter.Home()
     package var inference = StreamWriter.Inference.withoutSchema
+    /// Those of the topic's table. A value that does not fit one is null.
+    package var declaredTypes = DeclaredTypes()
     let masking: TopicMasking
     private let topic: String
 
@@ -30,13 +32,18 @@ package struct StreamSource: Sendable {
             do { try writer.addLatestColumns(in: view.scope, view.registry, inferring: inference) } catch {
                 throw .maskedColumns(error.names)
             }
+            // Only a writer that has begun to infer columns takes declarations.
+            writer.declare(declaredTypes)
             _ = try SliceInput(samples, by: writer, masking, DerivationLimits())
             guard try await maybeResolve() else { return writer.schema }
         }
     }
 
     func writer(of columns: IcebergSchema?, widens: Bool = false) -> StreamWriter {
-        StreamWriter(topic: topic, maskedFields: maskedFields, home: home, columns: columns, widens: widens)
+        let writer = StreamWriter(
+            topic: topic, maskedFields: maskedFields, home: home, columns: columns, widens: widens)
+        writer.declare(declaredTypes)
+        return writer
     }
 
     /// A producer registers its schema first, so afterwards the schemas of all fetched records are at hand.

@@ -5,14 +5,16 @@ internal import Iceberg
 internal import LakeRows
 internal import Text
 
-/// How a value of a query's result is written in plain JSON.
+/// How a value of a query's result is written in JSON.
 indirect enum JSONForm: Sendable {
     struct Member: Sendable {
+        let name: String
         /// `"name":`
         let label: [UInt8]
         let form: JSONForm
 
         init(_ name: String, _ form: JSONForm) {
+            self.name = name
             label = Array("\(JSONValue.string(name).text):".utf8)
             self.form = form
         }

@@ -12,6 +12,8 @@ struct EncodedRows {
         /// Places in `bytes`.
         let key: Range<Int>?
         let value: Range<Int>
+        /// False if it has a number that is not finite, which no JSON Schema allows.
+        let fitsSchema: Bool
     }
 
     var bytes = SharedBytes.empty
@@ -21,7 +23,7 @@ struct EncodedRows {
     subscript(place: Range<Int>) -> SharedBytes { bytes.slice(from: place.lowerBound, count: place.count) }
 }
 
-/// Turns the lines that a `ResidentQuery` prints into Avro's binary encoding, or into plain JSON.
+/// Turns the lines that a `ResidentQuery` prints into Avro's binary encoding, or into JSON.
 struct RowEncoder {
     typealias Malformed = PrintedCursor.Malformed
 
@@ -32,6 +34,8 @@ struct RowEncoder {
     var writer: ByteWriter
     /// The last string. It is reused to spare allocations.
     var text: [UInt8] = []
+    /// Whether the JSON of the present row has a string in the place of a number.
+    var hasNonFinite = false
 
     /// - Parameter numbers: Those of the records that the query was given.
     static func encode(_ lines: [UInt8], of plan: DerivationPlan, numbers: Range<Int>, schemaID: Int32)
@@ -69,12 +73,14 @@ struct RowEncoder {
         }
         try cursor.skip(",")
         let start = writer.count
-        switch plan.encoding {
-        case .avro:
+        hasNonFinite = false
+        if plan.hasSchema {
             writer.writeUInt8(0)
             writer.writeInt32(schemaID)
-            try write(plan.query.fields)
-        case .json(let members):
+        }
+        switch plan.encoding {
+        case .avro: try write(plan.query.fields)
+        case .json(let members, _):
             // The key has the text of its field, and DuckDB spells numbers and times in other ways.
             if let place = try write(members, keyIndex: keyIndex), key != nil {
                 switch keyType {
@@ -86,7 +92,8 @@ struct RowEncoder {
         }
         try cursor.skip("]")
         try cursor.skip("\n")
-        return EncodedRows.Row(number: number, key: key, value: start..<writer.count)
+        return EncodedRows.Row(
+            number: number, key: key, value: start..<writer.count, fitsSchema: !hasNonFinite || !plan.hasSchema)
     }
 
     private mutating func write(_ fields: [OutputType.Field]) throws(Malformed) {

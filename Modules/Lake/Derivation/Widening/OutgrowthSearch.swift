@@ -102,7 +102,7 @@ final class OutgrowthSearch {
 extension DerivationPlan {
     /// The new fields that would be in the result. An output with a schema gains fields only by an edit.
     fileprivate var additions: ColumnWidening.Additions {
-        guard case .json = encoding else { return .none }
+        guard !hasSchema else { return .none }
         let analysis = query.analysis
         if analysis.selectsAllFields { return .all }
         let ids = Set(analysis.usedFields.filter { $0.table == analysis.stream }.map(\.id))

@@ -134,6 +134,7 @@ struct InferredRow {
     }
 
     private mutating func misfit(_ reason: String) {
+        if isDeclared, !row.reportsDeclaredMisfits { return }
         if lack == .report, !isDeclared { lacksColumns = true }
         row.misfit(isDeclared ? "does not fit the type that is declared for its column" : reason)
     }

@@ -67,6 +67,9 @@ final class Row {
         return (steps + (step.map { [$0] } ?? [])).joined(separator: ".")
     }
 
+    /// False if a value that does not fit its declared type is only null. An error would cost a query the whole record.
+    var reportsDeclaredMisfits = true
+
     func misfit(_ reason: String) {
         guard error == nil else { return }
         let path = path()

@@ -40,6 +40,9 @@ package final class StreamWriter {
 
     package var schema: IcebergSchema { plans.columns.schema }
 
+    /// As for `RowWriter`.
+    package func declare(_ types: DeclaredTypes) { plans.declare(types) }
+
     /// Adds the columns of the latest version of the topic's subject.
     package func addLatestColumns(in scope: SchemaScope, _ registry: RegistryImage, inferring inference: Inference)
         throws(MaskedColumns)
@@ -59,6 +62,7 @@ package final class StreamWriter {
     ) throws(MaskedColumns) -> End {
         let composer = RowComposer(plans, partition: partition, isLatest: isLatest)
         composer.valuePlaces = valuePlaces
+        composer.row.reportsDeclaredMisfits = false
         composer.sampler.following = { offset, visit in _ = records.allSatisfy { $0.offset <= offset || visit($0) } }
         var end = End.complete
         try plans.using(registry, in: scope) { () throws(MaskedColumns) in

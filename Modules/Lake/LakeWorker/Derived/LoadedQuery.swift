@@ -118,6 +118,7 @@ actor LoadedQuery: SliceQuery {
         var stream = StreamSource(topic: topic, masking: TopicMasking(of: topic, source.brokers.registry))
         stream.maskedFields = terms.maskedFields
         stream.home = terms.home
+        stream.declaredTypes = DeclaredTypes(derived.definition.columnTypes ?? [:])
         stream.isCompacted = terms.isInputCompacted
         var limits = DerivationLimits()
         limits.memoryBytes = tools.settings[.derivedMemoryBytes]
@@ -143,6 +144,6 @@ actor LoadedQuery: SliceQuery {
                 .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
         }
         return try DerivationPlan(
-            analysis, schemas: definition.schemas, key: definition.key, hasSchema: definition.hasSchema)
+            analysis, schemas: definition.schemas, key: definition.key, format: definition.format)
     }
 }

@@ -104,7 +104,7 @@ struct QueryWidening {
                     + "take the new type. Otherwise edit it to give that column a new name, or to cast it.")
         }
         _ = try DerivationPlan(
-            analysis, schemas: definition.schemas, key: definition.key, hasSchema: definition.hasSchema)
+            analysis, schemas: definition.schemas, key: definition.key, format: definition.format)
         let lineage = try QueryLineage(analysis, of: definition, under: [:])
         try await context.rows.change { [derived, definition] in
             try $0.derived.widen(derived, to: definition, lineage: lineage)

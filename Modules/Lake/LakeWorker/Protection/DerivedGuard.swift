@@ -80,8 +80,7 @@ actor DerivedGuard {
         for lookup in derived.definition.lookups {
             try await requireProtection(of: lookup, protection.sources[lookup.topic], before[lookup.topicID] ?? [:])
         }
-        let output =
-            derived.definition.hasSchema ? try ParsedSchema(.avro, SchemaSource(derived.definition.schema)) : nil
+        let output = try derived.definition.format.map { try ParsedSchema($0, SchemaSource(derived.definition.schema)) }
         return RecordStamper(
             lineage, output: output, input: protection.input, access: access, masking: masking,
             stamps: try await stamps(for: lineage.current, in: info))

@@ -3,6 +3,7 @@
 import Derivation
 import DuckDBProcess
 import Primitives
+import SchemaRegistry
 import TestDuckDB
 import Testing
 import Text
@@ -35,7 +36,27 @@ import Text
         #expect(record.value.array.starts(with: [0, 0, 0, 0, 7]))
         let row = plan.row(of: record)
         for (index, (sql, expected)) in cases.enumerated() { #expect(row["c\(index)"]?.text == expected, "\(sql)") }
-        #expect(plan.avroSchema(forTopic: "shop.1st-orders")["namespace"] == "shop._1st_orders")
+        #expect(plan.schema(forTopic: "shop.1st-orders")?["namespace"] == "shop._1st_orders")
+    }
+
+    @Test("an output with a JSON Schema has its id, and only values that the schema allows")
+    func jsonSchema() async throws {
+        let shop = try Shop()
+        let columns =
+            "id, 1 / id AS share, 1.5 AS d, NULL AS n, _timestamp AS t, DATE '2027-01-02' AS day, [{a: note}] AS l, "
+            + "MAP{'k': true} AS m, '[1]'::JSON AS j"
+        let plan = try await shop.plan("SELECT \(columns) FROM shop.orders", format: .json)
+        let slice = try await shop.engine(plan).run([InputBatches(shop.orders(notes: ["a", "b"]))])
+        #expect(slice.errors == ["0 ConversionError"])
+        let record = try #require(slice.records.first)
+        let expected =
+            #"{"id":1,"share":1,"d":1.5,"n":null,"t":"1970-01-01T00:00:01Z","day":"2027-01-02","l":[{"a":"b"}],"#
+            + #""m":{"k":true},"j":[1]}"#
+        #expect(record.value.array == [0, 0, 0, 0, 7] + Array(expected.utf8))
+        #expect(plan.row(of: record).text == expected)
+        let schema = try ParsedSchema(.json, SchemaSource(try #require(plan.schema(forTopic: "shop.shares")).text))
+        _ = try schema.payload(of: plan.row(of: record), message: [0])
+        #expect(throws: (any Error).self) { try schema.payload(of: ["l": [["a": 1]]], message: [0]) }
     }
 
     @Test("each type of SQL becomes plain JSON")
@@ -54,7 +75,7 @@ import Text
         ]
         let shop = try Shop()
         let columns = cases.enumerated().map { #"\#($1.key) AS "c \#($0)""# }.joined(separator: ",")
-        let plan = try await shop.plan("SELECT \(columns) FROM shop.orders", hasSchema: false)
+        let plan = try await shop.plan("SELECT \(columns) FROM shop.orders", format: nil)
         let slice = try await shop.engine(plan).run([InputBatches(shop.orders(notes: ["é\"\\\n\0😀"]))])
         let members = cases.enumerated().map { #""c \#($0)":\#($1.value)"# }.joined(separator: ",")
         #expect(slice.records.map { String(decoding: $0.value.array, as: UTF8.self) } == ["{\(members)}"])
@@ -65,7 +86,7 @@ import Text
         arguments: [("19.5::DECIMAL(38,9)", "19.5"), ("_timestamp", "1970-01-01T00:00:01Z"), ("to_json([id])", "[0]")])
     func plainKeys(column: String, key: String) async throws {
         let shop = try Shop()
-        let plan = try await shop.plan("SELECT \(column) AS k FROM shop.orders", key: "k", hasSchema: false)
+        let plan = try await shop.plan("SELECT \(column) AS k FROM shop.orders", key: "k", format: nil)
         let slice = try await shop.engine(plan).run([InputBatches(shop.orders(notes: [""]))])
         let record = try #require(slice.records.first)
         let field = try #require(plan.row(of: record)["k"])

@@ -28,8 +28,18 @@ import Testing
         let shop = try Shop(fields: nil)
         let value = SharedBytes(#"{"id":1,"ID":2,"_key":"k","service.name":"a","is-gift":true,"b":[{"c.d":2.5}]}"#)
         let input = InputBatches([value])
-        let plan = try await shop.plan("FROM shop.orders WHERE id = 1", samples: [input], hasSchema: false)
+        let plan = try await shop.plan("FROM shop.orders WHERE id = 1", samples: [input], format: nil)
         #expect(try await shop.engine(plan).run([input]).records.map(\.value) == [value])
+    }
+
+    @Test("a declared column has its type, and a value that does not fit it is null, as in the table")
+    func declared() async throws {
+        let shop = try Shop(fields: nil)
+        shop.source.declaredTypes = DeclaredTypes(["total": "double"])
+        let input = InputBatches(["9", #""n/a""#, #""10.5""#].map { SharedBytes(#"{"total":\#($0)}"#) })
+        let plan = try await shop.plan("SELECT total > 9 AS large FROM shop.orders", samples: [input], format: nil)
+        let slice = try await shop.engine(plan).run([input])
+        #expect(slice.rows(plan) == ["false", "null", "true"].map { #"{"large":\#($0)}"# })
     }
 
     @Test(

@@ -85,13 +85,14 @@ final class Shop {
         return [Self.customers: LocalTable(schema: schema, copies: [file.content])]
     }
 
-    func plan(_ text: String, key: String? = nil, samples: [InputBatches] = [], hasSchema: Bool = true) async throws
+    func plan(_ text: String, key: String? = nil, samples: [InputBatches] = [], format: SchemaFormat? = .avro)
+        async throws
         -> DerivationPlan
     {
-        try await plan(text, key: key, columns: source.columns(sampling: samples), hasSchema: hasSchema)
+        try await plan(text, key: key, columns: source.columns(sampling: samples), format: format)
     }
 
-    func plan(_ text: String, key: String? = nil, columns: IcebergSchema, hasSchema: Bool) async throws
+    func plan(_ text: String, key: String? = nil, columns: IcebergSchema, format: SchemaFormat?) async throws
         -> DerivationPlan
     {
         let limits = QueryLimits(
@@ -99,7 +100,7 @@ final class Shop {
         let schemas = [Self.orders: columns, Self.customers: Self.customerColumns]
         let query = try await DerivedQuery(parsing: text, by: duckDB, limits: limits)
         let analysis = try await query.analyze(stream: Self.orders, schemas: schemas)
-        return try DerivationPlan(analysis, schemas: schemas, key: key, hasSchema: hasSchema)
+        return try DerivationPlan(analysis, schemas: schemas, key: key, format: format)
     }
 
     func engine(_ plan: DerivationPlan, countCPUTime: @escaping @Sendable (Duration) -> Void = { _ in })

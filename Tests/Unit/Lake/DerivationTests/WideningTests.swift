@@ -3,6 +3,7 @@
 import Derivation
 import Iceberg
 import Primitives
+import SchemaRegistry
 import TestDuckDB
 import Testing
 import Text
@@ -16,11 +17,11 @@ import Text
 
     /// Does what a worker does: it begins with the columns of the first record, and binds the query again on demand.
     private func output(
-        of query: String, on texts: [String], hasSchema: Bool = false, sliceLength: () -> Int = { .max }
+        of query: String, on texts: [String], format: SchemaFormat? = nil, sliceLength: () -> Int = { .max }
     ) async throws -> [JSONValue] {
         let shop = try Shop(fields: nil)
         let values = texts.map { SharedBytes($0) }
-        var plan = try await shop.plan(query, samples: [InputBatches([values[0]])], hasSchema: hasSchema)
+        var plan = try await shop.plan(query, samples: [InputBatches([values[0]])], format: format)
         var engine = shop.engine(plan)
         var rows: [JSONValue] = []
         var next = 0
@@ -37,7 +38,7 @@ import Text
                     throw error
                 }
                 #expect(outgrowth.offset == input.start)
-                plan = try await shop.plan(query, columns: wider, hasSchema: hasSchema)
+                plan = try await shop.plan(query, columns: wider, format: format)
                 engine = shop.engine(plan)
             }
         }
@@ -70,7 +71,7 @@ import Text
         // A table's columns hold all its records.
         let shop = try Shop(fields: nil)
         let all = InputBatches(records.map { SharedBytes($0) })
-        let plan = try await shop.plan(query, samples: [all], hasSchema: false)
+        let plan = try await shop.plan(query, samples: [all], format: nil)
         #expect(try await derived == shop.engine(plan).run([all]).records.map(plan.row).map(texts))
 
         let sent = try records.enumerated().filter { $0.offset % 7 != 6 }.map { try texts(in: JSONValue(parsing: $1)) }
@@ -91,7 +92,7 @@ import Text
         let values = [#"{"b":0.5,"a":1}"#, #"{"b":1,"a":1}"#, #"{"b":"x","a":1.5}"#].map { SharedBytes($0) }
         let saved = try await shop.source.columns(sampling: [InputBatches([values[0]])])
         let engine = shop.engine(
-            try await shop.plan("SELECT \(columns) FROM shop.orders", columns: saved, hasSchema: false))
+            try await shop.plan("SELECT \(columns) FROM shop.orders", columns: saved, format: nil))
         #expect(try await engine.run([InputBatches(values)]).origins == [0, 1])
         let need = try await engine.outgrowth(in: InputBatches(values, from: Offset(2)))?.need
         let wider: [IcebergField] = if case .columns(let schema)? = need { schema.fields } else { [] }
@@ -106,7 +107,8 @@ import Text
         ])
     func newFields(columns: String, hasSchema: Bool, last: String) async throws {
         let records = [#"{"o":{"a":0}}"#, #"{"o":{"a":1,"b":2},"c":3}"#]
-        let rows = try await output(of: "SELECT \(columns) FROM shop.orders", on: records, hasSchema: hasSchema)
+        let rows = try await output(
+            of: "SELECT \(columns) FROM shop.orders", on: records, format: hasSchema ? .avro : nil)
         #expect(rows.last?.text == last)
     }
 

@@ -30,6 +30,8 @@ struct BoundInput: Sendable {
     let live: LiveTopic
     let sample: InputSample
     let source: StreamSource
+    /// The types that its table declares.
+    let columnTypes: [String: String]?
 }
 
 /// Finds out what a query reads and gives, for a preview, a new derived topic or an edit.
@@ -98,10 +100,10 @@ struct DerivedPlanner: SubjectService {
         for table in query.tables where table != stream {
             let entry = try await lakeService.served(table.description, in: request.cluster.name, to: request.account)
             lookups[table] = entry
-            schemas[table] = try await lakeService.metadata(of: entry).schema.merged
+            schemas[table] = try await lakeService.metadata(of: entry).schema
         }
         schemas = schemas.mapValues(query.valueAliases.hidingColumns)
-        let analysis = try await query.analyze(stream: stream, schemas: schemas)
+        let analysis = try await analysis(of: query, stream: stream, schemas: schemas, named, limits)
         let key = request.key?.isEmpty == true ? nil : request.key
         if analysis.selectsAllFields, schemas[stream]?.fields.allSatisfy({ OwnColumn($0) != nil }) == true {
             throw DerivedRefusal.invalid(
@@ -121,13 +123,17 @@ struct DerivedPlanner: SubjectService {
             try budget.require()
             return found
         }
-        let hasSchema = try await hasSchema(request, reading: input, passing: ciphertext)
-        let plan = try DerivationPlan(analysis, schemas: schemas, key: key, hasSchema: hasSchema)
+        let format = try await format(request, reading: input, passing: ciphertext)
+        let plan = try DerivationPlan(analysis, schemas: schemas, key: key, format: format)
         let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: ciphertext.tags)
+        let schema = plan.schema(forTopic: request.output).map {
+            format == .avro ? documentation.added(to: $0) : documentation.added(toJSONSchema: $0)
+        }
         var definition = DerivedDefinition(
             query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
-            columns: analysis.definedColumns,
-            schema: hasSchema ? documentation.added(to: plan.avroSchema(forTopic: request.output)).text : "")
+            columns: analysis.definedColumns, schema: schema?.text ?? "")
+        definition.isJSONSchema = format == .json ? true : nil
+        definition.columnTypes = input.columnTypes
         definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
         let protection = try await derivedProtection.plan(
@@ -137,25 +143,53 @@ struct DerivedPlanner: SubjectService {
             lookups: lookups, unspelledNames: UnspelledNames(in: definition, reading: schemas.values))
     }
 
-    /// An output keeps its format. A new one is plain JSON if its input has no schema.
-    private func hasSchema(_ request: Request, reading input: BoundInput, passing ciphertext: PassedCiphertext)
-        async throws -> Bool
+    private func analysis(
+        of query: DerivedQuery, stream: TableName, schemas: [TableName: IcebergSchema],
+        _ named: [TableName: NamedSource], _ limits: QueryLimits
+    ) async throws -> DerivedAnalysis {
+        var tables: [TableName: ColumnRefusals.Table] = [:]
+        for (name, source) in named { tables[name] = schemas[name].map { .init(topic: source.topic.name, schema: $0) } }
+        try await ColumnRefusals(tables: tables, coversCiphertext: false).require(query.columnCheck, limits: limits)
+        do throws(DerivedRefusal) {
+            return try await query.analyze(stream: stream, schemas: schemas)
+        } catch {
+            guard case .invalid(let cause) = error else { throw error }
+            for (name, source) in named where source.isMasked || name != stream {
+                let topic = source.topic
+                guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
+                let remedy =
+                    name == stream
+                    ? "the team's grant is a masked one. Leave the field out, or request a full grant for the team"
+                    : "no lookup table has a masked field. Leave the field out, or take it from the input"
+                throw DerivedRefusal.invalid("'\(mask)' is masked in '\(topic.name)', and \(remedy). \(cause)")
+            }
+            throw error
+        }
+    }
+
+    /// An output keeps its format. A new one gets that of its input, but Avro in place of Protobuf.
+    ///
+    /// - Returns: Nil for plain JSON.
+    private func format(_ request: Request, reading input: BoundInput, passing ciphertext: PassedCiphertext)
+        async throws -> SchemaFormat?
     {
-        // Only the rules of a schema let consumers decrypt.
+        // Only the rules of a schema let consumers decrypt, and `PassedCiphertext` makes them for Avro.
         let encrypted = ciphertext.encryption?.columns ?? []
         guard
             let present = try await store.read({ try $0.derived.writer(of: request.output, in: request.cluster.name) })
         else {
             let subject = RecordPart.value.subject(of: input.named.topic.name)
             let versions = input.sample.masking.registry?.versions(of: subject) ?? []
-            return try !encrypted.isEmpty || !versions.isEmpty || input.sample.parts.contains { try $0.hasSchemaIDs() }
+            if encrypted.isEmpty, versions.last?.definition.format == .json { return .json }
+            guard encrypted.isEmpty, versions.isEmpty else { return .avro }
+            return try input.sample.parts.contains { try $0.hasSchemaIDs() } ? .avro : nil
         }
-        guard present.definition.hasSchema || encrypted.isEmpty else {
+        guard present.definition.format == .avro || encrypted.isEmpty else {
             throw DerivedRefusal.invalid(
-                "'\(encrypted[0])' is encrypted, and nobody could decrypt it in plain JSON. Create another derived "
-                    + "topic, which then gets a schema")
+                "'\(encrypted[0])' is encrypted, and nobody could decrypt it in this output's JSON. Create another "
+                    + "derived topic, which then is Avro")
         }
-        return present.definition.hasSchema
+        return present.definition.format
     }
 
     private func input(_ named: NamedSource, for request: Request) async throws -> BoundInput {
@@ -183,14 +217,14 @@ struct DerivedPlanner: SubjectService {
         source.home.keyFormat = KeyFormat(setting: live.settings[KeyFormat.settingName])
         source.home.origins = topic.origins.map(\.topic)
         source.inference = try await inference(for: topic, request)
-        return BoundInput(named: named, live: live, sample: sample, source: source)
+        let columnTypes = try await store.read { try $0.lake.table(of: topic)?.columnTypes }
+        source.declaredTypes = DeclaredTypes(columnTypes ?? [:])
+        return BoundInput(named: named, live: live, sample: sample, source: source, columnTypes: columnTypes)
     }
 
     /// A query sees inferred columns if the topic's table has them, and keeps them after the topic has got a schema.
     private func inference(for topic: OwnedTopic, _ request: Request) async throws -> StreamWriter.Inference {
         try await store.read { rows in
-            let workers = try rows.page(LakeLease.self, atMost: .max).filter { $0.isLive(at: rows.now) }
-            guard ColumnRules(commonTo: workers.map(\.columnRules)) == .inferring else { return .never }
             let present = try rows.derived.writer(of: request.output, in: topic.environment)?.definition
             if let present, present.input.topic == topic.name {
                 let schema = try IcebergSchema(json: JSONValue(parsing: present.input.schema, depthMax: 256))

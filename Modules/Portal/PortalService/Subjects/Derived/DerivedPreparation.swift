@@ -45,7 +45,7 @@ struct DerivedPreparation {
         guard derived.definition.hasSchema else { return nil }
         return try await cluster.schemas.askRegistry(within: .projectSchemas) {
             try await cluster.schemas.registry.register(
-                derived.definition.avro, in: RecordPart.value.subject(of: derived.topic))
+                derived.definition.registered, in: RecordPart.value.subject(of: derived.topic))
         }.rawValue
     }
 

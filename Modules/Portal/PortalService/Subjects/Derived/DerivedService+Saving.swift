@@ -39,7 +39,7 @@ extension DerivedService {
         if bound.definition.hasSchema {
             _ = try await ChangeTerms.suspended {
                 try await schemaService.register(
-                    bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: account)
+                    bound.definition.registered, as: .value, of: present.topic, in: present.environment, by: account)
             }
         }
         return try await prepared(store.change(decision))
@@ -132,15 +132,18 @@ extension DerivedService {
         _ = try await rehearse(decision)
         guard bound.definition.hasSchema else { return decision }
         let check = try await schemaService.check(
-            bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: request.account)
-        try await bound.definition.requireScales(of: present, in: request.cluster)
+            bound.definition.registered, as: .value, of: present.topic, in: present.environment, by: request.account)
+        if bound.definition.format == .avro {
+            try await bound.definition.requireScales(of: present, in: request.cluster)
+        }
         if let exposure = check.exposure { throw TenancyRefusal.conflict(.protected, exposure) }
         guard let objection = check.objection else { return decision }
+        let dropping = bound.definition.format == .json ? ". To drop a column, keep it as a null of its type" : ""
         throw TenancyRefusal.conflict(
             .incompatibleSchema,
             "the new columns are not \(check.level.rawValue) compatible with the schema of '\(present.topic)': "
                 + objection.reasons.prefix(3).map(\.message.asSentence).joined(separator: " ")
-                + " Cast a column to its former type, or give it a new name")
+                + " Cast a column to its former type, or give it a new name\(dropping)")
     }
 
     /// - Returns: The output and the dead letter topic as the decision would store them.
@@ -169,10 +172,11 @@ extension DerivedService {
 }
 
 extension DerivedDefinition {
-    var avro: SchemaDefinition {
+    /// The schema as the registry gets it. Plain JSON has none.
+    var registered: SchemaDefinition {
         get throws {
             let ruleSet = try encryption.map { try RuleSet(JSONValue(parsing: $0.ruleSet)) }
-            return SchemaDefinition(.avro, schema, ruleSet: ruleSet ?? RuleSet())
+            return SchemaDefinition(format ?? .avro, schema, ruleSet: ruleSet ?? RuleSet())
         }
     }
 }

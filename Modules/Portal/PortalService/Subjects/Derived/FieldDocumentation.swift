@@ -49,6 +49,24 @@ struct FieldDocumentation {
         }
     }
 
+    /// The JSON Schema with the description of each property.
+    func added(toJSONSchema schema: JSONValue, below path: [String] = []) -> JSONValue {
+        guard case .object(let members) = schema else { return schema }
+        return .object(
+            members.map { member in
+                guard member.name == "properties", case .object(let properties) = member.value else {
+                    return JSONMember(member.name, added(toJSONSchema: member.value, below: path))
+                }
+                let described = properties.map { property in
+                    let inner = path + [property.name.lowercased()]
+                    let text = texts[inner.joined(separator: ".")].map(JSONValue.string)
+                    let value = added(toJSONSchema: property.value, below: inner)
+                    return JSONMember(property.name, value.adding(JSONValue(omittingEmpty: ["description": text])))
+                }
+                return JSONMember(member.name, .object(described))
+            })
+    }
+
     private mutating func inherit(from type: IcebergType, at path: String) {
         switch type {
         case .structure(let fields):

@@ -50,7 +50,7 @@ struct InputSample: Sendable {
         in cluster: ClusterEnvironment
     ) async throws -> [InputBatches] {
         let stored = try await Self.latest(offsets, of: partition, byteCountMax, in: cluster)
-        let batches = try await mask(stored, of: topic, byteCountMax: byteCountMax, in: cluster)
+        let batches = try await mask(stored, of: topic, byteCountMax: byteCountMax)
         guard !batches.isEmpty else { return [] }
         return [InputBatches(partition: partition.partition.rawValue, batches: batches, from: offsets.lowerBound)]
     }
@@ -72,20 +72,15 @@ struct InputSample: Sendable {
         return batches.reversed()
     }
 
-    private mutating func mask(
-        _ stored: [Batch], of topic: OwnedTopic, byteCountMax: Int, in cluster: ClusterEnvironment
-    )
-        async throws -> [Batch]
-    {
+    private mutating func mask(_ stored: [Batch], of topic: OwnedTopic, byteCountMax: Int) async throws -> [Batch] {
         let bytes = SharedBytes(joining: stored.map(\.bytes))
-        let knownColumns = topic.knownColumns
         var masked: MaskedBatches
         repeat {
             try await masking.resolve()
             masked = try await ScanWorker.searching.run { [masking] _ in
                 let view = masking.view
                 var mask = TopicMask(fields: topic.maskedFields, scope: view.scope)
-                mask.knownColumns = knownColumns
+                mask.knownColumns = topic.knownColumns
                 return RecordMasker().mask(
                     bytes, by: mask, registry: view.registry, isLatest: true, byteCountMax: byteCountMax)
             }

@@ -196,7 +196,7 @@ extension DerivedDefinition {
     func encryptionWarnings(under lineage: QueryLineage, _ registry: RegistryImage, _ budget: WorkBudget) throws
         -> [String]
     {
-        let readable = Set(try avro.ruleSet.domainRules.map(\.cipher))
+        let readable = Set(try registered.ruleSet.domainRules.map(\.cipher))
         return try zip(sources, lineage.sources.indices).compactMap { source, index in
             guard let latest = registry.versions(of: RecordPart.value.subject(of: source.topic)).last,
                 !latest.definition.ruleSet.encryptingRules.isEmpty,

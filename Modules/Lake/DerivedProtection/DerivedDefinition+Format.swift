@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import SchemaRegistry
+package import Tenancy
+
+extension DerivedDefinition {
+    /// That of the output's values; nil for plain JSON.
+    package var format: SchemaFormat? { hasSchema ? (isJSONSchema == true ? .json : .avro) : nil }
+}
