@@ -19,8 +19,6 @@ struct RecordMasks: Sendable {
     /// The masked fields of the topics that dead letters have named so far.
     private var originFields: [String: [String]] = [:]
     private var originColumns: [String: String] = [:]
-    /// Nil if the cluster does not look for renamed columns yet.
-    private let knownColumns: String?
     private let masking: TopicMasking
     private let reader: MaskedReader
     /// The sieve holds this one while it has its candidates confirmed.
@@ -33,7 +31,6 @@ struct RecordMasks: Sendable {
         reader = MaskedReader(masking)
         sievesReader = MaskedReader(masking)
         self.cluster = cluster
-        knownColumns = topic.knownColumns
     }
 
     mutating func add(_ tagged: [String]) {
@@ -79,15 +76,14 @@ struct RecordMasks: Sendable {
 
     /// Runs `work` with the masks of a record; with nil if it has none.
     func viewing<Value: Sendable>(_ record: Record, _ work: (MaskedView?) -> Value) -> Value {
-        let columns = knownColumns.map { own in
-            ([own] + Self.origins(in: record.headers).compactMap { originColumns[$0] }).joined(separator: ",")
-        }
+        let origins = Self.origins(in: record.headers).compactMap { originColumns[$0] }
+        let columns = ([topic.knownColumns] + origins).joined(separator: ",")
         return reader.viewing(masking: fields + fieldsOfOrigins(of: record), knownColumns: columns, work)
     }
 
     /// Runs `work` with the topic's own masks. It may call `viewing`.
     func sifting(_ work: (MaskedView?) -> Void) {
-        sievesReader.viewing(masking: fields, knownColumns: knownColumns, work)
+        sievesReader.viewing(masking: fields, knownColumns: topic.knownColumns, work)
     }
 
     private func fieldsOfOrigins(of record: Record) -> [String] {
