@@ -297,7 +297,10 @@ def test_records_that_cannot_be_masked_leave_letters_without_content_and_erased_
     assert erase(portal, orders.topic, "1") == []
     assert not orders.writer.write(orders.topic, [garbage] * 2)
     orders.write([{"id": 5, "email": "canary"}])
-    copy = Derived(masked_reader(portal, shop, orders.topic).team, "copy", f"SELECT id FROM {orders.topic}")
+    ads = masked_reader(portal, shop, orders.topic).team
+    refusal = answered(ads.account.post(f"tenants/{ads.name}/derived-topics", {"name": "mails", "query": f"SELECT email FROM {orders.topic}"}), 422)
+    assert f"'email' is masked in '{orders.topic}'" in refusal["detail"] and "full grant" in refusal["detail"]
+    copy = Derived(ads, "copy", f"SELECT id FROM {orders.topic}")
     assert [row["id"] for row in copy.rows(3)] == [0, 2, 5]
     assert not orders.writer.write(orders.topic, [garbage])
     letters = [dict(letter.headers()) for letter in copy.letters(3)]

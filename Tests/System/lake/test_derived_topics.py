@@ -328,6 +328,14 @@ def test_an_input_with_a_json_schema_gives_an_output_with_one(shop: Team) -> Non
     assert json.loads(shop.get(f"topics/{derived.topic}/records")["items"][0]["value"]) == {"id": 1, "contact": "•••"}
 
 
+def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team) -> None:
+    topic = shop.topic("trades")
+    assert not shop.application("writer").write(topic, [{"key": "a", "value": '{"e":1,"E":2}'}])
+    assert preview(shop, f"SELECT e, E__2 FROM {topic}")["rows"] == [[1, 2]]
+    refusal = answered(shop.account.post(f"tenants/{shop.name}/derived/preview", {"query": f"SELECT E FROM {topic}"}), 422)
+    assert "Write E__2 for the field 'E'" in refusal["detail"]
+
+
 def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
 
