@@ -44,7 +44,9 @@ struct FeatureService: RPCSubject {
 extension Admin.FeatureInfo {
     /// The finalized level of a feature, and the range of levels that all brokers support.
     init(_ range: FeatureRange, in image: MetadataImage) {
-        let ranges = image.brokers().compactMap { broker in broker.features.first { $0.name == range.name } } + [range]
+        // A broker of a release before the previous one cannot be running, and supports no level of this release.
+        let features = image.brokers().map(\.features).filter { !Features.isTooOld($0) }
+        let ranges = features.compactMap { $0.first { $0.name == range.name } } + [range]
         self = .with {
             $0.name = range.name
             $0.finalizedLevel = Int32(image.featureLevel(range.name))

@@ -347,11 +347,11 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
     private func releaseRefusal(of request: Controller.RaftRequest, from peer: NodeID) -> RPCError? {
         guard Features.isTooOld(Self.features(of: request)) else { return nil }
         let previous = MetadataFeature.previousRelease
-        let cause = "controller \(peer) runs a release before \(previous), which controller \(node) cannot run beside"
-        let remedy =
-            "Upgrade the cluster to \(previous) first, or stop all its nodes and start them with the new release."
-        log.error("\(cause). \(remedy)", limitedBy: "old-controller-\(peer)")
-        return RPCError(.refused, cause, remedy: remedy)
+        let remedy = "Upgrade the cluster to \(previous) first, or stop all nodes and start them with the new release."
+        log.error(
+            "controller \(peer) runs a release before \(previous), and is refused. \(remedy)",
+            limitedBy: "old-controller-\(peer)")
+        return RPCError(.refused, "controller \(node) runs beside no release before \(previous)", remedy: remedy)
     }
 
     /// Refuses a controller whose clock is too far from this one's, because the two would accept different brokers. The

@@ -26,10 +26,10 @@ public struct Symptoms: Hashable, Sendable, Codable {
     public var diskMilliseconds: Int64
     public var peers: [Peer]
     /// The followers that the broker has dropped from an in-sync set, and that have not answered it since. nil if there
-    /// are none, and from an earlier version.
+    /// are none.
     public var droppedFollowers: [NodeID]?
     /// The longest that work has lately waited for one of the broker's shards. nil if that is too short to make a probe
-    /// fail, and from an earlier version.
+    /// fail.
     public var loopDelayMilliseconds: Int64?
 
     public init(
