@@ -16,6 +16,7 @@ from harness import needs
 from harness.cluster import TOOL
 from harness.node import BINARIES
 from harness.protocol import cluster_wire
+from harness.releases import metadata_level
 from harness.waiting import until
 
 # MARK: Who
@@ -508,11 +509,24 @@ def move_replicas(run):
     return "replicas of every partition put in another order and back, leaders elected"
 
 
-def upgrade(run):
-    """The ops tool restarts every node in order, with this build; what restarts one is the local cluster's script."""
+def restart_with(run, binaries):
+    """The ops tool restarts every node in order; what restarts one is the local cluster's script."""
     tool = f"'{run.cluster.directory}'"
     command = f"{TOOL} --dir {tool} stop {{role}} {{id}} && " \
-              f"{TOOL} --dir {tool} --binaries {BINARIES} start {{role}} {{id}}"
-    run.cluster.binaries = BINARIES
+              f"{TOOL} --dir {tool} --binaries {binaries} start {{role}} {{id}}"
+    run.cluster.binaries = binaries
     run.cluster.myelin("cluster", "upgrade", "--restart-command", command, "--yes")
-    return "myelin cluster upgrade: every node restarted in order"
+
+
+def upgrade_and_go_back(run):
+    restart_with(run, BINARIES)
+    restart_with(run, run.options.released)
+    return "myelin cluster upgrade: every node restarted in order with this build, and then with the last release"
+
+
+def upgrade_and_finalize(run):
+    restart_with(run, BINARIES)
+    level = metadata_level(run.cluster.myelin)
+    run.cluster.myelin("cluster", "upgrade", "--finalize", "--yes")
+    assert metadata_level(run.cluster.myelin) > level, f"finalizing has left the metadata level at {level}"
+    run.settle()

@@ -54,7 +54,7 @@ ROWS = [
         settings={"myelin.scrub.interval.ms": 2_000, "myelin.scrub.bytes.per.second": 1 << 26},
         until=[faults.until_scrubbed]),
     Row("rolling-restart", [faults.restart_in_order], gap_max=1, faults_min=1),
-    Row("upgrade", [faults.upgrade], gap_max=1, faults_min=1, from_release=True),
+    Row("upgrade", [faults.upgrade_and_go_back], gap_max=1, faults_min=1, from_release=True, until=[faults.upgrade_and_finalize]),
     Row("encrypt", [faults.encrypt], gap_max=1),
     Row("membership", [faults.grow_and_shrink, faults.move_replicas], gap_max=3, faults_min=2),
     Row("clock", [faults.jump_clock], gap_max=3, clocks=True, faults_min=2),

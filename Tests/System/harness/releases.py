@@ -5,8 +5,10 @@ import contextlib
 import hashlib
 import json
 import subprocess
+from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import Any
 
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaError, Message, TopicPartition
 from confluent_kafka.admin import AdminClient
@@ -100,6 +102,11 @@ def stored_records(node: Node) -> dict[str, object]:
                 for one in read(consumer, topic, 0)}
             found[topic] = [len(records), hashlib.sha256(repr(sorted(records.values())).encode()).hexdigest()]
     return found
+
+
+def metadata_level(myelin: Callable[..., Any]) -> int:
+    features = json.loads(myelin("cluster", "features", "--output", "json").stdout)["features"]
+    return next(one["finalizedLevel"] for one in features if one["name"] == "myelin.metadata")
 
 
 def signed_in(node: Node, name: str) -> Account:

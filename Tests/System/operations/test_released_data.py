@@ -9,7 +9,6 @@ import hashlib
 import hmac
 import io
 import json
-from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -18,7 +17,7 @@ from urllib.parse import urlsplit
 import fastavro
 import pytest
 import requests
-from confluent_kafka import AcknowledgeType, Consumer, KafkaException, ShareConsumer, TopicPartition
+from confluent_kafka import AcknowledgeType, Consumer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import (
     AclBinding,
     AclBindingFilter,
@@ -44,6 +43,7 @@ from harness.releases import (
     TIERED_AT,
     WITH_TIER,
     everything,
+    metadata_level,
     read,
     signed_in,
     stored_records,
@@ -60,13 +60,20 @@ WITH_TABLE = RELEASED / "0b8326e5"
 TABLE_WRITTEN_AT = datetime(2026, 12, 31, 8, tzinfo=UTC)
 # The release that wrote a sender, a current state and a derived topic, and a time shortly afterwards.
 WITH_QUERY, QUERY_WRITTEN_AT = RELEASED / "c476af8c", datetime(2027, 1, 3, 11, 15, tzinfo=UTC)
+# The level of release 0.6.0. Older data is raised to it, and no further.
+LEVEL_MIN = 14
 
 
-def start_from(archive: Path, cluster: Cluster) -> None:
+def unpack_cluster(archive: Path, cluster: Cluster) -> None:
     unpack(archive, cluster.directory)
     for file in [cluster.directory / "cluster.json", *cluster.directory.glob("*/config.yaml")]:
         file.write_text(file.read_text().replace("@DIR@", str(cluster.directory)))
+
+
+def start_from(archive: Path, cluster: Cluster) -> None:
+    unpack_cluster(archive, cluster)
     cluster.tool("up")
+    assert metadata_level(cluster.myelin) == LEVEL_MIN
 
 
 def check(bootstrap: str, expected: Path) -> None:
@@ -89,12 +96,9 @@ LOGIN = {
     "sasl.password": "of paper"}
 
 
-def add_reader(bootstrap: str, myelin: Callable[..., object]) -> None:
-    """Adds a user who may read `invoices`, which needs the metadata level of today."""
+def add_reader(bootstrap: str) -> None:
+    """Adds a user who may read `invoices`, which the first release could not store."""
     admin = AdminClient({"bootstrap.servers": bootstrap})
-    with pytest.raises(KafkaException, match="upgrade --finalize"):
-        admin.create_acls([RULE])[RULE].result(PATIENCE)
-    myelin("cluster", "upgrade", "--finalize", "--yes")
     admin.create_acls([RULE])[RULE].result(PATIENCE)
     add_user(admin, LOGIN["sasl.username"], LOGIN["sasl.password"])
 
@@ -111,12 +115,14 @@ def has_reader(bootstrap: str) -> bool:
 def test_the_data_of_a_released_node_opens_whole(own_node, tmp_path, release):
     unpack(release / "standalone.tar.zst", tmp_path / "data")
     node = own_node(data=tmp_path / "data")
+    node.says("was raised from level 3 to 14")
+    assert metadata_level(node.myelin) == LEVEL_MIN
     check(node.bootstrap, release / "expected.jsonl")
     quotas = json.loads(node.myelin("quota", "list", "--output", "json").stdout)["quotas"]
     assert [(one["consumer_byte_rate"], one["producer_byte_rate"]) for one in quotas] == [(20971520, 10485760)]
     node.restart(kill=True)
     assert ["group", "audit"] in [one[:2] for one in everything(node.bootstrap)]
-    add_reader(node.bootstrap, node.myelin)
+    add_reader(node.bootstrap)
     node.settings |= {
         "listeners": f"SASL_PLAINTEXT://{node.bootstrap}", "authorizer.class.name": "StandardAuthorizer"}
     node.restart(kill=True)
@@ -137,6 +143,7 @@ def test_journals_of_version_1_restore_their_records_with_another_number_of_shar
 def test_links_takeovers_and_erasures_of_level_11_open_whole(own_node, tmp_path):
     unpack(RELEASED / "links-11.tar.zst", tmp_path / "data")
     node = own_node(data=tmp_path / "data")
+    assert metadata_level(node.myelin) == LEVEL_MIN
     (link,) = json.loads(node.myelin("link", "status", "--output", "json").stdout)["links"]
     assert {(one["topic"], one["state"], one["generation"]) for one in link["mirrors"]} == {
         ("copied", "mirroring", 0), ("orders", "writable", 1)}
@@ -158,12 +165,30 @@ def test_the_life_and_the_compaction_bounds_of_level_13_open_whole() -> None:
         assert set(cluster.kcat("-C", "-t", "state", "-e", "-f", "%k ").stdout.split()) == {"kept", "end"}
 
 
+def test_a_cluster_that_was_never_finalized_opens_whole_while_an_older_broker_is_dead() -> None:
+    with contextlib.closing(Cluster()) as cluster:
+        unpack_cluster(RELEASED / "acf3b4a9/unfinalized.tar.zst", cluster)
+        cluster.begin("controller", 1)
+        cluster.begin("broker", 2)
+        assert metadata_level(cluster.myelin) == LEVEL_MIN
+        assert "was raised from level 13 to 14" in cluster.log("controller", 1)
+        assert cluster.kcat("-C", "-t", "sales", "-e").stdout.split() == [str(number) for number in range(1, 21)]
+        finalize = ("cluster", "upgrade", "--finalize", "--yes")
+        assert "broker 1 does not support the level" in cluster.myelin(*finalize, check=False).stderr
+        cluster.begin("broker", 1)
+        cluster.until_in_sync("state", 2)
+        cluster.myelin(*finalize)
+        assert metadata_level(cluster.myelin) > LEVEL_MIN
+        cluster.myelin("cluster", "upgrade", "--rollback", "--yes")
+        assert metadata_level(cluster.myelin) == LEVEL_MIN
+
+
 @pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 def test_the_data_of_a_released_cluster_opens_whole(release):
     with contextlib.closing(Cluster()) as cluster:
         start_from(release / "cluster.tar.zst", cluster)
         check(cluster.bootstrap, release / "cluster-expected.jsonl")
-        add_reader(cluster.bootstrap, cluster.myelin)
+        add_reader(cluster.bootstrap)
         assert has_reader(cluster.bootstrap)
         cluster.kill_all()
         cluster.tool("up")
@@ -231,6 +256,7 @@ def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tm
         file.unlink()
     # At a later date the node would close the month and drop the usage reports.
     node = own_node(data=tmp_path / "data", environment=clock_at(WRITTEN_AT, tmp_path))
+    assert metadata_level(node.myelin) == LEVEL_MIN
     visitor = Visitor(node, json.loads((tmp_path / "logins.json").read_text()))
     for line in (WITH_PORTAL / "expected.jsonl").read_text().splitlines():
         question, stored = json.loads(line)
@@ -291,6 +317,7 @@ def test_the_tier_mirrors_erasures_queues_and_products_of_a_release_are_whole(ow
     unpack(WITH_TIER / "standalone.tar.zst", tmp_path)
     # At a later date the node would expire the groups' offsets.
     node = own_node(data=tmp_path / "data", environment=clock_at(TIERED_AT, tmp_path))
+    assert metadata_level(node.myelin) == LEVEL_MIN
 
     def tool(*words: str) -> Any:
         return json.loads(node.myelin(*words, "--output", "json").stdout)
@@ -328,6 +355,7 @@ def test_the_table_masks_privacy_request_and_terms_of_a_release_are_whole(own_no
     logins = expected["logins"]
     # At a later date the analyst's access would have ended.
     node = own_node(data=tmp_path / "data", environment=clock_at(TABLE_WRITTEN_AT, tmp_path))
+    assert metadata_level(node.myelin) == LEVEL_MIN
     address = {"bootstrap.servers": f"127.0.0.1:{node.login_port}"}
     analyst = signed_in(node, "analyst")
     shop = signed_in(node, "shop")
@@ -396,6 +424,7 @@ def test_the_sender_current_state_and_derived_topic_of_a_release_are_whole_and_g
     expected = json.loads((tmp_path / "expected.json").read_text())
     # At a later date the node would expire the offsets of the query.
     node = own_node(data=tmp_path / "data", settings=PROMPT, environment=clock_at(QUERY_WRITTEN_AT, tmp_path))
+    assert metadata_level(node.myelin) == LEVEL_MIN
     shop = StoredShop(node, expected["logins"])
     assert expected["values"] == {
         "towns": until(shop.towns, "the current state can be queried"),

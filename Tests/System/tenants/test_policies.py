@@ -2,7 +2,6 @@
 """Policies of topics hold for every client and on every way to make or change a topic."""
 
 import json
-import re
 
 import pytest
 from confluent_kafka import KafkaError, KafkaException
@@ -17,7 +16,6 @@ from confluent_kafka.admin import (
 )
 
 from harness.certificates import as_admin, as_user
-from harness.releases import RELEASES, unpack
 from harness.waiting import PATIENCE, until
 
 POLICIES = """
@@ -147,22 +145,6 @@ def test_policies_survive_a_crash_and_a_restart(own_node):
     assert refused.returncode == 1 and "use 2 or less" in refused.stderr
     node.restart()
     assert "partitions=..2" in node.myelin("policy", "list").stdout
-
-
-@pytest.mark.long
-def test_a_released_node_takes_policies_when_its_upgrade_is_finalized(own_node, tmp_path):
-    unpack(RELEASES[0] / "standalone.tar.zst", tmp_path / "data")
-    node = own_node(data=tmp_path / "data")
-    early = node.myelin("policy", "set", "sizes", "partitions=..2", check=False)
-    assert "upgrade --finalize" in early.stderr
-    node.myelin("cluster", "upgrade", "--finalize", "--yes")
-    node.myelin("policy", "set", "sizes", "partitions=..2")
-    node.restart(kill=True)
-    assert "partitions=..2" in node.myelin("policy", "list").stdout
-    # The first rollback goes down to the level that policies need, and the second one cannot go further.
-    assert re.search(r"myelin\.metadata +5 ", node.myelin("cluster", "upgrade", "--rollback", "--yes").stdout)
-    kept = node.myelin("cluster", "upgrade", "--rollback", "--yes", check=False)
-    assert "myelin.metadata" in kept.stderr
 
 
 def test_who_may_not_alter_the_cluster_cannot_change_policies(certificates, secure_node):  # noqa: F811

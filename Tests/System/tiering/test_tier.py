@@ -226,7 +226,6 @@ def test_the_topics_of_a_release_read_the_same_from_the_tier(own_node, tmp_path,
     node = own_node(data=tmp_path / "data", settings=QUICK)
     wanted = [json.loads(line) for line in (release / "expected.jsonl").read_text().splitlines()]
     topics = {line[1] for line in wanted if line[0] != "group"}
-    node.myelin("cluster", "upgrade", "--finalize", "--yes")
     for topic in topics:
         alter(node, topic, {"remote.storage.enable": "true", "local.retention.bytes": 0})
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""An upgrade from the last release's package, playbook and folder, and another while a broker is down."""
+"""An upgrade from the last release's package, playbook and folder, which first goes back once, and another while a broker is down."""
 
 import re
 
@@ -20,6 +20,19 @@ def upgrade(operator: Operator, brokers: list[int]) -> list[str]:
     events = operator.events()
     assert events[-len(expected):] == expected, events
     return events[:-len(expected)]
+
+
+def there_and_back(operator: Operator, tenant: Tenant) -> None:
+    """Before finalizing, the same steps install the last release again."""
+    released = operator.run("myelin --version")
+    with tenant.writing("trial-"):
+        operator.placeholders["VERSION"] = lambda: CURRENT
+        assert upgrade(operator, brokers=[1, 2, 3]) == []
+        operator.placeholders["VERSION"] = lambda: RELEASED
+        operator.run(f"apt-get install -y --allow-downgrades ./myelin_{RELEASED}_amd64.deb")
+        assert upgrade(operator, brokers=[1, 2, 3]) == []
+    assert operator.run("myelin --version") == released
+    tenant.check_all()
 
 
 def from_the_release(operator: Operator, tenant: Tenant) -> None:
@@ -59,5 +72,6 @@ def while_a_broker_is_down(operator: Operator, tenant: Tenant) -> None:
 def story(operator: Operator) -> None:
     operator.placeholders["VERSION"] = lambda: RELEASED
     tenant = install_with_stores(operator)
+    there_and_back(operator, tenant)
     from_the_release(operator, tenant)
     while_a_broker_is_down(operator, tenant)
