@@ -17,14 +17,12 @@ internal import WireProtocol
 actor FormerTables {
     private typealias Predecessor = LakeCustody.Predecessor
 
-    private static let pauseMax = Duration.seconds(86_400)
-
     private let rows: WorkerRows
     private let tools: WorkerTools
     /// By name, when this worker first deleted a folder that the brokers still name.
     private var deletedAt: [String: Instant] = [:]
     /// By name, the folders that had to stay. A search reads all their files, so the pause doubles.
-    private var retries: [String: (at: Instant, pause: Duration)] = [:]
+    private var retries: [String: (at: Instant, backoff: Backoff)] = [:]
 
     init(rows: WorkerRows, tools: WorkerTools) {
         self.rows = rows
@@ -44,8 +42,10 @@ actor FormerTables {
             }
             do { try await clear(copy, in: source, status, home: home) } catch {
                 guard !Task.isCancelled else { return }
-                let pause = min((retries[copy.link]?.pause ?? tools.lease / 6) * 2, Self.pauseMax)
-                retries[copy.link] = (tools.now + pause, pause)
+                let first = Int64(tools.lease / .milliseconds(3))
+                var backoff = retries[copy.link]?.backoff ?? Backoff(firstMilliseconds: first, atMost: Milliseconds.day)
+                let next = tools.now.advanced(byMilliseconds: backoff.nextMilliseconds())
+                retries[copy.link] = (next, backoff)
                 tools.log.warning("the former table \(copy.link) is not deleted: \(error)", limitedBy: "former table")
             }
         }
