@@ -29,10 +29,6 @@ extension Story {
         case rollback = 26
         /// All machines reboot, and nobody claims the lake.
         case reboot = 27
-        /// A rollback takes one commit of an earlier release, and other records may get its offsets.
-        case rollbackOfReleasedCommit = 31
-        /// A worker of an earlier release is killed before it has written the head.
-        case crashOfReleasedWorker = 32
         /// All machines resume from a copy of their memory, after the original has committed.
         case memoryClone = 33
         /// A backup has a shorter retention than the table has had since.
@@ -59,8 +55,6 @@ extension Story {
         case .maskDuringFork: try await maskDuringFork(masks)
         case .rollback: try await rollBack()
         case .reboot: try await reboot()
-        case .rollbackOfReleasedCommit: try await findReleasedCommit(isRolledBack: true)
-        case .crashOfReleasedWorker: try await findReleasedCommit(isRolledBack: false)
         case .memoryClone: try await resumeFromMemory()
         case .restoreOfShorterRetention: try await restoreShorterRetention()
         case .maskAfterCompaction:

@@ -5,6 +5,7 @@ import json
 import shutil
 from collections.abc import Callable
 from contextlib import closing
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -15,7 +16,7 @@ from harness.lake.workers import PROMPT, Table
 from harness.node import Node
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team
-from harness.releases import RELEASED, WRITTEN_AT, unpack
+from harness.releases import RELEASED, unpack
 from harness.restoring import Platform
 from harness.waiting import until
 
@@ -127,13 +128,13 @@ def test_a_rollback_by_a_single_commit_deletes_none_of_its_files(tmp_path: Path,
 
 
 @pytest.mark.long
-def test_a_cluster_from_an_earlier_release_keeps_renewing_the_stamp_that_stops_its_copies(
-        own_node: Callable[..., Node], tmp_path: Path) -> None:
-    unpack(RELEASED / "lake-1.tar.zst", tmp_path)
+def test_data_that_has_only_a_stamp_in_its_lake_deletes_nothing_before_a_claim(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    unpack(RELEASED / "lake-masked-any.tar.zst", tmp_path)
     lake = (tmp_path / "data/lake").rename(tmp_path / "lake")
-    own_node(data=tmp_path / "data", settings=PROMPT | {"myelin.lake.url": f"file://{lake}"}, environment=clock_at(WRITTEN_AT, tmp_path))
-    [stamp] = until(lambda: list(lake.glob("_claim-*")), "the lake has a stamp")
-    first = stamp.read_text()
-    until(lambda: stamp.read_text() != first, "the stamp is renewed")
-    stamp.unlink()
-    until(stamp.exists, "the stamp is put back")
+    [stamp] = lake.glob("_claim-*")
+    clock = clock_at(datetime(2027, 1, 1, 0, 45, tzinfo=UTC), tmp_path)
+    node = own_node(data=tmp_path / "data", settings=PROMPT | {"myelin.lake.url": f"file://{lake}"}, environment=clock)
+    node.says("deletions in the lake pause")
+    assert stamp.exists()
+    claim(node)
+    until(lambda: not stamp.exists(), "the claim has removed the stamp")

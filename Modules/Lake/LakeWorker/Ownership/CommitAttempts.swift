@@ -29,39 +29,24 @@ extension Draft {
     }
 }
 
-/// What the counts say about the versions that a table's folder has after its head's.
-enum LaterVersions: Equatable {
-    /// There are none, or failed commits of these rows have left them.
-    case accountedFor
-    case lost
-    /// The metadata files of an earlier release, which counts no attempts.
-    case uncounted([String])
-}
-
 extension WorkerRows {
+    /// Whether a table's folder has a version after its head's that no failed commit of these rows has left.
+    ///
     /// - Parameter files: The folder's metadata files, the highest version first.
-    func laterVersions(among files: [(version: Int, url: String)], after head: LakeHead, in lake: LakeStore)
-        async throws -> LaterVersions
+    func lackCommit(among files: [(version: Int, url: String)], after head: LakeHead, in lake: LakeStore)
+        async throws -> Bool
     {
         let version = head.metadataFile.flatMap(ObjectName.version) ?? 0
-        guard let newest = files.first, newest.version > version else { return .accountedFor }
+        guard let newest = files.first, newest.version > version else { return false }
         // A failure leaves at most the next version.
-        guard newest.version == version + 1 else { return .lost }
+        guard newest.version == version + 1 else { return true }
         // Unlike a read, a change decides on current rows, which have counted every listed file of their own.
         let count = try await change { try $0.find(CommitAttempts.self, head.id)?.count ?? 0 }
-        // An earlier release copies the count of the version on which it builds.
-        let inherited =
-            if let file = head.metadataFile { try await lake.attempt(of: lake.url(of: file)) ?? 0 } else { 0 }
-        var uncounted: [String] = []
         for file in files.prefix(while: { $0.version > version }) {
-            guard let attempt = try await lake.attempt(of: file.url) else { continue }
-            if attempt == inherited {
-                uncounted.append(file.url)
-            } else if attempt > count {
-                return .lost
-            }
+            // Nothing tells whether a version without a count was committed, so its rows are kept.
+            if let attempt = try await lake.attempt(of: file.url), attempt == 0 || attempt > count { return true }
         }
-        return uncounted.isEmpty ? .accountedFor : .uncounted(uncounted)
+        return false
     }
 }
 

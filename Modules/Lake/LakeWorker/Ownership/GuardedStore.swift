@@ -62,6 +62,14 @@ final class GuardedStore: ObjectStore {
         try await base.get(name, range)
     }
 
+    /// Nil if there is no such object.
+    func content(of name: String) async throws(ObjectStoreFault) -> SharedBytes? {
+        do { return try await get(name, nil) } catch {
+            guard error.kind == .missing else { throw error }
+            return nil
+        }
+    }
+
     func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject] {
         try await base.list(prefix, after: last)
     }

@@ -18,7 +18,6 @@ actor LakeLeaseDriver {
     private struct Claim {
         let askedAt: Timestamp
         let sighting: Sighting
-        let stamp: String?
     }
 
     /// A takeover reads, makes a token, reads again and writes.
@@ -26,8 +25,6 @@ actor LakeLeaseDriver {
 
     let name: String
     private let clusterID: String
-    /// Whether a worker of an earlier release would take the tables' folders for its own.
-    private let needsStamp: Bool
     private let rows: WorkerRows
     private let tools: WorkerTools
     private let began: Instant
@@ -40,8 +37,9 @@ actor LakeLeaseDriver {
     private var origin = LakeOwner.Origin.moved
     /// The tokens from before this run, which a copy may have too.
     private var inherited: [Int64]?
-    private var released: ReleasedStamp
     private var claim: Claim?
+    /// Set by a claim. A worker of version 0.6.0 would stop at the former owner's stamp.
+    private var mustDeleteStamp = false
     /// Whether the store has failed since it last gave the owner record.
     private var hasFailed = false
     /// Of the latest request to the store that has failed.
@@ -50,14 +48,15 @@ actor LakeLeaseDriver {
     init(_ name: String, in cluster: Admin.ClusterInfoResponse, rows: WorkerRows, tools: WorkerTools) {
         self.name = name
         clusterID = cluster.clusterID
-        needsStamp = cluster.lifeName == cluster.clusterID
         self.rows = rows
         self.tools = tools
         began = tools.now
         lease = StoreLease(cluster.clusterID, tools, isOriginal: false)
         row = LakeOwner(id: name)
-        released = ReleasedStamp(of: name, rows: rows, tools: tools)
     }
+
+    /// The object by which version 0.4.0 has claimed the lake, and which later ones up to 0.6.0 obey.
+    private var stamp: String { "_claim-\(name)" }
 
     var deadline: Instant { hasNews ? tools.now + tools.lease / 8 : lease.deadline }
 
@@ -79,7 +78,10 @@ actor LakeLeaseDriver {
                 try await review()
                 try await drive(isKeeper: isKeeper)
             }
-            if isOwner, needsStamp { released = try await released.renewed() }
+            if mustDeleteStamp, publish() == .owner(mayDelete: true) {
+                try await tools.store.delete(stamp)
+                mustDeleteStamp = false
+            }
         } catch let fault as ObjectStoreFault {
             self.fault = fault
             hasFailed = true
@@ -87,10 +89,8 @@ actor LakeLeaseDriver {
         return publish()
     }
 
-    private var isShutOutByStamp: Bool { released.isForeign || released.text != nil && origin == .copied }
-    private var isShutOut: Bool { isShutOutByStamp || hasOtherHolder }
-    private var isOwner: Bool { !isShutOut && lease.access.standing(at: tools.now) == .owner }
-    private var isReader: Bool { isShutOut || lease.access.standing(at: tools.now) == .reader }
+    private var isOwner: Bool { !hasOtherHolder && lease.access.standing(at: tools.now) == .owner }
+    private var isReader: Bool { hasOtherHolder || lease.access.standing(at: tools.now) == .reader }
 
     /// The lease may take such a record for a late write. But it is also what a copy of a machine's memory finds.
     private var hasOtherHolder: Bool {
@@ -112,8 +112,9 @@ actor LakeLeaseDriver {
 
     /// Compares the brokers' folders with the recorded ones.
     private func review() async throws {
-        released = try await released.refreshed()
-        let first = released.origin(of: brokers)
+        // The data of version 0.4.0 has no folders recorded, so nothing proves it to be the one that has left a stamp.
+        let isStamped = row.origin(of: brokers) == nil ? try await tools.store.content(of: stamp) != nil : false
+        let first: LakeOwner.Origin = isStamped ? .moved : .same
         try await change { [brokers, origin] in
             if origin == .same || $0.origin(of: brokers) ?? first == .same { $0.confirm(brokers) }
         }
@@ -155,8 +156,8 @@ actor LakeLeaseDriver {
 
     private func facts(isKeeper: Bool) -> StoreLease.Facts {
         var facts = StoreLease.Facts()
-        facts.mayStandIn = !isShutOutByStamp
-        facts.isKeeper = isKeeper && facts.mayStandIn
+        facts.mayStandIn = true
+        facts.isKeeper = isKeeper
         facts.known = row.knownTokens
         facts.trusted = row.tokens.filter { inherited?.contains($0) == false }
         facts.isCopy = origin == .copied
@@ -194,15 +195,15 @@ actor LakeLeaseDriver {
     private func answerClaim() async throws {
         guard let sighting = lease.access.sighting else { return }
         if let time = brokers.compactMap(\.lakeClaimedAt).max(), time > claim?.askedAt ?? Timestamp.none {
-            claim = Claim(askedAt: time, sighting: sighting, stamp: released.text)
+            claim = Claim(askedAt: time, sighting: sighting)
         }
         guard let claim, claim.askedAt > row.answeredAt else { return }
-        if isReader, sighting != claim.sighting || released.text != claim.stamp {
+        if isReader, sighting != claim.sighting {
             try await change { $0.refuseClaim(askedAt: claim.askedAt) }
             tools.log.warning("the claim of the lake is refused, because its owner is running")
-        } else if isOwner || lease.hasStoodStill && (!isShutOutByStamp || released.hasStoodStill) {
-            try await released.adopt()
+        } else if isOwner || lease.hasStoodStill {
             try await change { [brokers] in $0.claim(from: sighting.token, on: brokers, askedAt: claim.askedAt) }
+            mustDeleteStamp = true
             tools.log.info("this cluster has claimed the lake \(tools.location)")
         }
     }

@@ -25,10 +25,6 @@ final class OrderWatch: Sendable {
     func sight(of source: SourceCluster) async throws -> Sight {
         if let known = latest.withLock({ $0 }), source.runtime.now - known.time < .milliseconds(250) { return known }
         let response = try await source.brokers.erasureOrders(.init(of: ""))
-        guard response.hasHistory else {
-            throw TablePause(
-                cause: "source", reason: "Tables need metadata level 12. Run: myelin cluster upgrade --finalize")
-        }
         let orders = Dictionary(grouping: response.history, by: \.topicID).mapValues { traces in
             Dictionary(traces.map { ($0.id, $0.isRunning) }) { $1 }
         }

@@ -90,9 +90,8 @@ extension TableProtection {
                 clusterID.map { owner == tools.owner(ofTopicsIn: $0) } ?? owner.hasPrefix(tools.owner(ofTopicsIn: ""))
             var (isGone, refusal) = (false, Remains?.none)
             if isOwn, !custody[owes: .fork],
-                try await rows.laterVersions(
+                try await !rows.lackCommit(
                     among: tools.lake.metadataFiles(inFolder: head.folder), after: head, in: tools.lake)
-                    == .accountedFor
             {
                 isEarly = try await rows.expectUploads(to: head.id, tools)
                 refusal = try await Remains.after { try await tools.lake.deleteFolder(head.folder) }

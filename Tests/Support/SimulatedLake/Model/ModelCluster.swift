@@ -83,7 +83,6 @@ struct ModelCluster {
 
     func answer(_ request: Admin.ErasureOrdersRequest) -> Admin.ErasureOrdersResponse {
         var response = Admin.ErasureOrdersResponse()
-        response.hasHistory = true
         for order in orders {
             var trace = Admin.ErasureTrace()
             trace.id = order.id

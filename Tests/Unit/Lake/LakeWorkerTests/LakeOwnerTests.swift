@@ -70,16 +70,4 @@ struct LakeOwnerTests {
         owner = try JSONDecoder().decode(LakeOwner.self, from: Data(row.utf8))
         #expect(!mayDelete && owner.knownTokens == [3, 4] && owner.origin(of: brokers(1)) == .same)
     }
-
-    @Test("the claim of an earlier release proves the original only with a broker that has run since its stamp")
-    func released() throws {
-        let row = #"{"folderMark":"7","id":"words","times":{"42":100},"words":[]}"#
-        var claim = try JSONDecoder().decode(ReleasedClaim.self, from: Data(row.utf8))
-        #expect(claim.origin(of: brokers(1, startedAt: 99), finding: "42 100") == .same)
-        #expect(claim.origin(of: brokers(1, startedAt: 101), finding: "42 100") == .moved)
-        #expect(claim.origin(of: brokers(1, files: 8), finding: "42 100") == .copied)
-        #expect(claim.origin(of: brokers(1), finding: "42 101") == .moved)
-        claim.adopt(["43 5"])
-        #expect(claim.knows("43 5") && claim.knows("42 100") && !claim.knows("43 6"))
-    }
 }
