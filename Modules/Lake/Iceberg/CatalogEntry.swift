@@ -18,6 +18,8 @@ public struct CatalogEntry: Sendable {
 
     /// Iceberg's Java library refuses a snapshot that is a minute older than the table's last change.
     private static let ageMillisecondsMax: Int64 = 30_000
+    /// The manifest list of a withheld table's only snapshot. It does not exist, so readers fail with this name.
+    private static let stopName = "v0000000000-withheld-see-myelin-table-describe.avro"
     private static let properties: JSONValue = [
         "gc.enabled": "false", "write.metadata.delete-after-commit.enabled": "true",
         "write.metadata.previous-versions-max": "10",
@@ -31,7 +33,7 @@ public struct CatalogEntry: Sendable {
     private var updatedAt: Int64 = 0
     /// The names of its branches and tags.
     private var references: [String] = []
-    private var snapshots: [(id: Int64, timestamp: Int64, isOurs: Bool)] = []
+    private var snapshots: [(id: Int64, timestamp: Int64, isOurs: Bool, isStop: Bool)] = []
     private var currentID: Int64?
 
     /// - Parameter isStaged: The metadata answers a staged creation, so only its UUID counts.
@@ -49,8 +51,9 @@ public struct CatalogEntry: Sendable {
         currentID = try members.integer("current-snapshot-id").flatMap { (id: Int64) in id == -1 ? nil : id }
         snapshots = try members.list("snapshots") { json throws(ParseError) in
             let snapshot = try JSONFields(json)
-            let isOurs = try snapshot.text("manifest-list").flatMap(ObjectName.version) != nil
-            return (try snapshot.required("snapshot-id"), try snapshot.required("timestamp-ms"), isOurs)
+            let name = String(ObjectName.of(try snapshot.text("manifest-list") ?? ""))
+            let (isOurs, isStop) = (ObjectName.version(of: name) != nil, name == Self.stopName)
+            return (try snapshot.required("snapshot-id"), try snapshot.required("timestamp-ms"), isOurs, isStop)
         }
         guard schemas.allSatisfy({ Int32(exactly: $0.id) != nil }), lastSequenceNumber < 1 << 60 else {
             throw ParseError("A schema's id or the sequence number is too large.")
@@ -61,7 +64,8 @@ public struct CatalogEntry: Sendable {
         if let refusal = marks.refusal(toPublishAt: place) { return .refuse(refusal) }
         guard snapshots.allSatisfy(\.isOurs) else { return .refuse(.anotherWriter) }
         let ids = Set(table.snapshots.map(\.id))
-        guard snapshots.allSatisfy({ ids.contains($0.id) || $0.timestamp <= table.updatedAt.rawValue }) else {
+        guard snapshots.allSatisfy({ $0.isStop || ids.contains($0.id) || $0.timestamp <= table.updatedAt.rawValue })
+        else {
             return .refuse(.laterVersion)
         }
         guard marks.folder == place.folder else { return .replace }
@@ -73,14 +77,23 @@ public struct CatalogEntry: Sendable {
         return updates.isEmpty ? .nothing : .commit(commit(updates))
     }
 
-    /// The body of the commit that leaves the table without any snapshot; nil if it has none, or is not Myelin's.
+    /// The body of the commit that leaves the table with one snapshot, which nobody can read. A table without any would
+    /// pass for an empty one. Nil if it is withheld already, or is not Myelin's.
     public func withholding(at place: CatalogPlace) -> JSONValue? {
-        guard marks.belongs(to: place), !snapshots.isEmpty else { return nil }
+        guard marks.belongs(to: place), snapshots.map(\.isStop) != [true] else { return nil }
         let mark = JSONValue([(CatalogMarks.withheldKey, JSONValue.string("\(place.seenAt.rawValue)"))])
         var updates: [JSONValue] = Set(references + ["main"]).sorted().map {
             ["action": "remove-snapshot-ref", "ref-name": .string($0)]
         }
         updates += snapshots.map { Self.removal(of: $0.id) }
+        // No version has this id, because theirs are random, and no earlier stop, because the number rises.
+        let number = lastSequenceNumber + 1
+        let stop = Snapshot(
+            id: Int64(number), parentID: nil, sequenceNumber: number,
+            timestamp: max(place.seenAt, Timestamp(rawValue: updatedAt)),
+            manifestList: "\(place.folder)/metadata/\(Self.stopName)", schemaID: schemaID ?? 0,
+            summary: ["operation": "overwrite"])
+        updates += [["action": "add-snapshot", "snapshot": stop.json], Self.branch(at: stop.id)]
         updates.append(["action": "set-properties", "updates": mark])
         return commit(updates)
     }
@@ -145,9 +158,7 @@ public struct CatalogEntry: Sendable {
             schemaUpdates.append(["action": "set-current-schema", "schema-id": JSONValue(current)])
         }
         if let id = table.currentSnapshot?.id, id != currentID {
-            snapshotUpdates.append([
-                "action": "set-snapshot-ref", "ref-name": "main", "type": "branch", "snapshot-id": JSONValue(id),
-            ])
+            snapshotUpdates.append(Self.branch(at: id))
         }
         let kept = Set(table.snapshots.map(\.id))
         snapshotUpdates += snapshots.filter { !kept.contains($0.id) }.map { Self.removal(of: $0.id) }
@@ -170,6 +181,10 @@ public struct CatalogEntry: Sendable {
                 id: own.id, parentID: own.parentID, sequenceNumber: number, timestamp: max(own.timestamp, earliest),
                 manifestList: own.manifestList, schemaID: own.schemaID, summary: own.summary)
         }
+    }
+
+    private static func branch(at id: Int64) -> JSONValue {
+        ["action": "set-snapshot-ref", "ref-name": "main", "type": "branch", "snapshot-id": JSONValue(id)]
     }
 
     /// Older catalogs take only one id in such an update.

@@ -109,7 +109,20 @@ def test_a_withheld_table_says_that_an_outside_catalog_still_has_it(company: tup
     assert "may still serve it" in str(table.describe()["warnings"])
     catalog.is_away = False
     table.until(state="withheld", warnings=[])
-    assert table.name in catalog.tables and not catalog.snapshots(table.name)
+    assert catalog.is_withheld(table.name)
+
+
+def test_an_outside_catalog_refuses_a_flawed_table_until_the_flaw_is_accepted(company: tuple[Node, Team, OutsideCatalog]) -> None:
+    node, shop, catalog = company
+    topic, table = filled(node, shop, "ann")
+    until_published(catalog, table)
+    registry = Registry(node.registry)
+    registry.call("PUT", f"/config/{topic}-value", {"compatibility": "NONE"})
+    schema = json.dumps({"type": "record", "name": "Sale", "fields": [{"name": "card", "type": "int"}]})
+    produce(node.bootstrap, topic, [f"\0\0\0\0{chr(registry.register(f'{topic}-value', schema))}\2"])
+    until(lambda: catalog.is_withheld(table.name), "the catalog refuses the table", table.describe)
+    assert table.accept_flaws() == ["split"]
+    until_published(catalog, table)
 
 
 @pytest.mark.long

@@ -72,18 +72,16 @@ def glue_portal(moto: str, lake: dict[str, str]) -> Portal:
     return Portal(**lake, **{"myelin.lake.catalog.type": "glue", "myelin.lake.catalog.url": moto})
 
 
-def until_served(catalog: Any, table: Table, history: int, current: int, has_cards: bool = True) -> None:
-    """Waits for these numbers of rows in the table and its current state."""
+def until_served(catalog: Any, table: Table, history: int | None, current: int | None, has_cards: bool = True) -> None:
+    """Waits for these numbers of rows in the table and its current state. None stands for a table that cannot be read."""
     def seen(name: str) -> list[bool] | None:
         try:
             return [bool(row.get("card")) for row in catalog.load_table(name).scan().to_arrow().to_pylist()]
-        except NoSuchPropertyException:
-            return []
-        except (NoSuchTableError, FileNotFoundError):
+        except (NoSuchPropertyException, NoSuchTableError, FileNotFoundError):
             return None
 
     for name, count in ((table.name, history), (f"{table.name}_current", current)):
-        until(lambda: seen(name) == [has_cards] * count, f"{name} has {count} rows", lambda: (seen(name), table.describe()))
+        until(lambda: seen(name) == (None if count is None else [has_cards] * count), f"{name} has {count} rows", lambda: (seen(name), table.describe()))
 
 
 def follow_masks(portal: Portal, catalog: Any, identity: Callable[[str], object]) -> None:
@@ -104,7 +102,7 @@ def follow_masks(portal: Portal, catalog: Any, identity: Callable[[str], object]
     trim(portal.node, topic)
     mask("card")
     table.loss()
-    until_served(catalog, table, 0, 0)
+    until_served(catalog, table, None, None)
     table.until(state="withheld", warnings=[])
     mask()
     until_served(catalog, table, 3, 2)

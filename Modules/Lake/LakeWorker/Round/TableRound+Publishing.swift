@@ -29,12 +29,19 @@ extension TableRound {
         guard !mustWithdraw else { return try await withdraw() }
         // Another worker may have withdrawn the table since.
         if head.outsideFile == nil { memory.upkeep.published = PublishedMemory() }
-        if memory.upkeep.published.file != file {
+        if !entry.openFlaws.isEmpty {
+            memory.upkeep.published.file = nil
+            try await outside.put(.withheld, at: outside.place(of: head, seenAt: began))
+            try await write { $0.outsideFile = nil }
+        } else if memory.upkeep.published.file != file {
             try await outside.put(
                 .version(file), at: outside.place(of: head, seenAt: began), reusing: memory.cache.table)
             memory.upkeep.published.file = file
         }
-        let state = entry.currentState.map { $0.head.metadataFile.map(OutsideCopies.Content.version) ?? .withheld }
+        let state = entry.currentState.map { state -> OutsideCopies.Content in
+            guard let file = state.head.metadataFile, state.openFlaws.isEmpty else { return .withheld }
+            return .version(file)
+        }
         try await publish(state: state ?? .absent, in: outside)
     }
 
@@ -56,7 +63,8 @@ extension TableRound {
 
     /// For a round that has failed before its own step could do this.
     func withdrawIfStopped() async {
-        guard head.state == .stopped, head.outsideFile != nil, mustWithdraw || lacksErasure else {
+        guard head.state == .stopped, head.outsideFile != nil, mustWithdraw || lacksErasure || !entry.openFlaws.isEmpty
+        else {
             return
         }
         // The portals' warning stays, and the next round tries again.

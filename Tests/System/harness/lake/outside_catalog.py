@@ -26,7 +26,11 @@ class OutsideCatalog(ThreadingHTTPServer):
         release(self.server_port)
 
     def snapshots(self, name: str) -> set[int]:
-        return {one["snapshot-id"] for one in self.tables.get(name, {}).get("snapshots", [])}
+        """Those that can be read."""
+        return {one["snapshot-id"] for one in self.tables.get(name, {}).get("snapshots", []) if "withheld" not in one["manifest-list"]}
+
+    def is_withheld(self, name: str) -> bool:
+        return "current-snapshot-id" in self.tables.get(name, {}) and not self.snapshots(name)
 
     def perform(self, method: str, path: str, body: Any) -> tuple[int, object]:
         if "/tables/" not in path:

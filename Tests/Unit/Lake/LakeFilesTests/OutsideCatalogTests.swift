@@ -158,7 +158,7 @@ struct OutsideCatalogTests {
         }
     }
 
-    @Test("a withheld table has no snapshot and is not dropped, and a worker that was paused does not bring it back")
+    @Test("a withheld table cannot be read and is not dropped, and a worker that was paused does not bring it back")
     func withholds() async throws {
         try await withCatalog { catalog, outside in
             var lake = TestLake()
@@ -171,13 +171,15 @@ struct OutsideCatalogTests {
             lake.now = lake.now.advanced(byMilliseconds: 1)
             for _ in 0..<2 { try await outside.withhold(lake.place, at: lake.now) }
             #expect(await outside.failure(toPublish: paused)?.contains("has a later version") == true)
-            #expect(await catalog.snapshots == [])
+            let stops = await catalog.snapshots
+            #expect(stops.map { $0["manifest-list"]?.stringValue?.contains("withheld") } == [true])
+            #expect(await catalog.table?["current-snapshot-id"] == stops.first?["snapshot-id"])
 
             // The mask is withdrawn, so the same version returns.
             #expect(await outside.failure(toPublish: lake) == nil)
             try await lake.append([3])
             #expect(await outside.failure(toPublish: lake) == nil)
-            #expect(await catalog.snapshots.map { $0["sequence-number"] } == [3, 4])
+            #expect(await catalog.snapshots.map { $0["sequence-number"] } == [4, 5])
             #expect(await catalog.requests.allSatisfy { !$0.hasPrefix("DELETE") })
 
             await catalog.set { $0.ignoredAction = "remove-snapshots" }
