@@ -49,7 +49,7 @@ package struct PlainJSONChange {
         let used = query.usedFields.filter { $0.source == 0 }.map(\.path)
         let dataNames = schema.fields.filter { OwnColumn($0) == nil }.map(\.name)
         let paths = used.filter { dataNames.contains($0.first ?? "") }
-        let isInferred = ColumnRules(of: schema) == .inferring
+        let isInferred = OwnColumn.infersColumns(schema)
         // A query of a schema's columns has `_value` only for the records that do not fit them.
         let readsValue = used.contains([OwnColumn.value.rawValue]) && (isInferred || paths.isEmpty)
         return (readsValue ? valueLosses : []) + (isInferred && namesFields ? losses(below: paths, of: schema) : [])

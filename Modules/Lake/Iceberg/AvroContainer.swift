@@ -13,11 +13,11 @@ enum AvroContainer {
     private static let marker = Array("myelin.avro.sync".utf8)
     /// The CRC32C of all blocks. Avro has none, and a misread manifest would make live files look like garbage.
     private static let checksumKey = "myelin.crc32c"
-    /// Releases that know only the first key refuse a file with this one.
+    /// Versions 0.5.0 and 0.6.0 have written some checksums under this key.
     private static let guardedChecksumKey = "myelin.crc32c.2"
 
     static func file(
-        of records: [[UInt8]], schema: String, header: KeyValuePairs<String, String>, isGuarded: Bool = false
+        of records: [[UInt8]], schema: String, header: KeyValuePairs<String, String>
     ) -> SharedBytes {
         var blocks = ByteWriter()
         for record in records {
@@ -27,7 +27,7 @@ enum AvroContainer {
         }
         let checksum = "\(CRC32C.checksum(of: blocks.shared))"
         let own = [
-            ("avro.schema", schema), ("avro.codec", "null"), (isGuarded ? guardedChecksumKey : checksumKey, checksum),
+            ("avro.schema", schema), ("avro.codec", "null"), (checksumKey, checksum),
         ]
         var file = ByteWriter()
         file.writeBytes(magic)

@@ -106,7 +106,7 @@ public struct Manifest: Sendable {
             header: [
                 "snapshot-id": "\(snapshot.id)", "parent-snapshot-id": snapshot.parentID.map(String.init) ?? "null",
                 "sequence-number": "\(snapshot.sequenceNumber)", "format-version": "2",
-            ], isGuarded: snapshot.summary[TableChange.layoutKey] != nil)
+            ])
     }
 
     private static func record(of entry: Entry, hasDay: Bool) -> [UInt8] {

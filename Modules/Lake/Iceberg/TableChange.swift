@@ -5,8 +5,6 @@ public struct TableChange: Sendable {
     /// Nil keeps the schema.
     public var schema: IcebergSchema?
     public var added, removed: [DataFile]
-    /// With this key in its summary, a table is refused by earlier releases. Other Iceberg readers are not affected.
-    public static let layoutKey = "myelin.layout"
     /// For the snapshot's summary. Later snapshots carry on the keys that begin with `myelin.`.
     public var summary: [String: String]
     /// Table properties to set.

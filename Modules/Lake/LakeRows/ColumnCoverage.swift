@@ -5,11 +5,11 @@ internal import Primitives
 
 /// Finds where one column does not have all values of its field, so that a sum over it is partial.
 ///
-/// It looks only at a table's metadata, so it also covers what workers of earlier releases have written.
+/// It looks only at a table's metadata.
 package enum ColumnCoverage {
     /// For each field with several columns, their paths.
     package static func splits(in schema: IcebergSchema) -> [[String]] {
-        splits(among: schema.merged.fields.filter { OwnColumn($0) == nil }, below: "")
+        splits(among: schema.fields.filter { OwnColumn($0) == nil }, below: "")
     }
 
     /// For each inferred column whose field's name belongs to another column, the path of that column and its own.
@@ -26,7 +26,7 @@ package enum ColumnCoverage {
                 return [[prefix + holder.name, prefix + field.name]] + inner
             }
         }
-        return OwnColumn.hasInferredColumns(schema) ? collisions(among: schema.merged.fields, below: "") : []
+        return OwnColumn.hasInferredColumns(schema) ? collisions(among: schema.fields, below: "") : []
     }
 
     /// Whether the table has columns for fields, and rows without an error that have their value outside them.
@@ -43,7 +43,9 @@ package enum ColumnCoverage {
     }
 
     private static func splits(among fields: [IcebergField], below prefix: String) -> [[String]] {
-        let groups = Dictionary(grouping: fields.map(\.name)) { Array(ColumnName.stem(of: $0).utf8) }
+        let groups = Dictionary(grouping: fields.filter { !$0.isOverflow }.map(\.name)) {
+            Array(ColumnName.stem(of: $0).utf8)
+        }
         let own = groups.values.filter { $0.count > 1 }.sorted { $0[0] < $1[0] }.map { $0.map { prefix + $0 } }
         return own + fields.flatMap { splits(among: $0.type.children, below: "\(prefix)\($0.name).") }
     }

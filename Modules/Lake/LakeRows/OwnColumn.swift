@@ -34,11 +34,18 @@ package enum OwnColumn: String, CaseIterable, Sendable {
     static let envelopeNote = "Key of a change event"
     /// The comment of `_rest` once the table has inferred a column.
     static let inferredNote = "JSON has inferred columns, and all its fields in _value"
+    /// The comments of `_type`, in a table that does not infer columns and in one that does.
+    static let rulesNote = "Column rules 2", inferringRulesNote = "Column rules 3"
     /// The `_type` of a row whose columns were inferred from a value without a schema id.
     static let plainType = "JSON"
 
     /// Whether the table gives columns to plain JSON, which it may not have had yet.
-    package static func infersColumns(_ schema: IcebergSchema) -> Bool { ColumnRules(of: schema) == .inferring }
+    package static func infersColumns(_ schema: IcebergSchema) -> Bool {
+        type.field(in: schema)?.doc == inferringRulesNote
+    }
+
+    /// Whether version 0.4.0 has begun the table, and no worker has migrated it yet.
+    package static func hasFirstRules(_ schema: IcebergSchema) -> Bool { type.field(in: schema)?.doc == nil }
 
     package static func hasInferredColumns(_ schema: IcebergSchema) -> Bool {
         rest.field(in: schema)?.doc == inferredNote
@@ -90,7 +97,7 @@ package enum OwnColumn: String, CaseIterable, Sendable {
 
     /// The schema with this column, which it may have already.
     package func added(to schema: IcebergSchema, lastColumnID: Int) -> IcebergSchema {
-        var columns = TableColumns(schema, lastID: lastColumnID, .latest)
+        var columns = TableColumns(schema, lastID: lastColumnID)
         columns.require(self)
         return columns.schema
     }

@@ -40,14 +40,13 @@ package final class RowWriter {
     ///   - learnedMasks: Those of the writer that the table had before.
     ///   - schema: Nil for a new table.
     ///   - lastColumnID: The highest id that the table has ever given to a column.
-    ///   - rules: Those for a new table.
     package init(
         topic: String, maskedFields: [String], learnedMasks: [String] = [], schema: IcebergSchema?,
-        lastColumnID: Int = 0, rules: ColumnRules = .latest
+        lastColumnID: Int = 0
     ) {
         isNew = schema == nil
         plans = TablePlans(
-            TableColumns(schema, lastID: lastColumnID, rules), topic: topic, maskedFields: maskedFields,
+            TableColumns(schema, lastID: lastColumnID), topic: topic, maskedFields: maskedFields,
             learnedMasks: learnedMasks)
     }
 
@@ -56,13 +55,13 @@ package final class RowWriter {
         set { plans.home = newValue }
     }
 
-    /// A new table gets `_key_hash` at once, and a table of an earlier release with its first masked row.
+    /// A new table gets `_key_hash` at once.
     package var identity: RowIdentity? {
         get { plans.hasher?.identity }
         set {
             guard newValue != identity else { return }
             plans.hasher = newValue.map(RecordHasher.init)
-            if isNew, plans.columns.rules != .first { plans.addHashColumns(isMasked: false) }
+            if isNew { plans.addHashColumns(isMasked: false) }
         }
     }
 
@@ -84,10 +83,7 @@ package final class RowWriter {
         set { plans.keepsMaskedColumns = newValue }
     }
 
-    /// Whether plain JSON gets columns.
-    package var infersColumns: Bool { plans.columns.rules == .inferring }
-
-    /// Gives the following records inferred columns, unless the table has the first rules.
+    /// Gives the following records inferred columns.
     package func startInferring() { plans.startInferring() }
 
     /// Gives inferred columns these types, now and when they are added.
@@ -192,11 +188,12 @@ package final class RowWriter {
         var room: Int
         var days: [(day: Int, lines: LineBuffer, rowCount: Int)] = []
         /// The latest change events, which have the same columns.
-        var run: (digest: UInt32, time: Timestamp)?
+        var run: (fields: SourceSchema.RowFields, time: Timestamp)?
 
         mutating func endRun() {
             guard let run = run.take() else { return }
-            result.rowTimes.merge(["\(run.digest)": run.time.rawValue], uniquingKeysWith: max)
+            result.rowTimes.merge(["\(run.fields.digest)": run.time.rawValue], uniquingKeysWith: max)
+            result.commonRowNames = run.fields.names.intersection(result.commonRowNames ?? run.fields.names)
         }
 
         mutating func advance(to offset: Offset, in batch: Batch) {
@@ -225,9 +222,9 @@ package final class RowWriter {
             days[place].rowCount += 1
             room -= max(row.line.count, row.cellCount)
             result.recordCount += 1
-            if let digest = composer.rowDigest {
-                if digest != run?.digest { endRun() }
-                run = (digest, max(record.timestamp, run?.time ?? record.timestamp))
+            if let fields = composer.rowFields {
+                if fields.digest != run?.fields.digest { endRun() }
+                run = (fields, max(record.timestamp, run?.time ?? record.timestamp))
             }
             guard let error = row.error else { return }
             result.errorCount += 1

@@ -45,6 +45,8 @@ package struct WrittenRows: Sendable {
     package var watchedValues: Set<String> = []
     /// By a digest of the names of a row's columns, the timestamp of the last change event whose schema has them.
     package var rowTimes: [String: Int64] = [:]
+    /// The names that the rows of all those events have; nil without any.
+    package var commonRowNames: Set<String>?
     package var end = End.complete
 }
 

@@ -359,7 +359,6 @@ package actor TableWorker {
             id: tools.id, host: tools.host, seenAt: tools.wallClock,
             leaseMilliseconds: Int64(tools.settings[.lakeLeaseMilliseconds]), checkedAt: (times + [began]).min())
         lease.run = tools.run
-        lease.columnRules = ColumnRules.inferring.rawValue
         // Their heads have other workers long since.
         let forgotten = view.leases.filter {
             $0.id != tools.id && !$0.isLive(at: began.advanced(byMilliseconds: -600_000))

@@ -8,7 +8,7 @@ package import Text
 /// It has the names of fields, so only a reader of the records may see it. It keeps no value.
 /// - SeeAlso: docs/reference/tables.md
 package struct InferredShape: Sendable {
-    /// At all levels together. Further fields are left out.
+    /// At all levels together. A table has no more columns, and a proposed schema no more fields.
     package static let fieldCountMax = 500
     /// The last of them are for the top level, so that large nested objects leave room for the fields beside them.
     package static let reservedCount = 100
@@ -22,9 +22,11 @@ package struct InferredShape: Sendable {
     package private(set) var root = ValueShape()
     /// The records that are anything else, such as text, an array or broken JSON.
     package private(set) var otherCount = 0
-    private var fieldCount = 0
+    package private(set) var fieldCount = 0
+    private let capacity: Int
 
-    package init() {}
+    /// - Parameter capacity: The number of fields beyond which further ones are left out.
+    package init(capacity: Int = fieldCountMax) { self.capacity = capacity }
 
     package var objectCount: Int { root.count(of: .object) }
 
@@ -43,7 +45,7 @@ package struct InferredShape: Sendable {
             text = PlainJSON.document(in: text).map { SharedBytes($0.text) } ?? .empty
         }
         cursor = JSONCursor(text)
-        var reader = ShapeReader(text, fieldCount: fieldCount)
+        var reader = ShapeReader(text, fieldCount: fieldCount, capacity: capacity)
         if cursor.take("{"), (try? reader.read(into: &root, depth: 0)) != nil {
             fieldCount = reader.fieldCount
             return true
@@ -63,6 +65,9 @@ package struct InferredShape: Sendable {
         return hasMark ? text.slice(3..<text.count) : text
     }
 
+    /// The same for all spellings of a name that differ only in letter case.
+    package static func folded(_ name: String) -> [UInt8] { Array(name.lowercased().utf8) }
+
     /// Whether a key is probably a field's name, and not data such as an email address, a phone number or a UUID.
     ///
     /// - Parameter isNested: Only the top level may have names without a letter, such as the years of a spreadsheet.
@@ -79,12 +84,14 @@ package struct InferredShape: Sendable {
 /// Adds one valid document to a shape.
 private struct ShapeReader {
     private(set) var fieldCount: Int
+    private let capacity: Int
     private let text: SharedBytes
     private var cursor: JSONCursor
     private var names = JSONNames()
 
-    init(_ text: SharedBytes, fieldCount: Int) {
+    init(_ text: SharedBytes, fieldCount: Int, capacity: Int) {
         self.text = text
+        self.capacity = capacity
         self.fieldCount = fieldCount
         cursor = JSONCursor(text, dialect: .lenient)
     }
@@ -105,14 +112,17 @@ private struct ShapeReader {
         case .object:
             shape.note(.object)
             var object = names.open()
-            while let name = try cursor.readName(of: &object, among: &names) {
-                try read(member: name.text(in: text), into: &shape, depth: depth)
+            var members: [String] = []
+            while let name = try cursor.readName(of: &object, among: &names)?.text(in: text) {
+                try read(member: name, into: &shape, depth: depth)
+                members.append(name)
             }
+            shape.note(namesOfObject: members)
         }
     }
 
     private func hasRoom(isNested: Bool) -> Bool {
-        InferredShape.fieldCountMax - fieldCount > (isNested ? InferredShape.reservedCount : 0)
+        capacity - fieldCount > (isNested ? InferredShape.reservedCount : 0)
     }
 
     private mutating func read(member name: String, into shape: inout ValueShape, depth: Int) throws(JSONFault) {

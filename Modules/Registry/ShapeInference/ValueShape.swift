@@ -22,6 +22,10 @@ package struct ValueShape: Sendable {
     package internal(set) var hasNull = false
     /// Set if all strings are times of this kind, which have no digits finer than microseconds.
     package private(set) var timeKind: ISOTime.Kind?
+    /// Whether some strings are dates or times of any kind, and whether some are not.
+    package private(set) var hasTimes = false, hasOtherStrings = false
+    /// The folded names of which a single object has had several spellings, such as `e` and `E`.
+    package private(set) var twins: Set<[UInt8]> = []
     /// In the order in which they first appeared. Names that differ only in case are different fields.
     package internal(set) var fields: [Field] = []
     /// Whether objects had members that `fields` lacks, because of a limit.
@@ -32,6 +36,7 @@ package struct ValueShape: Sendable {
     private var numberKinds = NumberKind.allCases
     /// By the bytes of a name, since `String` takes different spellings of an accent for equal.
     private var positions: [[UInt8]: Int] = [:]
+    private var foldedNames: Set<[UInt8]> = []
     private var inner: [Inner: ValueShape] = [:]
 
     /// Nil if all values were null.
@@ -49,6 +54,25 @@ package struct ValueShape: Sendable {
     }
 
     package func count(of kind: Kind) -> Int { counts.first { $0.kind == kind }?.count ?? 0 }
+
+    /// The fields, with those joined under the first spelling whose names differ only in letter case.
+    ///
+    /// - Parameter distinct: The folded names whose spellings are different fields.
+    package func joinedFields(except distinct: Set<[UInt8]>) -> [Field] {
+        guard foldedNames.count < fields.count else { return fields }
+        var joined: [Field] = []
+        var places: [[UInt8]: Int] = [:]
+        for field in fields {
+            let name = InferredShape.folded(field.name)
+            if let place = places[name], !distinct.contains(name) {
+                joined[place].shape.merge(field.shape)
+            } else {
+                places[name] = joined.count
+                joined.append(field)
+            }
+        }
+        return joined
+    }
 
     package var paths: [[String]] {
         fields.flatMap { field in [[field.name]] + field.shape.paths.map { [field.name] + $0 } }
@@ -82,10 +106,19 @@ package struct ValueShape: Sendable {
     }
 
     mutating func note(string: @autoclosure () -> String) {
-        if count(of: .string) == 0 || timeKind != nil {
-            note(timeKind: ISOTime(string()).flatMap { $0.isExact ? $0.kind : nil })
+        if !hasTimes || !hasOtherStrings {
+            let time = ISOTime(string())
+            note(timeKind: time.flatMap { $0.isExact ? $0.kind : nil })
+            if time == nil { hasOtherStrings = true } else { hasTimes = true }
         }
         note(.string)
+    }
+
+    /// Call it after the object's fields are added.
+    mutating func note(namesOfObject names: [String]) {
+        guard foldedNames.count < fields.count else { return }
+        var seen: Set<[UInt8]> = []
+        for name in names.map(InferredShape.folded) where !seen.insert(name).inserted { twins.insert(name) }
     }
 
     /// Call it before the strings are counted.
@@ -96,6 +129,7 @@ package struct ValueShape: Sendable {
     @discardableResult
     mutating func addField(_ name: String) -> Int {
         positions[Array(name.utf8)] = fields.count
+        foldedNames.insert(InferredShape.folded(name))
         fields.append(Field(name: name))
         return fields.count - 1
     }
@@ -108,6 +142,7 @@ package struct ValueShape: Sendable {
         inner[.mapValues] = values
         fields = []
         positions = [:]
+        foldedNames = []
         omitsFields = false
     }
 
@@ -115,6 +150,9 @@ package struct ValueShape: Sendable {
         if other.count(of: .string) > 0 { note(timeKind: other.timeKind) }
         for (kind, count) in other.counts { note(kind, count: count) }
         hasNull = hasNull || other.hasNull
+        hasTimes = hasTimes || other.hasTimes
+        hasOtherStrings = hasOtherStrings || other.hasOtherStrings
+        twins.formUnion(other.twins)
         if omitsFields || other.omitsFields { note(.any) }
         numberKinds.removeAll { !other.numberKinds.contains($0) }
         for field in other.fields {

@@ -17,6 +17,7 @@ from harness.portal.api import Portal
 from harness.portal.command_line import tool
 from harness.portal.tenant_clients import Team, answered
 from harness.registry import Registry
+from harness.waiting import until
 
 PORTAL_SETTINGS = PROMPT
 
@@ -127,3 +128,17 @@ def test_a_file_declares_a_type_and_ends_that_without_losing_a_value(portal: Por
         assert table.load().scan().to_arrow().sort_by("_offset")["total"].to_pylist() == totals
         table.until_current()
         assert sql(team.account, f"SELECT total FROM {table.name}_current")["rows"] == [totals[1:]]
+
+
+def test_earlier_rows_get_columns_and_the_table_says_why_one_is_text(portal: Portal) -> None:
+    team = Team(portal, "shop")
+    topic = team.topic("days")
+    produce(portal.node.bootstrap, topic, ['{"amt": 1.5, "zip": "n/a"}', '{"Amt": 7, "ZIP": 10115}'])
+    table = Table(team.account, topic)
+    table.until(records=2)
+    assert tool(portal, team.account, "table", "create", topic, "--infer").returncode == 0
+    until(lambda: "amt" in str(table.describe().get("columns")), "the table has columns", table.describe)
+    assert sql(team.account, f"SELECT sum(amt), count(zip) FROM {table.name}")["rows"] == [[8.5, 2]]
+    advice = f"numbers and strings. To declare its type, run 'myelin table create {topic} --column zip:double'"
+    assert advice in tool(portal, team.account, "table", "describe", topic).stdout
+    assert [column["name"] for column in table.describe()["columns"] if "notes" in column] == ["zip"]

@@ -79,9 +79,6 @@ extension LakeEntry {
         }
         return entry
     }
-
-    /// What the readers of an answer from it should know.
-    public var queryWarnings: [String] { head.queryWarnings + (isCurrentState ? head.current?.warnings ?? [] : []) }
 }
 
 /// The settings of a table beside its name and its lag. Nil keeps a setting.

@@ -6,13 +6,19 @@ internal import Settings
 extension Lake {
     /// Why the catalog, SQL and pages must not give out a table's files now; nil if they may.
     ///
-    /// - Parameter region: That of the lake.
+    /// - Parameters:
+    ///   - region: That of the lake.
+    ///   - mayRead: Whether the reader may read a top-level column.
     /// - Returns: A clause that names no field, unless it is for a reader of the table.
-    public func reasonToWithhold(_ entry: LakeEntry, inRegion region: String?, isForReader: Bool = false) throws
+    public func reasonToWithhold(
+        _ entry: LakeEntry, inRegion region: String?, isForReader: Bool = false,
+        reading mayRead: (String) -> Bool = { _ in true }
+    ) throws
         -> String?
     {
         try missingProtection(of: entry, inRegion: region, isForReader: isForReader)
-            ?? entry.openFlaws.first?.text(forTableOf: entry.topic.name)
+            ?? entry.openFlaws.first { $0.columns?.contains(where: mayRead) ?? true }?.text(
+                forTableOf: entry.topic.name)
     }
 
     /// Like `reasonToWithhold`, without the table's flaws.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 extension LakeHead.Gap {
     /// A predicate, such as "lacks the offsets 3 to 7 of partition 0".
     public var problem: String {
@@ -12,40 +14,41 @@ extension LakeHead {
     private static let splitCountMax = 20, splitColumnCountMax = 8, pathLengthMax = 120
 
     public mutating func note(splits: [[String]], hasRawValues: Bool) {
-        splitColumns = Self.shortened(splits)
+        let kept = splits.prefix(Self.splitCountMax).map { paths in
+            paths.prefix(Self.splitColumnCountMax).map { String($0.unicodeScalars.suffix(Self.pathLengthMax)) }
+        }
+        splitColumns = kept.isEmpty ? nil : kept
         self.hasRawValues = hasRawValues ? true : nil
     }
 
-    public mutating func note(collisions: [[String]]) { collidingColumns = Self.shortened(collisions) }
-
-    private static func shortened(_ groups: [[String]]) -> [[String]]? {
-        let kept = groups.prefix(splitCountMax).map { paths in
-            paths.prefix(splitColumnCountMax).map { String($0.unicodeScalars.suffix(pathLengthMax)) }
-        }
-        return kept.isEmpty ? nil : kept
+    /// The top-level columns of the table and of its current state in which a field is split; nil if `splitColumns`
+    /// may lack some.
+    var columnsWithSplits: Set<String>? {
+        let splits = splitColumns ?? []
+        guard splits.count < Self.splitCountMax, splits.allSatisfy({ $0.count < Self.splitColumnCountMax }),
+            splits.joined().allSatisfy({ $0.unicodeScalars.count < Self.pathLengthMax })
+        else { return nil }
+        // The current state of a change stream has the members of `after` as its columns.
+        return Set(
+            splits.joined().flatMap { $0.split(separator: ".").prefix($0.hasPrefix("after.") ? 2 : 1) }.map(String.init)
+        )
     }
 
     public var errorWarning: String? {
         guard errorCount > 0 else { return nil }
-        return (errorCount == 1 ? "1 record was" : "\(errorCount) records were")
-            + " not read in full. See _partition, _offset and _error where _error is not null."
+        return "\(Wording.count(errorCount, "record was", plural: "records were")) not read in full. "
+            + "See _partition, _offset and _error where _error is not null."
     }
 
-    /// Sentences about values that a query of one column misses. They name columns, so they are for readers only.
-    public var columnWarnings: [String] {
-        let raw =
-            "Some rows have their value in _value or _value_bytes, and null in the other columns. "
-            + "Their records are not JSON objects, or are older than those columns. In the second case, "
-            + "'myelin table rebuild' reads them again."
-        let collisions = (collidingColumns ?? []).map { paths in
-            "Names are equal in SQL whatever their case, so the columns \(paths.joined(separator: " and ")) "
-                + "hold different fields. A query of the first misses the values of the second."
-        }
-        return (splitColumns ?? []).map(Self.warning(aboutSplit:)) + collisions + (hasRawValues == true ? [raw] : [])
+    /// For a table that infers no columns. In one that does, only a value without fields is outside them.
+    public var rawValuesWarning: String? {
+        guard hasRawValues == true else { return nil }
+        return "Some rows have their value only in _value or _value_bytes, because their records name no schema. "
+            + "'myelin table create \(topic) --infer' gives columns to those that are JSON."
     }
 
-    /// What the readers of an answer should know. Whatever makes it wrong is a `TableFlaw` instead.
-    public var queryWarnings: [String] { columnWarnings + [errorWarning, lostRowsWarning].compactMap(\.self) }
+    /// They name columns, so they are for readers only.
+    public var splitWarnings: [String] { (splitColumns ?? []).map(Self.warning(aboutSplit:)) }
 
     static func warning(aboutSplit paths: [String]) -> String {
         "A field has several types, so its values are split between the columns \(paths.joined(separator: " and ")). "

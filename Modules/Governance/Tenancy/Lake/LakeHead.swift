@@ -84,8 +84,6 @@ public struct LakeHead: Row, Hashable {
     public var hasUnmappedSchema: Bool?
     /// For the first fields that have several columns, the paths of those. Only the table's readers may see them.
     public var splitColumns: [[String]]?
-    /// Likewise for pairs of a column that has taken a field's name, and the column that the field has instead.
-    public var collidingColumns: [[String]]?
     /// Set if it has columns for fields, and rows whose value is outside them.
     public var hasRawValues: Bool?
     /// The rows that its retention keeps because their age is unknown; nil if there are none.
@@ -115,8 +113,8 @@ public struct LakeLease: Row, Hashable {
     public var checkedAt: Timestamp?
     /// Differs with each start of the worker.
     public var run: Int64?
-    /// The latest version of the rules for columns that it knows; nil for the first.
-    public var columnRules: Int?
+    /// Version 0.6.0 infers columns only if all workers have this number.
+    private var columnRules: Int? = 3
 
     public init(id: String, host: String, seenAt: Timestamp, leaseMilliseconds: Int64, checkedAt: Timestamp? = nil) {
         (self.id, self.host, self.seenAt) = (id, host, seenAt)

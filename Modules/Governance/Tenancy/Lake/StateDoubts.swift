@@ -6,6 +6,8 @@
 public struct StateDoubts: Codable, Hashable, Sendable {
     /// Whether the state has rows from before the last change of the key's fields, and of the row's.
     public var hasFormerKeys = false, hasFormerColumns = false
+    /// The columns that have been added or dropped; nil if that is not known.
+    public var formerColumns: [String]?
     /// The rows that an insert has replaced, and that no delete has named.
     public var displacedCount: Int64 = 0
     /// The rows whose large value an update without a former row has set to null.
@@ -19,7 +21,7 @@ public struct StateDoubts: Codable, Hashable, Sendable {
             "the fields of the key have changed, so it can have outdated and deleted rows under their former keys",
             remedy: "Take a new snapshot that is not incremental, and into a new topic if events are flattened.")
         let columns = TableFlaw(
-            "former-columns",
+            "former-columns", in: formerColumns.map { Set($0) },
             "the source's columns have changed, so older rows lack the values of added columns, and keep those of "
                 + "dropped ones", remedy: "Take a new snapshot.")
         let displaced = TableFlaw(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Why the answers from a table are known to be wrong. The table is withheld until that is repaired, or until an
 /// administrator of its team accepts the flaw by its name.
@@ -68,7 +69,7 @@ extension LakeHead {
     private var columnFlaws: [TableFlaw] {
         let split = splitColumns.map { splits in
             TableFlaw(
-                "split", on: splits.joined().joined(separator: "\n"),
+                "split", on: splits.joined().joined(separator: "\n"), in: columnsWithSplits,
                 "a field has several types, so a query of one of its columns misses the values of the others",
                 remedy: "Rebuild the table, or have its readers combine those columns with coalesce.")
         }
@@ -91,7 +92,7 @@ extension LakeHead {
             flaws.append(
                 TableFlaw(
                     "gap", on: "\(last.partition) \(last.to) \(last.at.rawValue)",
-                    "it lacks \(count) offset\(count == 1 ? "" : "s") that left the topic before they were read",
+                    "it lacks \(Wording.count(count, "offset")) that left the topic before they were read",
                     remedy: "Raise the topic's retention, so that this does not happen again."))
         }
         if let last = gaps.last(where: \.isCompacted), isOpen(last) {

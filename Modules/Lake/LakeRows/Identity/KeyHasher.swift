@@ -20,7 +20,7 @@ struct KeyHasher {
     private mutating func meaning(of stored: SharedBytes) -> SharedBytes? {
         guard Self.mayHaveOtherSpellings(stored) else { return stored }
         var text = stored
-        // A table with the first rules for columns stores the embedded schema too.
+        // A row of version 0.4.0 has the embedded schema too.
         if case .connect(_, let place) = RecordFraming(of: stored, header: nil, cache: &connectSchemas) {
             text = stored.slice(from: place.lowerBound, count: place.count)
         }

@@ -23,7 +23,6 @@ final class RecordHasher {
         keys = KeyHasher(secret: identity.secret)
     }
 
-    var hashesKeys: Bool { keyMember != nil }
     var hashesSubjects: Bool { subjectsMember != nil }
 
     func follow(_ columns: TableColumns) {

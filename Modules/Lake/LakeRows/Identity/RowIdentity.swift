@@ -38,7 +38,7 @@ package struct RowIdentity: Equatable, Sendable {
 
     /// The schema with `_key_hash` for this secret and, if `isMasked`, with `_subject_hashes`.
     package func columns(addedTo schema: IcebergSchema, lastColumnID: Int, isMasked: Bool) -> IcebergSchema {
-        var columns = TableColumns(schema, lastID: lastColumnID, .latest)
+        var columns = TableColumns(schema, lastID: lastColumnID)
         addColumns(to: &columns, isMasked: isMasked)
         return columns.schema
     }

@@ -12,10 +12,12 @@ internal import ShapeInference
 struct ColumnInference {
     /// A type, and the comment that says what the innermost strings of its lists and maps are.
     private struct Column {
-        static let text = Column(type: .string), null = Column(type: .string, note: IcebergField.onlyNullNote)
+        static let null = Column(type: .string, note: IcebergField.onlyNullNote)
 
         var type: IcebergType
         var note: String?
+
+        static func text(of kinds: ValueKinds) -> Column { Column(type: .string, note: kinds.note) }
     }
 
     /// Where in a record the values of a column are.
@@ -23,6 +25,9 @@ struct ColumnInference {
         var path: [String] = []
         var masks = MaskedTopic.Place.top
     }
+
+    /// The capacity of a shape for it. It decides by itself which objects have no room, so it has to see them all.
+    static let shapeCapacity = 20 * InferredShape.fieldCountMax
 
     private(set) var lastID: Int
     private let masks: MaskedTopic
@@ -49,6 +54,10 @@ struct ColumnInference {
         return name == ColumnName.escaped("") ? [] : Array(name.utf8)
     }
 
+    static func foldedMember(of column: String) -> [UInt8] {
+        InferredShape.folded(String(decoding: member(of: column), as: UTF8.self))
+    }
+
     /// Whether a member may get a column. Its name must not be data, and must be told from the column's name.
     static func mayHaveColumn(_ name: String, isNested: Bool) -> Bool {
         var taken: Set<String> = []
@@ -67,19 +76,38 @@ struct ColumnInference {
 
     // MARK: Objects
 
+    /// Each field of a shape with the index of its column; nil if it has none.
+    ///
+    /// Names that differ only in letter case are one field, as in SQL, until a single object has two of them.
+    private static func pairs(of shape: ValueShape, and fields: [IcebergField])
+        -> [(field: ValueShape.Field, index: Int?)]
+    {
+        let exact = Dictionary(fields.indices.map { (member(of: fields[$0].name), $0) }) { first, _ in first }
+        let alike = Dictionary(grouping: exact.values) { foldedMember(of: fields[$0].name) }
+        let distinct = shape.twins.union(alike.filter { $0.value.count > 1 }.keys)
+        return shape.joinedFields(except: distinct).map { field in
+            let name = InferredShape.folded(field.name)
+            return (field, exact[Array(field.name.utf8)] ?? (distinct.contains(name) ? nil : alike[name]?.first))
+        }
+    }
+
     private mutating func widen(_ fields: inout [IcebergField], to shape: ValueShape, at place: Place) {
         let isNested = !place.path.isEmpty
-        let known = Dictionary(fields.indices.map { (Self.member(of: fields[$0].name), $0) }) { first, _ in first }
+        var unsplit = Dictionary(grouping: fields.indices) { Self.foldedMember(of: fields[$0].name) }
         var taken = Set(fields.map { $0.name.lowercased() } + (isNested ? [] : OwnColumn.reservedNames))
-        for field in shape.fields {
+        for (field, index) in Self.pairs(of: shape, and: fields) {
             guard let inner = self.place(of: field, in: place) else { continue }
-            if let index = known[Array(field.name.utf8)] {
+            if let index {
                 if declared[inner.path] == nil { widen(&fields[index], to: field.shape, at: inner) }
             } else if Self.hasRoom(room, isNested: isNested), Self.mayHaveColumn(field.name, isNested: isNested),
                 !isAllMasked(field.shape, at: inner)
             {
                 let new = declared[inner.path].map { Column(type: $0) } ?? column(for: field.shape, at: inner)
                 fields.append(newField(Self.columnName(for: field.name, among: &taken), new.type, doc: new.note))
+                // The column of another spelling may have this field's earlier values, so it is written again.
+                if let shared = unsplit.removeValue(forKey: InferredShape.folded(field.name)), shared.count == 1 {
+                    fields[shared[0]].renumber(after: &lastID)
+                }
             }
         }
     }
@@ -101,19 +129,19 @@ struct ColumnInference {
     /// many, or because the table has no room for them.
     private mutating func maybeGrow(_ fields: [IcebergField], to shape: ValueShape, at place: Place) -> [IcebergField]?
     {
-        let known = Set(fields.map { Self.member(of: $0.name) })
-        let new = shape.fields.filter { field in
-            !known.contains(Array(field.name.utf8))
-                && self.place(of: field, in: place).map { !isAllMasked(field.shape, at: $0) } == true
+        func lacking(_ fields: [IcebergField]) -> [ValueShape.Field] {
+            Self.pairs(of: shape, and: fields).filter { $0.index == nil }.map(\.field).filter { field in
+                self.place(of: field, in: place).map { !isAllMasked(field.shape, at: $0) } == true
+            }
         }
+        let new = lacking(fields)
         guard shape.mapValues == nil, new.isEmpty || fields.count + new.count <= InferredShape.keyCountMax,
             new.allSatisfy({ Self.mayHaveColumn($0.name, isNested: true) })
         else { return nil }
         var grown = fields
         let roomBefore = room
         widen(&grown, to: shape, at: place)
-        let members = Set(grown.map { Self.member(of: $0.name) })
-        if new.allSatisfy({ $0.shape.kind == nil || members.contains(Array($0.name.utf8)) }) { return grown }
+        if lacking(grown).allSatisfy({ $0.shape.kind == nil }) { return grown }
         room = roomBefore
         return nil
     }
@@ -121,7 +149,7 @@ struct ColumnInference {
     // MARK: Types
 
     private mutating func widen(_ field: inout IcebergField, to shape: ValueShape, at place: Place) {
-        let note = field.isJSONText ? OwnColumn.jsonTextNote : field.isProvisional ? field.doc : nil
+        let note = field.isJSONText ? OwnColumn.jsonTextNote : field.isProvisional ? field.doc : field.mixedKinds?.note
         var column = Column(type: field.type, note: note)
         widen(part: &field, of: &column, to: [shape], at: place)
         if column.note != note { field.doc = column.note }
@@ -146,14 +174,15 @@ struct ColumnInference {
     /// - Returns: False if the column has at most grown in a way that Iceberg allows.
     private mutating func maybeReplace(_ column: inout Column, toHold shape: ValueShape, at place: Place) -> Bool {
         let before = column.type
-        switch (before, shape.kind) {
+        switch (before, shape.columnKind) {
         case (_, nil): return false
         case (.string, let kind):
             let isEmptyObject = column.note == IcebergField.onlyEmptyNote
             if column.note == IcebergField.onlyNullNote || isEmptyObject && kind == .object {
                 column = self.column(for: shape, at: place)
-            } else if isEmptyObject {
-                column = .text
+            } else if column.note != OwnColumn.jsonTextNote {
+                let known = isEmptyObject ? .objects : column.note.flatMap(ValueKinds.init(note:)) ?? ValueKinds.strings
+                column = .text(of: known.union(ValueKinds(shape)))
             }
         case (.list(var element), .array):
             let isReplaced = widen(part: &element, of: &column, to: shape.elements.map { [$0] } ?? [], at: place)
@@ -171,25 +200,25 @@ struct ColumnInference {
             }
             room += IcebergSchema(fields: fields).allFields.count
             column = map(for: shape, at: place)
-        default: column = Column(type: Self.scalarType(for: shape, after: before))
+        default: column = Self.scalar(for: shape, after: before)
         }
         return column.type != before && !before.widens(to: column.type)
     }
 
     private mutating func column(for shape: ValueShape, at place: Place) -> Column {
-        switch shape.kind {
+        switch shape.columnKind {
         case nil: return .null
         case .any: return Column(type: .string, note: OwnColumn.jsonTextNote)
         case .array:
             let inner = shape.elements.map { column(for: $0, at: place) } ?? .null
             return Column(type: .list(newField("element", inner.type)), note: inner.note)
         case .object:
-            guard Self.hasRoom(room, isNested: true) else { return .text }
+            guard Self.hasRoom(room, isNested: true) else { return .text(of: .objects) }
             guard let fields = maybeGrow([], to: shape, at: place) else { return map(for: shape, at: place) }
             // Iceberg has no struct without a field.
             return fields.isEmpty
                 ? Column(type: .string, note: IcebergField.onlyEmptyNote) : Column(type: .structure(fields))
-        case .boolean, .number, .string, .mixed: return Column(type: Self.scalarType(for: shape, after: nil))
+        case .boolean, .number, .string, .mixed: return Self.scalar(for: shape, after: nil)
         }
     }
 
@@ -200,17 +229,19 @@ struct ColumnInference {
     }
 
     /// - Parameter present: The type that the column has; nil for a new one.
-    private static func scalarType(for shape: ValueShape, after present: IcebergType?) -> IcebergType {
+    private static func scalar(for shape: ValueShape, after present: IcebergType?) -> Column {
         let type: IcebergType?
         switch shape.kind {
         case .number:
             let first = present.map(NumberKind.init(holding:)) ?? .integer
-            return first.flatMap(shape.numberKind(from:))?.columnType ?? .string
+            if let kind = first.flatMap(shape.numberKind(from:)) { return Column(type: kind.columnType) }
+            type = nil
         case .boolean: type = .boolean
         case .string: type = shape.timeKind?.columnType
         default: type = nil
         }
-        return present == nil || present == type ? type ?? .string : .string
+        if let type, present == nil || present == type { return Column(type: type) }
+        return .text(of: ValueKinds(shape).union(present.map(ValueKinds.init(heldBy:)) ?? []))
     }
 
     private mutating func newID() -> Int {
@@ -221,6 +252,35 @@ struct ColumnInference {
     private mutating func newField(_ name: String, _ type: IcebergType, doc: String? = nil) -> IcebergField {
         room -= 1
         return IcebergField(id: newID(), name: name, type: type, doc: doc)
+    }
+}
+
+extension ValueShape {
+    /// Only text holds the objects whose members are not all known.
+    fileprivate var columnKind: Kind? { omitsFields ? .mixed : kind }
+}
+
+extension ValueKinds {
+    fileprivate init(_ shape: ValueShape) {
+        self = []
+        let others: [(ValueShape.Kind, ValueKinds)] = [
+            (.number, .numbers), (.boolean, .booleans), (.object, .objects), (.array, .lists),
+        ]
+        for (kind, own) in others where shape.count(of: kind) > 0 { insert(own) }
+        if shape.hasTimes { insert(.times) }
+        if shape.hasOtherStrings { insert(.strings) }
+    }
+
+    fileprivate init(heldBy type: IcebergType) {
+        self =
+            switch type {
+            case .boolean: .booleans
+            case .int, .long, .float, .double, .decimal: .numbers
+            case .date, .time, .timestamp, .timestamptz: .times
+            case .structure, .map: .objects
+            case .list: .lists
+            case .string, .uuid, .binary, .fixed: .strings
+            }
     }
 }
 

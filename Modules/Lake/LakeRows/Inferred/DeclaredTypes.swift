@@ -35,6 +35,7 @@ package struct DeclaredTypes: Equatable, Sendable {
             let inner = path + [ColumnName.field(of: field.name)]
             guard seen.insert(ColumnName.stem(of: field.name)).inserted else { continue }
             if let type = self[inner] {
+                if field.mixedKinds != nil { fields[index].mixedKinds = nil }
                 guard type != field.type || field.isProvisional || field.isJSONText else { continue }
                 lastID += 1
                 fields[index] = IcebergField(id: lastID, name: field.name, type: type)

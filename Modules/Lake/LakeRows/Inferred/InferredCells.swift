@@ -12,8 +12,11 @@ struct InferredCells {
     /// The cells that the masked object still has.
     func members(of line: JSONValue, _ fields: [IcebergField], in masked: JSONValue) -> [(IcebergField?, JSONValue?)] {
         let values = Dictionary(Cell(masked).objectMembers.map { (Array($0.name.utf8), $0.value) }) { $1 }
+        let alike = Dictionary(Cell(masked).objectMembers.map { (InferredShape.folded($0.name), $0.value) }) { $1 }
         return fields.compactMap { field in
-            guard let cell = Line.member(field, of: line), let value = values[ColumnInference.member(of: field.name)]
+            guard let cell = Line.member(field, of: line),
+                let value = values[ColumnInference.member(of: field.name)]
+                    ?? alike[ColumnInference.foldedMember(of: field.name)]
             else { return nil }
             return (field, remainder(of: cell, field, in: value, within: field))
         }

@@ -3,6 +3,8 @@
 internal import Iceberg
 internal import Primitives
 internal import RecordPrivacy
+internal import ShapeInference
+internal import Text
 
 /// A table's columns, compiled for finding them by the names in JSON.
 final class InferredPlan {
@@ -13,6 +15,8 @@ final class InferredPlan {
         var name = 0..<0, key = 0..<0
         var isMasked = false
         var isDeclared = false
+        /// What its innermost strings are known to have, if they are text that is not declared.
+        var kinds = ValueKinds.strings
     }
 
     /// A node has the kind `null` if its column takes no value of JSON. A `record` without members is a string column
@@ -23,6 +27,8 @@ final class InferredPlan {
     private(set) var paths: [[String?]] = []
     /// For each node, the indexes in `members` by name.
     private(set) var positions: [[SharedBytes: Int]] = []
+    /// For each node, the indexes in `members` by `foldedHash`, of those whose names have only one spelling.
+    private var spellings: [[UInt64: Int]] = []
     private(set) var root = 0
     /// How many more columns the table may get.
     let room: Int
@@ -39,6 +45,23 @@ final class InferredPlan {
     func isNamed(_ member: Int, _ name: SharedBytes) -> Bool {
         let own = members[member].name
         return own.count == name.count && own.allSatisfy { texts[$0] == name[$0 - own.lowerBound] }
+    }
+
+    /// The member of a node whose name differs only in letter case; nil if there is none, or several.
+    func position(spelled name: SharedBytes, in node: Int) -> Int? {
+        guard let position = spellings[node][Self.foldedHash(of: name)] else { return nil }
+        let own = String(decoding: texts[members[position].name], as: UTF8.self)
+        return InferredShape.folded(own) == InferredShape.folded(name.text(in: 0..<name.count)) ? position : nil
+    }
+
+    /// FNV-1a of the folded name. A query passes over most names, so those in ASCII must cost no allocation.
+    private static func foldedHash(of name: SharedBytes) -> UInt64 {
+        let isASCII = (0..<name.count).allSatisfy { name[$0] < 0x80 }
+        let bytes = isASCII ? name : SharedBytes(InferredShape.folded(name.text(in: 0..<name.count)))
+        return (0..<bytes.count).reduce(0xcbf2_9ce4_8422_2325 as UInt64) { hash, index in
+            let isCapital = bytes[index] &- UInt8(ascii: "A") < 26
+            return (hash ^ UInt64(isCapital ? bytes[index] | 0x20 : bytes[index])) &* 0x100_0000_01b3
+        }
     }
 
     /// Nil if a mask hides what lies at the path.
@@ -65,6 +88,8 @@ final class InferredPlan {
         paths.append(path)
         let names = own.map { SharedBytes(Array(texts[$0.name])) }
         positions.append(Dictionary(zip(names, node.members)) { first, _ in first })
+        let alike = Dictionary(grouping: node.members) { Self.foldedHash(of: names[$0 - node.members.lowerBound]) }
+        spellings.append(alike.compactMapValues { $0.count == 1 ? $0[0] : nil })
         nodes.append(node)
         return nodes.count - 1
     }
@@ -81,7 +106,8 @@ final class InferredPlan {
             own.append(
                 Member(
                     node: node, name: store(name), key: store("\"\(field.id)\":".utf8),
-                    isMasked: place(at: inner) == nil, isDeclared: declared[inner.compactMap(\.self)] != nil))
+                    isMasked: place(at: inner) == nil, isDeclared: declared[inner.compactMap(\.self)] != nil,
+                    kinds: field.mixedKinds ?? .strings))
         }
         return own
     }

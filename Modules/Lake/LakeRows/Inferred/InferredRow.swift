@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Iceberg
 internal import Primitives
 internal import RecordPrivacy
 internal import ShapeInference
@@ -42,6 +43,8 @@ struct InferredRow {
     private var names = JSONNames()
     /// Whether the column at hand has a declared type, which is never a struct, list or map.
     private var isDeclared = false
+    /// The `Member.kinds` of the column at hand.
+    private var kinds = ValueKinds.strings
 
     /// - Parameters:
     ///   - document: Valid UTF-8.
@@ -72,17 +75,38 @@ struct InferredRow {
         let node = plan.nodes[index]
         var object = names.open()
         var expected = node.members.lowerBound
+        let start = cursor.position - 1
+        var twins: Set<[UInt8]>?
         while let string = try cursor.readName(of: &object, among: &names) {
             let name = string.hasEscapes ? SharedBytes(string.text(in: text)) : text.slice(string.content)
             // Most writers keep their order, and comparing a name costs less than hashing it.
             let isInOrder = expected < node.members.upperBound && plan.isNamed(expected, name)
-            guard let position = isInOrder ? expected : plan.positions[index][name] else {
+            var found = isInOrder ? expected : plan.positions[index][name]
+            if found == nil, let alike = plan.position(spelled: name, in: index) {
+                if twins == nil { twins = try self.twins(inObjectAt: start) }
+                if twins?.contains(InferredShape.folded(string.text(in: text))) == false { found = alike }
+            }
+            guard let position = found else {
                 try pass(member: string, of: index)
                 continue
             }
             expected = position + 1
             try write(member: position, of: node)
         }
+    }
+
+    /// The folded names of which an object has several spellings.
+    private func twins(inObjectAt start: Int) throws(JSONFault) -> Set<[UInt8]> {
+        var ahead = JSONCursor(text, at: start, dialect: .lenient)
+        var names = JSONNames()
+        var (seen, twins) = (Set<[UInt8]>(), Set<[UInt8]>())
+        _ = try ahead.readToken()
+        var object = names.open()
+        while let string = try ahead.readName(of: &object, among: &names), ahead.skipValue() != nil {
+            let name = InferredShape.folded(string.text(in: text))
+            if !seen.insert(name).inserted { twins.insert(name) }
+        }
+        return twins
     }
 
     private mutating func write(member position: Int, of parent: RowPlan.Node) throws {
@@ -94,6 +118,7 @@ struct InferredRow {
         line.append(member.key, of: plan.texts)
         let cellStart = line.count
         isDeclared = member.isDeclared
+        kinds = member.kinds
         try write(token, from: valueStart, as: member.node)
         isDeclared = false
         row.endMember(from: start, valueStart: cellStart, of: parent)
@@ -111,10 +136,12 @@ struct InferredRow {
         case (_, .null): break
         case (.boolean, .boolean(let flag)): row.write(flag)
         case (.string, .string(let string)):
+            note(isTime(string) ? .times : .strings)
             line.append(text.slice(string.content.lowerBound - 1..<string.content.upperBound + 1))
         case (.long, .number(let place)), (.decimal, .number(let place)), (.double, .number(let place)):
             if !maybeWrite(number: text.slice(place), as: node.kind) { misfit("has more digits than its column") }
         case (.string, _), (.text, _):
+            if case .string = node.kind { note(ValueKinds(token)) }
             try skip(token)
             let first = (start..<cursor.position).first { text[$0] > 0x20 } ?? start
             try row.write(string: text.slice(first..<cursor.position))
@@ -131,6 +158,19 @@ struct InferredRow {
             misfit("has another type than its column")
             try skip(token)
         }
+    }
+
+    /// The column's comment has to name each kind of value that it has as text.
+    private mutating func note(_ kind: ValueKinds) {
+        if !kinds.contains(kind), lack == .report, !isDeclared { lacksColumns = true }
+    }
+
+    /// It parses only what looks like a date, and nothing once the column is known to have times.
+    private func isTime(_ string: JSONString) -> Bool {
+        let start = string.content.lowerBound
+        guard string.content.count >= 10, text[start + 4] == UInt8(ascii: "-"), text[start + 7] == UInt8(ascii: "-")
+        else { return false }
+        return kinds.contains(.times) || ISOTime(string.text(in: text)) != nil
     }
 
     private mutating func misfit(_ reason: String) {
@@ -265,5 +305,19 @@ struct InferredRow {
             }
         }
         return place == nil ? .nothing : found ?? .blanks
+    }
+}
+
+extension ValueKinds {
+    fileprivate init(_ token: JSONCursor.Token) {
+        self =
+            switch token {
+            case .null: []
+            case .boolean: .booleans
+            case .number: .numbers
+            case .string: .strings
+            case .array: .lists
+            case .object: .objects
+            }
     }
 }

@@ -11,7 +11,7 @@ internal import Text
 /// begins with the type that it keeps. It lives for one call of a writer.
 final class ShapeSampler {
     /// These bound the work of one call.
-    private static let recordCountMax = 2_000, byteCountMax = 4 << 20
+    private static let recordCountMax = 2_000, byteCountMax = 4 << 20, fieldCountMax = 2_000
 
     /// Visits the records after an offset as the table may have them, until the visitor returns false. It is used once.
     var following: ((Offset, _ visit: (Record) -> Bool) -> Void)?
@@ -31,10 +31,11 @@ final class ShapeSampler {
     /// - Returns: Whether the caller has to write the record at this offset again.
     func maybeAddColumns(after offset: Offset) -> Bool {
         guard let document = lacking.take() else { return false }
-        var shape = InferredShape()
+        var shape = InferredShape(capacity: ColumnInference.shapeCapacity)
         shape.add(document)
         var (recordCount, byteCount) = (0, 0)
         following.take()?(offset) { record in
+            guard shape.fieldCount < Self.fieldCountMax else { return false }
             if let json = json(in: record) { shape.add(json) }
             recordCount += 1
             byteCount += record.value?.count ?? 0

@@ -26,7 +26,7 @@ extension TablePlans {
 
     /// The payload of a key in Connect's JSON.
     func connectPayload(ofKey key: SharedBytes) -> JSONValue? {
-        guard columns.rules != .first, let place = connectSchemas.split(key)?.payload else { return nil }
+        guard let place = connectSchemas.split(key)?.payload else { return nil }
         return try? JSONRow.document(in: key.slice(from: place.lowerBound, count: place.count))
     }
 

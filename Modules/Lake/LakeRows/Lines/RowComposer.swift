@@ -39,8 +39,8 @@ final class RowComposer {
     let row = Row()
     var valuePlaces = ValuePlaces.all
     private(set) var refusal: SchemaRefusal?
-    /// The `SourceSchema.rowDigest` of the last record.
-    private(set) var rowDigest: UInt32?
+    /// The `SourceSchema.rowFields` of the last record.
+    private(set) var rowFields: SourceSchema.RowFields?
     /// Whether the last record is whole in `_value`, and has a value that its inferred columns do not hold.
     private(set) var isMisfit = false
     let sampler: ShapeSampler
@@ -149,7 +149,7 @@ final class RowComposer {
 
     private func begin(_ record: Record) {
         row.begin()
-        rowDigest = nil
+        rowFields = nil
         isMisfit = false
         sampler.lacking = nil
         line.append("{")
@@ -223,8 +223,7 @@ final class RowComposer {
     /// What `_key` has, unless it has the key as it is stored.
     private func shown(key: SharedBytes, decoded: SharedBytes?, of record: Record) -> SharedBytes? {
         let format = plans.home.keyFormat
-        // A table without hashes tells its keys apart by `_key`.
-        guard decoded != nil || format.isBinary, plans.hasher?.hashesKeys != false else { return decoded }
+        guard decoded != nil || format.isBinary else { return decoded }
         let named = MaskedTopic.tag(of: .key, key, in: record)
         guard named?.header == nil else { return decoded }
         if let text = format.text(of: key) { return SharedBytes(text) }
@@ -280,9 +279,9 @@ final class RowComposer {
                 if !valuePlaces.contains(.columns) {
                     row.error = "The value has a schema, but the query reads only _value."
                 }
-            } else if plans.columns.rules != .first, !value.isEmpty, valuePlaces.contains(.columns) {
+            } else if !value.isEmpty, valuePlaces.contains(.columns) {
                 let framed = plans.frame(untagged: value)
-                let isPlain = plans.columns.rules == .inferring && plans.isPlain(value, framed)
+                let isPlain = plans.columns.isInferring && plans.isPlain(value, framed)
                 if isPlain, maybeWrite(json: value, of: nil) { return }
                 if isPlain, plans.latest?.format ?? .json == .json {
                     if !valuePlaces.contains(.raw) {
@@ -316,7 +315,7 @@ final class RowComposer {
     /// - Returns: False, with nothing written, if the value has to be written in another way.
     private func maybeWrite(json text: SharedBytes, of source: SourceSchema?) -> Bool {
         let needsColumns = valuePlaces.contains(.columns)
-        guard !needsColumns || plans.columns.rules == .inferring && !isLetter else { return false }
+        guard !needsColumns || plans.columns.isInferring && !isLetter else { return false }
         let document = InferredShape.withoutByteOrderMark(text)
         var cursor = JSONCursor(document)
         guard !needsColumns || cursor.take("{"), text.count <= Row.byteCountMax, text.isUTF8(in: 0..<text.count) else {
@@ -385,7 +384,7 @@ final class RowComposer {
         if let field = bound.retypedField { row.error = "'\(field)' has another type than its column." }
         if !value.isAssumed { write(typeOf: bound, isDoubtful: false) }
         row.paths = bound.plan.paths
-        rowDigest = value.source.rowDigest
+        rowFields = value.source.rowFields
         let start = line.count
         if bound.isRecord {
             try walk(value, by: bound, from: bound.root)

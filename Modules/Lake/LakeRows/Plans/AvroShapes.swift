@@ -11,19 +11,20 @@ struct AvroShapes {
 
     private let writer: Version
     private let reader: Version?
-    private let rules: ColumnRules
+    /// Whether Connect's logical types stay as Avro stores them.
+    private let isRaw: Bool
     /// The node of the first definition.
     private let base: Int
     private var definitions: [AvroDefinition] { writer.avro.definitions }
 
     /// Adds the nodes of the definitions.
-    init(_ writer: Version, readBy reader: Version?, _ rules: ColumnRules, in plan: inout RowPlan) {
+    init(_ writer: Version, readBy reader: Version?, isRaw: Bool, in plan: inout RowPlan) {
         self.writer = writer
         self.reader = reader
-        self.rules = rules
+        self.isRaw = isRaw
         base = plan.nodes.count
         plan.nodes += repeatElement(RowPlan.Node(kind: .null), count: definitions.count)
-        let latest = reader.map { AvroShapes($0, readBy: nil, rules, in: &plan) }
+        let latest = reader.map { AvroShapes($0, readBy: nil, isRaw: isRaw, in: &plan) }
         let named = (latest?.definitions ?? []).flatMap { one in ([one.name] + one.aliases).map { ($0, one) } }
         let counterparts = Dictionary(named) { first, _ in first }
         let budget = WorkBudget()
@@ -99,7 +100,7 @@ struct AvroShapes {
     }
 
     private func connectKind(of type: AvroType, _ logicalType: AvroLogicalType?) -> RowPlan.Kind? {
-        guard rules != .first, let own = ConnectLogicalType(of: type, among: definitions) else { return nil }
+        guard !isRaw, let own = ConnectLogicalType(of: type, among: definitions) else { return nil }
         return switch (logicalType, own) {
         case (nil, _), (.date?, .date), (.time?, .time): RowPlan.Kind(own)
         // The converter fills in a precision of 64 where the database has none.

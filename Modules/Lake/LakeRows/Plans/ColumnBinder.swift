@@ -20,12 +20,10 @@ struct ColumnBinder {
     var isClosed = false
     /// The path of a field that was skipped although a column of another type has its name.
     private(set) var retypedField: String?
-    private let rules: ColumnRules
 
-    init(_ plan: RowPlan, lastID: Int, _ rules: ColumnRules) {
+    init(_ plan: RowPlan, lastID: Int) {
         self.plan = plan
         self.lastID = lastID
-        self.rules = rules
     }
 
     /// - Parameter type: Of a column that the draft fits; nil for a new one.
@@ -92,8 +90,8 @@ struct ColumnBinder {
             let unclaimed = candidates.filter { !claimed.contains($0) }
             let free = unclaimed.filter { fields[$0].isJSONText == (note != nil) && !fields[$0].isProvisional }
             var found = free.first { draft.fits(fields[$0].type) }
-            if found == nil, rules != .first { found = free.first { draft.fits(fields[$0].type, promotingIn: plan) } }
-            if found == nil, rules != .first, !isClosed { found = free.first { maybeWiden(&fields[$0], for: draft) } }
+            if found == nil { found = free.first { draft.fits(fields[$0].type, promotingIn: plan) } }
+            if found == nil, !isClosed { found = free.first { maybeWiden(&fields[$0], for: draft) } }
             var type = found.map { fields[$0].type }
             if found == nil, draft.hasColumns, isClosed {
                 if !claimed.isSuperset(of: candidates) {

@@ -23,10 +23,14 @@ extension IcebergField {
         column.type = type.described(by: field)
         if isJSONText {
             column.doc = text.isEmpty ? OwnColumn.jsonTextNote : Self.jsonTextPrefix + text
+        } else if let note = mixedKinds?.note {
+            column.doc = text.isEmpty ? note : "\(note) \(text)"
         } else {
             column.doc = text.isEmpty ? nil : text
             // A schema's words must not become a mark.
-            if column.isJSONText || column.isOverflow || column.isProvisional { column.doc = "\"\(text)\"" }
+            if column.isJSONText || column.isOverflow || column.isProvisional || column.mixedKinds != nil {
+                column.doc = "\"\(text)\""
+            }
         }
         return column
     }

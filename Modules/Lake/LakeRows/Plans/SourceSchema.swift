@@ -7,6 +7,17 @@ internal import Text
 
 /// A schema with its plan.
 final class SourceSchema {
+    /// The names that the schema of a change event gives to its row's columns.
+    final class RowFields {
+        let names: Set<String>
+        let digest: UInt32
+
+        fileprivate init(_ names: [String]) {
+            self.names = Set(names)
+            digest = CRC32C.checksum(of: Array(names.sorted().joined(separator: "\n").utf8))
+        }
+    }
+
     /// Nil for the JSON of Kafka Connect, whose schemas are not in the registry.
     let schema: MaskedTopic.Schema?
     private(set) var plan = RowPlan()
@@ -19,11 +30,8 @@ final class SourceSchema {
     private(set) var isAllBytes = false
     /// For a change event, the names that its rows can have.
     private(set) var rowColumns: [String]?
-    /// For a change event in an envelope or flattened, a digest of the names that the schema gives to its row's
-    /// columns.
-    private(set) lazy var rowDigest = namesOfRow.map {
-        CRC32C.checksum(of: Array($0.sorted().joined(separator: "\n").utf8))
-    }
+    /// For a change event, in an envelope or flattened.
+    private(set) lazy var rowFields = namesOfRow.map(RowFields.init)
     private(set) lazy var encrypted = schema.flatMap { EncryptedFields(of: $0.parsed, $0.version.definition) }
     private var title: String?
     /// The `_type` of its rows in a table that infers their columns, as a JSON string. It is never that of plain JSON.
@@ -34,18 +42,20 @@ final class SourceSchema {
     /// By variant, for as long as the table's schema stays as it is.
     var bindings: [Int: Result<BoundPlan, SchemaRefusal>] = [:]
 
-    /// - Parameter latest: The version with which a consumer reads the values, if that is another one.
-    init(_ schema: MaskedTopic.Schema, readBy latest: MaskedTopic.Schema?, _ rules: ColumnRules) {
+    /// - Parameters:
+    ///   - latest: The version with which a consumer reads the values, if that is another one.
+    ///   - isRaw: Whether Connect's logical types and Debezium's envelope get no treatment of their own.
+    init(_ schema: MaskedTopic.Schema, readBy latest: MaskedTopic.Schema?, isRaw: Bool) {
         self.schema = schema
         format = schema.parsed.format
         switch schema.parsed {
         case .avro(let avro):
             var reader: AvroShapes.Version?
             if let latest, case .avro(let other) = latest.parsed { reader = (other, latest) }
-            let shapes = AvroShapes((avro, schema), readBy: reader, rules, in: &plan)
+            let shapes = AvroShapes((avro, schema), readBy: reader, isRaw: isRaw, in: &plan)
             root = shapes.add(avro.type, to: &plan)
             if case .union(let listed) = avro.type.form { branches = listed }
-            if rules != .first { rowColumns = ChangeEvent.columns(of: avro)?.map(\.name) }
+            if !isRaw { rowColumns = ChangeEvent.columns(of: avro)?.map(\.name) }
             isAllBytes = avro.type.form == .primitive(.bytes)
         case .protobuf(let protobuf): plan.add(protobuf.types, of: schema)
         case .json(let json):

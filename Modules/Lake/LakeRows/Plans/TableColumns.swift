@@ -27,7 +27,8 @@ final class BoundPlan {
 
 /// The columns of a table while schemas add to them.
 struct TableColumns {
-    private(set) var rules: ColumnRules
+    /// Whether plain JSON gets columns.
+    private(set) var isInferring: Bool
     /// Whether schemas and records add no columns.
     var isClosed = false
     private let schemaID: Int
@@ -46,16 +47,16 @@ struct TableColumns {
     /// The fields that any version encrypts, whose columns are marked.
     private var encrypted: [EncryptedFields.Field] = []
 
-    /// - Parameter rules: Those for a new table.
-    init(_ schema: IcebergSchema?, lastID: Int, _ rules: ColumnRules) {
-        self.rules = schema.map(ColumnRules.init(of:)) ?? rules
+    /// - Parameter schema: Nil for a new table.
+    init(_ schema: IcebergSchema?, lastID: Int) {
+        isInferring = schema.map(OwnColumn.infersColumns) ?? false
         (schemaID, self.lastID) = (schema?.id ?? 0, max(lastID, schema?.highestFieldID ?? 0))
         fields = schema?.fields.filter { OwnColumn($0) == nil } ?? []
         for column in OwnColumn.allCases where column.note == nil {
             ownFields.append(schema.flatMap(column.field) ?? column.newField(after: &self.lastID))
         }
         ownFields += schema?.fields.filter { OwnColumn($0)?.note != nil } ?? []
-        if schema == nil { note(rules.note, on: .type) }
+        if schema == nil { note(OwnColumn.rulesNote, on: .type) }
     }
 
     /// Adds a column that not every table has, unless this one does.
@@ -73,11 +74,9 @@ struct TableColumns {
         if let index = ownFields.firstIndex(where: column.matches) { ownFields[index].doc = comment }
     }
 
-    /// A table with the first rules keeps them.
     mutating func startInferring() {
-        guard rules == .second else { return }
-        rules = .inferring
-        note(rules.note, on: .type)
+        isInferring = true
+        note(OwnColumn.inferringRulesNote, on: .type)
     }
 
     /// - Returns: Whether the columns have changed.
@@ -92,23 +91,21 @@ struct TableColumns {
 
     /// - Returns: Whether the declarations have changed. Only a table that infers columns has any.
     mutating func maybeDeclare(_ types: DeclaredTypes) -> Bool {
-        guard rules == .inferring, types != declared else { return false }
+        guard isInferring, types != declared else { return false }
         var retyped = fields
         types.apply(to: &retyped, lastID: &lastID)
         (fields, declared) = (retyped, types)
         return true
     }
 
-    mutating func joinSplitNumbers() {
-        guard rules != .first else { return }
-        var joined = fields
-        joined.joinSplitNumbers(lastID: &lastID)
-        fields = joined
+    /// Changes the columns of the records' fields. The edit takes new ids after the number that it gets.
+    mutating func migrate(_ edit: (inout [IcebergField], inout Int) -> Void) {
+        var migrated = fields
+        edit(&migrated, &lastID)
+        fields = migrated
     }
 
-    /// Under the first rules, a worker takes every comment for a mark.
     mutating func describe(by latest: ParsedSchema, encrypting encrypted: [EncryptedFields.Field]) {
-        guard rules != .first else { return }
         documented = FieldTree(of: latest)
         self.encrypted = encrypted
         fields = described(fields)
@@ -137,7 +134,7 @@ struct TableColumns {
         if place == nil || isNull || !isRecord && masks.hasMasks && Self.isBare(draft.children[0]) {
             draft.children = draft.children.map { ColumnDraft(node: $0.node, form: .absent) }
         }
-        var (binder, type) = (ColumnBinder(plan, lastID: lastID, rules), Optional(IcebergType.structure(fields)))
+        var (binder, type) = (ColumnBinder(plan, lastID: lastID), Optional(IcebergType.structure(fields)))
         binder.isClosed = isClosed
         root = binder.bind(draft, to: &type, at: [])
         maskedColumns.formUnion(binder.maskedColumns)
@@ -168,7 +165,7 @@ struct TableColumns {
             let path = isNamed ? path + [field.name] : path
             let role = isNamed ? role(at: path) : .data
             let place = isNamed ? masks.place(below: [ColumnName.field(of: field.name)], as: role, from: outer) : outer
-            let mayHaveParts = rules != .first && field.type == ConnectLogicalType.variableScaleDecimal.columnType
+            let mayHaveParts = field.type == ConnectLogicalType.variableScaleDecimal.columnType
             guard let place, role != .data || !maskedColumns.contains(field.id),
                 !(mayHaveParts && masks.hidesPartOfDecimal(at: place))
             else {

@@ -77,6 +77,11 @@ final class TablePlans {
     /// The version with which a consumer reads the values.
     var latest: SourceSchema? { latestTag.flatMap { try? source(tagged: $0, of: .value) } }
 
+    /// All versions that may have written values.
+    var valueSources: [SourceSchema] {
+        versions(in: home.context ?? scope.context).compactMap { try? source(tagged: .guid($0.guid), of: .value) }
+    }
+
     func using(_ image: RegistryImage, in scope: SchemaScope, _ work: () throws(MaskedColumns) -> Void)
         throws(MaskedColumns)
     {
@@ -90,7 +95,7 @@ final class TablePlans {
         let latest = versions(in: home.context ?? scope.context).last { !$0.isDeleted }
         latestTag = latest.map { .guid($0.guid) }
         masksUntaggedProtobuf =
-            columns.rules != .first && latest?.definition.format == .protobuf && !home.holdsCopies
+            latest?.definition.format == .protobuf && !home.holdsCopies
             && !scope.distrustsIDs
         masks.assume(valuesOf: masksUntaggedProtobuf ? latestTag : nil)
         defer { registry = RegistryImage() }
@@ -103,6 +108,12 @@ final class TablePlans {
     }
 
     func startInferring() { columns.startInferring() }
+
+    /// See `TableColumns.migrate`.
+    func migrate(_ edit: (inout [IcebergField], inout Int) -> Void) {
+        columns.migrate(edit)
+        forgetBindings()
+    }
 
     func declare(_ types: DeclaredTypes) { if columns.maybeDeclare(types) { forgetBindings() } }
 
@@ -164,9 +175,8 @@ final class TablePlans {
         }
         let schema = try (unmaskedReader ?? masks).schema(tagged: tag, of: part, in: scope, registry)
         // A key keeps its stored values, by which erasures and queries of the state compare it.
-        let rules = part == .key ? .first : columns.rules
-        let isOlder = rules != .first && tag != latestTag && .guid(schema.version.guid) != latestTag
-        return keep(SourceSchema(schema, readBy: isOlder ? latest?.schema : nil, rules), as: key)
+        let isOlder = part == .value && tag != latestTag && .guid(schema.version.guid) != latestTag
+        return keep(SourceSchema(schema, readBy: isOlder ? latest?.schema : nil, isRaw: part == .key), as: key)
     }
 
     /// Whether a subject connects the schema of a tag with the topic's keys.
@@ -240,7 +250,7 @@ final class TablePlans {
                     Array(protobuf.types.ownMessages.prefix(1)), protobuf.types.ownMessages.count == 1
                 )
             }
-            let isInferred = columns.rules == .inferring && source.format == .json
+            let isInferred = columns.isInferring && source.format == .json
             let isTrial = !(addsLatest && isOnly && version === latest) || isInferred
             for variant in variants where !isTrial || masks.hasMasks {
                 _ = columns.bind(source, variant: variant, masks, isTrial: isTrial)

@@ -146,7 +146,7 @@ final class NestedRecords {
             try? reader.schema(tagged: tag, of: .value, in: scope, registry)
         }
         if sources.count > Self.cacheCountMax { sources = [:] }
-        sources[tag] = schema.map { SourceSchema($0, readBy: nil, .first) }
+        sources[tag] = schema.map { SourceSchema($0, readBy: nil, isRaw: true) }
         return sources[tag]
     }
 

@@ -49,6 +49,8 @@ package struct StoredRow {
     var isAssumed: Bool { !isInferred && self[.type]?.stringValue?.hasSuffix(OwnColumn.assumedSuffix) == true }
     /// Whether its columns only repeat what `_value` has.
     var isInferred: Bool { self[.value] != nil && self[.type] != nil }
+    /// Whether its value is text that has no columns, and no error.
+    var isRaw: Bool { self[.value] != nil && self[.type] == nil && !hasError }
     /// Whether `_key` is the payload of a key in Connect's JSON.
     var hasConnectKey: Bool {
         self[.keyBytes] != nil && key.flatMap { try? JSONValue(parsing: $0.array) }?["payload"] != nil

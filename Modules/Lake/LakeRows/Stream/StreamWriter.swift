@@ -31,7 +31,7 @@ package final class StreamWriter {
     package init(
         topic: String, maskedFields: [String]?, home: RowWriter.Home, columns: IcebergSchema?, widens: Bool = false
     ) {
-        var table = TableColumns(columns, lastID: 0, .latest)
+        var table = TableColumns(columns, lastID: 0)
         table.isClosed = columns != nil && !widens
         plans = TablePlans(table, topic: topic, maskedFields: maskedFields ?? [], learnedMasks: [])
         plans.home = home

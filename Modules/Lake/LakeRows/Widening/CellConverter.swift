@@ -3,21 +3,28 @@
 internal import Iceberg
 internal import Primitives
 internal import RecordPrivacy
+internal import SchemaRegistry
 internal import Text
 
 /// Moves the cells of a row without `_value` into the columns that have replaced theirs. `_rest` gets each value that
 /// its new column does not hold exactly.
 final class CellConverter {
     private let stored: IcebergSchema
+    /// By id, the columns that have a logical type of Connect in its stored form.
+    private let logicalTypes: [Int: ConnectLogicalType]
     /// By the id of a replaced column, the new one, and a plan in which that is the only member.
     private var successors: [Int: (field: IcebergField, plan: InferredPlan)] = [:]
+    /// The ids of the columns that nothing has replaced.
+    private var dropped: Set<Int> = []
     private let row = Row()
     /// Of the row at hand.
     private var rest: [JSONMember] = []
     private var error: String?
+    private var hasDroppedCell = false
 
-    init(from stored: IcebergSchema, to widened: IcebergSchema) {
+    init(from stored: IcebergSchema, to widened: IcebergSchema, logicalTypes: [Int: ConnectLogicalType]) {
         self.stored = stored
+        self.logicalTypes = logicalTypes
         findSuccessors(of: stored.fields, among: widened.fields)
     }
 
@@ -32,7 +39,8 @@ final class CellConverter {
             let stem = Array(ColumnName.stem(of: field.name).utf8)
             let namesakes = new.filter { ColumnName.stem(of: $0.name).utf8.elementsEqual(stem) }
             guard var successor = namesakes.first(where: { $0.name == field.name }) ?? namesakes.first else {
-                preconditionFailure("no column has replaced the one with the id \(field.id)")
+                dropped.insert(field.id)
+                continue
             }
             successor.name = "cell"
             let masks = MaskedTopic("", fields: [], learnedMasks: [])
@@ -40,9 +48,11 @@ final class CellConverter {
         }
     }
 
-    func line(for old: StoredRow) -> JSONValue {
-        (rest, error) = ([], nil)
+    /// Nil if the row has a cell in a column that nothing has replaced.
+    func line(for old: StoredRow) -> JSONValue? {
+        (rest, error, hasDroppedCell) = ([], nil, false)
         var line = converted(old.line, .structure(stored.fields), at: [])
+        guard !hasDroppedCell else { return nil }
         if !rest.isEmpty, let field = old.layout.own[.rest] {
             // Its members may repeat a name, so it is not parsed.
             let added = JSONValue.object(rest).text
@@ -62,11 +72,13 @@ final class CellConverter {
             return RowMasker.object(
                 fields.compactMap { field in
                     guard let value = Line.member(field, of: cell) else { return nil }
+                    if dropped.contains(field.id) { hasDroppedCell = true }
                     let inner = path + [ColumnName.field(of: field.name)]
                     guard let (successor, plan) = successors[field.id] else {
                         return (field, converted(value, field.type, at: inner))
                     }
-                    return (successor, self.cell(for: Self.document(of: value, field.type), by: plan, at: inner))
+                    let document = Self.document(of: value, field.type, as: logicalTypes[field.id])
+                    return (successor, self.cell(for: document, by: plan, at: inner))
                 })
         case .list(let element):
             return .array(Line.elements(cell).enumerated().map { converted($1, element.type, at: path + ["\($0)"]) })
@@ -95,14 +107,19 @@ final class CellConverter {
     }
 
     /// A cell as plain JSON would have it.
-    private static func document(of cell: JSONValue, _ type: IcebergType) -> JSONValue {
+    private static func document(of cell: JSONValue, _ type: IcebergType, as logical: ConnectLogicalType? = nil)
+        -> JSONValue
+    {
         switch (type, cell) {
         case (.structure(let fields), .object):
             let members = RowDocument.members(of: cell, fields)
-            return JSONValue(members.map { ($0.name, document(of: $0.value, $0.field.type)) })
-        case (.list(let element), .array(let elements)): return .array(elements.map { document(of: $0, element.type) })
+            let object = JSONValue(members.map { ($0.name, document(of: $0.value, $0.field.type)) })
+            return logical?.plain(object, bytes: .base64) ?? object
+        case (.list(let element), .array(let elements)):
+            return .array(elements.map { document(of: $0, element.type, as: logical) })
         case (.map(_, let value), .array(let entries)):
-            return JSONValue(entries.map { (Line.name(ofEntry: $0), document(of: $0["v"] ?? .null, value.type)) })
+            return JSONValue(
+                entries.map { (Line.name(ofEntry: $0), document(of: $0["v"] ?? .null, value.type, as: logical)) })
         // DuckDB writes no zero before the point if the type has no digit there.
         case (.decimal, .string(let text)):
             return .number(text.hasPrefix(".") ? "0" + text : text.replacing("-.", with: "-0."))
@@ -111,6 +128,7 @@ final class CellConverter {
             let (seconds, fraction) = (Int64(text) ?? 0).floorDivided(by: 1_000_000)
             let zone = type == .timestamptz ? "Z" : ""
             return .string("\(CivilTime(secondsSince1970: seconds)).\(fraction.zeroPadded(to: 6))\(zone)")
+        case (.int, _), (.long, _), (.binary, _): return logical?.plain(cell, bytes: .base64) ?? cell
         default: return cell
         }
     }

@@ -2,6 +2,8 @@
 
 package import Iceberg
 package import Primitives
+package import RecordPrivacy
+package import SchemaRegistry
 internal import ShapeInference
 internal import Text
 
@@ -13,57 +15,117 @@ internal import Text
 package final class RowWidener {
     private enum Outcome { case written, lacksColumns, unreadable }
 
+    /// The names of the headers in which dead letters name their origins. Those rows get no columns.
+    package var originHeaders: [String] = []
     private let plans: TablePlans
     private let stored: IcebergSchema
     /// The names that the table's own columns have in a line, except that of `_error`.
     private let ownKeys: Set<String>
-    private let errorKey: String
+    private let errorKey, typeKey: String
     private let row = Row()
-    private var converter: CellConverter?
+    /// With the `wideningCount` for which it was made.
+    private var converter: (value: CellConverter, wideningCount: Int)?
+    private var rawRows: RawRowReader?
+    private var logicalTypes: [Int: ConnectLogicalType] = [:]
+    /// The columns from before `dropSpellings`, and how often they had to come back.
+    private var spelledFields: [IcebergField]?
+    private var restoreCount = 0
 
     /// - Parameters:
     ///   - widened: The columns that new records need; nil for those that the table has.
     ///   - maskedFields: With `learnedMasks`, those that the stored rows obey.
     package init(
         from stored: IcebergSchema, to widened: IcebergSchema?, lastColumnID: Int, topic: String,
-        maskedFields: [String], learnedMasks: [String], declared: DeclaredTypes
+        maskedFields: [String], learnedMasks: [String], infers: Bool, declared: DeclaredTypes
     ) {
-        var columns = TableColumns(widened ?? stored, lastID: lastColumnID, .latest)
-        if widened == nil { columns.joinSplitNumbers() }
+        var columns = TableColumns(widened ?? stored, lastID: lastColumnID)
+        if OwnColumn.hasFirstRules(stored) { columns.note(OwnColumn.rulesNote, on: .type) }
+        if infers { columns.startInferring() }
+        if widened == nil { columns.migrate { $0.joinSplitNumbers(lastID: &$1) } }
         plans = TablePlans(columns, topic: topic, maskedFields: maskedFields, learnedMasks: learnedMasks)
+        plans.keepsMaskedColumns = true
         plans.declare(declared)
         self.stored = stored
         var keys = RowLayout(stored).own.mapValues { "\($0.id)" }
         errorKey = keys.removeValue(forKey: .error) ?? ""
+        typeKey = keys[.type] ?? ""
         ownKeys = Set(keys.values)
     }
 
     package var schema: IcebergSchema { plans.columns.schema }
 
     /// Like `RowWriter.wideningCount`.
-    package var wideningCount: Int { plans.columns.wideningCount }
+    package var wideningCount: Int { plans.columns.wideningCount + restoreCount }
+
+    /// Gives the spellings of a name one column, unless an object has two of them. Call it before the first row.
+    package func joinSpellings() {
+        spelledFields = plans.columns.fields
+        plans.migrate { fields, _ in fields.dropSpellings() }
+    }
+
+    /// Gives a table with `OwnColumn.hasFirstRules` the columns of a new one. Call it before the first row.
+    package func leaveFirstRules(
+        home: RowWriter.Home, withdrawnMasks: [String], in scope: SchemaScope, _ registry: RegistryImage
+    ) throws(MaskedColumns) {
+        plans.home = home
+        plans.masks.withdraw(withdrawnMasks)
+        var types: [Int: ConnectLogicalType] = [:]
+        try plans.using(registry, in: scope) { () throws(MaskedColumns) in
+            let sources = plans.valueSources.filter { $0.format == .avro }
+            plans.migrate { $0.convertLogicalTypes(of: sources, noting: &types, lastID: &$1) }
+        }
+        logicalTypes = types
+        rawRows = RawRowReader(plans, in: scope, registry)
+    }
 
     /// The line that replaces a row's, with its line break. It is valid until the next call.
-    package func line(for old: StoredRow) -> SharedBytes {
-        guard old.isInferred, var document = old.value else {
-            let converter = converter ?? CellConverter(from: stored, to: schema)
-            self.converter = converter
-            return SharedBytes(converter.line(for: old).text + "\n")
+    package func line(for original: StoredRow) -> SharedBytes {
+        let old = rawRows?.readingKey(of: original) ?? original
+        if let value = old.value, old.isInferred || isPlain(value, of: old), let line = line(inferring: value, of: old)
+        {
+            return line
         }
-        var dialect = JSONDialect.strict
+        return SharedBytes((rawRows?.line(for: old) ?? convertedLine(for: old)).text + "\n")
+    }
+
+    /// Whether a row without columns may be plain JSON from before the table inferred any.
+    private func isPlain(_ value: SharedBytes, of old: StoredRow) -> Bool {
+        plans.columns.isInferring && old.isRaw && old.headerValues(named: originHeaders).isEmpty
+            && plans.isPlain(value, plans.frame(untagged: value))
+    }
+
+    private func convertedLine(for old: StoredRow) -> JSONValue {
+        if converter?.wideningCount != wideningCount {
+            converter = (CellConverter(from: stored, to: schema, logicalTypes: logicalTypes), wideningCount)
+        }
+        if let line = converter?.value.line(for: old) { return line }
+        // A schema has written two spellings of a name, and its rows have no `_value` to tell them apart again.
+        guard let spelled = spelledFields.take() else { preconditionFailure("no column has replaced one of a row") }
+        plans.migrate { fields, _ in fields = spelled }
+        restoreCount += 1
+        return convertedLine(for: old)
+    }
+
+    /// Nil for a row without inferred columns whose value is not a JSON object.
+    private func line(inferring value: SharedBytes, of old: StoredRow) -> SharedBytes? {
+        var (document, dialect) = (value, JSONDialect.strict)
         var outcome = write(document, in: dialect, of: old, lack: .report)
         if outcome == .unreadable, let plain = PlainJSON.document(in: document) {
             (document, dialect) = (SharedBytes(plain.text), .lenient)
             outcome = write(document, in: dialect, of: old, lack: .report)
         }
         if outcome == .lacksColumns {
-            var shape = InferredShape()
+            var shape = InferredShape(capacity: ColumnInference.shapeCapacity)
             shape.add(document)
             plans.addColumns(for: shape)
             converter = nil
-            _ = write(document, in: dialect, of: old, lack: .count)
+            outcome = write(document, in: dialect, of: old, lack: .count)
         }
         let line = row.line
+        if !old.isInferred {
+            guard outcome != .unreadable else { return nil }
+            line.append(verbatim: "\"\(typeKey)\":\"\(OwnColumn.plainType)\",")
+        }
         let earlier = old[.error]?.stringValue.flatMap { Self.mayBeOutdated($0) ? nil : $0 }
         if let error = earlier ?? row.error {
             line.append(verbatim: "\"\(errorKey)\":")

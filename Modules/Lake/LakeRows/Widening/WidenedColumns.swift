@@ -9,6 +9,20 @@ extension IcebergField {
     static let onlyNullNote = "No value has told its type yet", onlyEmptyNote = "Only empty objects so far"
 
     package var isProvisional: Bool { doc == Self.onlyNullNote || doc == Self.onlyEmptyNote }
+
+    /// Gives it and all its parts new ids.
+    mutating func renumber(after lastID: inout Int) {
+        var parts = type.children
+        for index in parts.indices { parts[index].renumber(after: &lastID) }
+        switch type {
+        case .structure: type = .structure(parts)
+        case .list: type = .list(parts[0])
+        case .map: type = .map(key: parts[0], value: parts[1])
+        default: break
+        }
+        lastID += 1
+        id = lastID
+    }
 }
 
 extension IcebergSchema {
@@ -55,25 +69,5 @@ extension IcebergType {
             self = .map(key: key, value: value)
         default: break
         }
-    }
-}
-
-extension [IcebergField] {
-    /// Replaces the columns among which version 0.6.0 has split the numbers of a field by one.
-    mutating func joinSplitNumbers(lastID: inout Int) {
-        var joined: [IcebergField] = []
-        for var field in self {
-            field.type.editStruct { $0.joinSplitNumbers(lastID: &lastID) }
-            let stem = ColumnName.stem(of: field.name)
-            guard let index = joined.firstIndex(where: { ColumnName.stem(of: $0.name).utf8.elementsEqual(stem.utf8) }),
-                let type = field.isOverflow ? field.type : joined[index].type.joined(with: field.type)
-            else {
-                joined.append(field)
-                continue
-            }
-            lastID += 1
-            (joined[index].id, joined[index].type) = (lastID, type)
-        }
-        self = joined
     }
 }

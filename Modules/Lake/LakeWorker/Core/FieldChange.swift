@@ -7,10 +7,10 @@ package struct FieldChange: Equatable, Sendable {
     static let summaryKey = "myelin.row-fields"
 
     /// Of the names that the latest record has.
-    private var digest = ""
+    private(set) var digest = ""
     private var latestTime = Int64.min
     /// Of the latest record with other names; nil if there is none.
-    private var formerTime: Int64?
+    private(set) var formerTime: Int64?
 
     /// Reads what `text` has written.
     package init(_ text: String? = nil) {

@@ -112,6 +112,9 @@ struct ErasedSpan: Equatable, Sendable {
 
     var text: String { "\(offsets.lowerBound) \(offsets.upperBound) \(times.lowerBound) \(times.upperBound)" }
 
+    /// Whether the row of the offset 0 was erased.
+    var hasFirst: Bool { offsets.lowerBound == 0 }
+
     func covers(_ record: RecordMark) -> Bool {
         offsets.contains(record.offset.rawValue) && record.time.map { times.contains($0.rawValue) } == true
     }

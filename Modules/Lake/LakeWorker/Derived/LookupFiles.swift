@@ -73,6 +73,9 @@ struct LookupFiles: Sendable {
         var byteCount = 0
         for version in versions {
             let table = try await lake.table(at: lake.url(of: version.metadataFile))
+            if let problem = table.metadata.schema.overflowProblem {
+                throw DerivedTrouble(.hold, "The lookup table \(version.name) is withheld: \(problem).")
+            }
             byteCount += table.files.reduce(0) { $0 + $1.byteCount }
             guard byteCount <= tools.settings[.sqlCacheBytes], copies.count + table.files.count <= UnnamedFile.countMax
             else {

@@ -39,7 +39,7 @@ struct Remasking {
             throw RoundEnd.unfinished
         }
         guard !round.memory.survey.isUnfinished,
-            try await mayDelete(changed.reduce(into: LossCount()) { $0.add($1.loss) }, masker, table),
+            try await mayDelete(changed.reduce(into: LossCount()) { $0.add($1.loss) }, masker),
             round.tools.store.mayDelete
         else { return }
         let end = round.now + TableRound.sliceDuration
@@ -89,22 +89,17 @@ struct Remasking {
     }
 
     /// Shows the loss in the head, unless it is none or is accepted.
-    private func mayDelete(_ count: LossCount, _ masker: TableMasker, _ table: IcebergTable) async throws -> Bool {
+    private func mayDelete(_ count: LossCount, _ masker: TableMasker) async throws -> Bool {
         let shown = round.head.custody.masking.change?.loss
         let accepted = shown?.name == round.entry.table.acceptedLoss ? shown : nil
         let isCovered = count.isCovered(by: accepted)
         let loss = MaskLoss(
             rowCount: count.rowCount, columns: count.columns, learnedMasks: masker.newLearnedMasks, change: masker.id,
             since: shown?.since ?? round.wallClock)
-        func show(in head: inout LakeHead) {
+        try await round.write { head in
             head.custody.masking.change?.loss = isCovered ? accepted : loss
             head.custody.masking.change?.isAccepted = isCovered && accepted != nil
         }
-        // Only a commit shuts out the earlier releases.
-        if !isCovered, table.summary[TableChange.layoutKey] == nil {
-            try await round.commit(TableChange(summary: [TableChange.layoutKey: "2"]), head: show)
-        }
-        try await round.write(head: show)
         return isCovered
     }
 

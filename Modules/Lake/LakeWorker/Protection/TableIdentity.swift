@@ -18,7 +18,7 @@ internal import Text
 /// - SeeAlso: docs/contributing/decisions/0061-row-identity.md
 struct TableIdentity {
     /// In the summary of a table whose keys are all hashed: the number of rows whose key was lost before that.
-    static let lostKeysKey = "myelin.lost-keys"
+    private static let lostKeysKey = "myelin.lost-keys"
 
     private let round: TableRound
 
@@ -70,7 +70,7 @@ struct TableIdentity {
         return hasher(identity)
     }
 
-    /// Gives every row with a key its hash, and shuts out the earlier releases, which write none.
+    /// Gives every row with a key its hash, which version 0.4.0 has not written.
     ///
     /// - Returns: The number of rows whose key a mask had taken by then.
     func completeKeyHashes() async throws -> Int {

@@ -134,23 +134,20 @@ struct Intake {
         let identity = try await TableIdentity(round).load()
         if memory.cache.writer?.masks != masks {
             let table = try await round.table()
-            // A worker of an earlier release has not noted this, and the topic may get no further record.
+            // An earlier release may not have noted this, and the topic may get no further record.
             if let table { try await round.write { $0.noteCoverage(of: table) } }
-            let isFirst = table == nil ? try await commonRules() == .first : false
-            let rules = isFirst ? ColumnRules.first : .latest
             let writer = RowWriter(
                 topic: round.topic.name, maskedFields: masks,
                 learnedMasks: round.learnedMasks(of: table, under: masks),
-                schema: table?.metadata.schema, lastColumnID: table?.metadata.lastColumnID ?? 0, rules: rules)
+                schema: table?.metadata.schema, lastColumnID: table?.metadata.lastColumnID ?? 0)
             writer.withdraw(round.head.custody.masking.withdrawnMasks)
             writer.watchedHeaders = DeadLetter.originHeaders.map { SharedBytes($0) }
             memory.cache.writer = (masks, writer)
         }
         guard let writer = memory.cache.writer?.value else { preconditionFailure("a table without a writer") }
-        if round.entry.table.infersColumns == true, !writer.infersColumns, try await commonRules() == .inferring {
-            writer.startInferring()
-        }
-        writer.declare(Widening(round).declared)
+        let wish = Widening(round).wish
+        if wish.infers { writer.startInferring() }
+        writer.declare(wish.declared)
         writer.keepsMaskedColumns = round.head.custody[owes: .masks]
         writer.identity = identity
         writer.knownColumns = round.setting(Protection.knownColumnsName) ?? ""
@@ -166,13 +163,6 @@ struct Intake {
         return writer
     }
 
-    /// The latest rules that all running workers know, since any of them may take a new table over.
-    private func commonRules() async throws -> ColumnRules {
-        let leases = try await round.rows.read { try $0.all(LakeLease.self) }
-        let others = leases.filter { $0.id != round.tools.id && $0.isLive(at: round.wallClock) }
-        return ColumnRules(commonTo: others.map(\.columnRules))
-    }
-
     // MARK: Writing
 
     private func change(adding slice: Slice, by writer: RowWriter) async throws -> TableChange {
@@ -181,7 +171,10 @@ struct Intake {
         if round.head.metadataFile == nil || schema.fields != base.metadata.schema.fields { change.schema = schema }
         change.summary = maskSummary(of: writer, after: base).merging(Widening(round).summary(after: base)) { $1 }
         var rowFields = FieldChange(base.summary[FieldChange.summaryKey])
+        var steady = SteadyColumns(base.summary[SteadyColumns.summaryKey], for: rowFields, seeing: slice.rowTimes)
+        if let names = slice.commonRowNames { steady?.keep(names, of: schema) }
         rowFields.note(slice.rowTimes)
+        change.summary[SteadyColumns.summaryKey] = steady?.text(for: rowFields)
         change.summary[FieldChange.summaryKey] = rowFields.text
         for (day, lines) in slice.linesByDay.sorted(by: { $0.key < $1.key }) {
             let written = try await round.write(lines: round.tools.parquet.file(ofLines: lines), schema: schema)

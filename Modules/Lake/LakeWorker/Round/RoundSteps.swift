@@ -89,7 +89,9 @@ struct RoundSteps {
             throw RoundEnd.unfinished
         case .recordRetention: try await RetentionRecord(round).run()
         case .inheritRetention: try await InheritedRetention(round)?.run()
-        case .widen: try await Widening(round).run(pause: Intake(round: round, masks: protection.masks).pause)
+        case .widen:
+            let intake = Intake(round: round, masks: protection.masks)
+            try await hidingColumns { try await Widening(round).run(pausing: intake) }
         case .read: try await read()
         case .refill: try await hidingColumns(Refill(round, masks: protection.masks).run)
         case .keepState: try await CurrentState(round).run()

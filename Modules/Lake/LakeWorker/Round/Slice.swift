@@ -41,6 +41,8 @@ struct Slice {
     private(set) var recordCounts: [Int: Int] = [:]
     /// Like `WrittenRows.rowTimes`.
     private(set) var rowTimes: [String: Int64] = [:]
+    /// Like `WrittenRows.commonRowNames`.
+    private(set) var commonRowNames: Set<String>?
     private(set) var refusal: SchemaRefusal?
     /// The topics that its dead letters name.
     private var origins: Set<String> = []
@@ -172,6 +174,7 @@ struct Slice {
             misfitCount += rows.misfitCount
             recordCounts[index, default: 0] += rows.recordCount
             rowTimes.merge(rows.rowTimes, uniquingKeysWith: max)
+            if let names = rows.commonRowNames { commonRowNames = names.intersection(commonRowNames ?? names) }
             refusal = rows.refusal ?? refusal
             origins.formUnion(rows.watchedValues)
             if case .complete = rows.end { break }

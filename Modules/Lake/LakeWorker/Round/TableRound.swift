@@ -89,7 +89,7 @@ final class TableRound {
         // Another worker has committed, or this one has just begun.
         memory.cache.positions = head.metadataFile.map { ($0, positions) }
         memory.cache.writer = nil
-        memory.widening.checkedTypes = nil
+        memory.widening.checkedWish = nil
         memory.reading.verifiedEpochs = [:]
         memory.upkeep.sweeps.noteGarbage(at: now)
         return positions
@@ -180,23 +180,12 @@ final class TableRound {
             let reason = "The lake worker has refused a commit that would lose data. Its log says why."
             throw TablePause(cause: "worker", reason: reason, details: objection)
         }
-        if base.isWidened { change.summary[Widening.versionKey] = "\(base.metadata.version + 1)" }
-        // Each line says what a worker of an earlier release would do wrong. Later versions keep the layout.
-        let hazards = [
-            // It would not apply a mask that begins with `payload.` to these rows.
-            OwnColumn.hasConnectRows(change.schema ?? base.metadata.schema),
-            // It would write rows without their generation.
-            positions.generation > 0,
-            // It would not compare a fork's rows with the topic.
-            head.custody[owes: .history],
-            // It would write no hashes of keys, and leave erased rows in the current state, which rests on those.
-            change.summary[TableIdentity.lostKeysKey] != nil,
-            // It would confirm an erasure while earlier snapshots still have expired rows.
-            warrant == .retention,
-            // It would delete the masked values without asking.
-            head.maskLoss != nil,
-        ]
-        if hazards.contains(true) { change.summary[TableChange.layoutKey] = "2" }
+        // A mask that drops columns makes room for the fields that have had none.
+        let makesRoom =
+            warrant != .widening && head.errorCount > 0 && change.schema?.dropsValues(of: base.metadata.schema) == true
+            && OwnColumn.hasInferredColumns(base.metadata.schema)
+        if makesRoom { memory.widening.checkedWish = nil }
+        if base.isWidened, !makesRoom { change.summary[Widening.versionKey] = "\(base.metadata.version + 1)" }
         let table = try await uploading { lake in
             change.summary[CommitAttempts.summaryKey] = "\(attempt)"
             return try await lake.prepare(change, on: base, at: wallClock)
@@ -279,7 +268,6 @@ extension LakeHead {
     mutating func noteCoverage(of table: IcebergTable) {
         let schema = table.metadata.schema
         note(splits: ColumnCoverage.splits(in: schema), hasRawValues: ColumnCoverage.hasRawValues(table.files, schema))
-        note(collisions: ColumnCoverage.collisions(in: schema))
     }
 }
 

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
+internal import MaskedReading
 internal import NodeRuntime
 internal import Primitives
 internal import Tenancy
@@ -14,21 +15,27 @@ internal import Tenancy
 /// worker commits in between, and the pass then begins anew.
 /// - SeeAlso: docs/contributing/decisions/0073-plain-json.md
 struct Widening {
+    /// What the table's team wants of its columns.
+    struct Wish: Equatable {
+        let infers: Bool
+        let declared: DeclaredTypes
+    }
+
     struct Memory {
         fileprivate var pass: Pass?
-        /// The declared types that the files were last found to obey.
-        var checkedTypes: DeclaredTypes?
+        /// What the files were last found to obey.
+        var checkedWish: Wish?
     }
 
     fileprivate final class Pass {
         let metadataPath: String
-        let declared: DeclaredTypes
+        let wish: Wish
         let rows: RowWidener
         /// By the path of a file, what replaces it in the present columns of `rows`.
         var replacements: [String: (files: [Replacement], formerErrorCount: Int)] = [:]
 
-        init(on table: IcebergTable, declared: DeclaredTypes, rows: RowWidener) {
-            (metadataPath, self.declared, self.rows) = (table.metadataPath, declared, rows)
+        init(on table: IcebergTable, wish: Wish, rows: RowWidener) {
+            (metadataPath, self.wish, self.rows) = (table.metadataPath, wish, rows)
         }
     }
 
@@ -37,19 +44,20 @@ struct Widening {
     private static let typesKey = "myelin.declared-types"
 
     private let round: TableRound
-    let declared: DeclaredTypes
+    let wish: Wish
 
     init(_ round: TableRound) {
         self.round = round
-        declared = DeclaredTypes(round.entry.table.columnTypes ?? [:])
+        let table = round.entry.table
+        wish = Wish(infers: table.infersColumns == true, declared: DeclaredTypes(table.columnTypes ?? [:]))
     }
 
-    var isDue: Bool { round.memory.widening.pass != nil || round.memory.widening.checkedTypes != declared }
+    var isDue: Bool { round.memory.widening.pass != nil || round.memory.widening.checkedWish != wish }
 
     /// For a commit on `base`, after which all files have their values in the right columns.
     func summary(after base: IcebergTable) -> [String: String] {
         var summary = [Self.versionKey: "\(base.metadata.version + 1)"]
-        if declared.text != base.summary[Self.typesKey, default: ""] { summary[Self.typesKey] = declared.text }
+        if isRedeclared(base) { summary[Self.typesKey] = wish.declared.text }
         return summary
     }
 
@@ -60,38 +68,51 @@ struct Widening {
         throw RoundEnd.unfinished
     }
 
-    /// - Parameter pause: Notes in the head that records wait. It is called between the slow steps.
-    func run(pause: () async throws -> Void) async throws {
-        guard let table = try await round.table() else { return }
+    /// - Parameter intake: Notes in the head between the slow steps that records wait.
+    func run(pausing intake: Intake) async throws {
+        guard var table = try await round.table() else { return }
         let known = round.memory.widening.pass
-        if known?.metadataPath != table.metadataPath || known?.declared != declared {
-            round.memory.widening.pass = duePass(on: table)
+        if known?.metadataPath != table.metadataPath || known?.wish != wish {
+            if !table.isWidened { table = try await Migration(round).prepare(table) }
+            let due = try await duePass(on: table, intake)
+            round.memory.widening.pass = due
         }
-        guard let pass = round.memory.widening.pass else { return round.memory.widening.checkedTypes = declared }
+        guard let pass = round.memory.widening.pass else { return round.memory.widening.checkedWish = wish }
         let (files, end) = (table.files, round.now + TableRound.sliceDuration)
         // A file that widens a column again outdates the others. The rest are read first, since they may do so too.
         while pass.replacements.count < files.count {
             for file in files where pass.replacements[file.path] == nil {
                 guard round.now < end else { throw RoundEnd.unfinished }
-                try await pause()
-                try await rewrite(file, of: table, in: pass, pause: pause)
+                try await intake.pause()
+                try await rewrite(file, of: table, in: pass, pause: intake.pause)
             }
         }
         try await commit(pass, on: table)
     }
 
-    /// The pass that a declared type needs, or what an earlier release has written.
-    private func duePass(on table: IcebergTable) -> Pass? {
+    private func isRedeclared(_ table: IcebergTable) -> Bool {
+        wish.declared.text != table.summary[Self.typesKey, default: ""]
+    }
+
+    /// The pass that the team's wish needs, or what an earlier release has written.
+    private func duePass(on table: IcebergTable, _ intake: Intake) async throws -> Pass? {
         let schema = table.metadata.schema
-        let isRedeclared = declared.text != table.summary[Self.typesKey, default: ""]
-        guard isRedeclared || !table.isWidened else { return nil }
+        let startsInferring = wish.infers && !OwnColumn.infersColumns(schema)
+        guard startsInferring || isRedeclared(table) || !table.isWidened else { return nil }
         let pass = pass(on: table, to: nil)
-        // Version 0.6.0 has left out values with an error, rounded them in doubles, and cannot fill today's types.
-        let mayLackValues =
-            isRedeclared || round.head.errorCount > 0 || table.summary[Self.versionKey] != nil
-            || schema.allFields.contains { $0.type == .double }
-        return mayLackValues && OwnColumn.hasInferredColumns(schema) || pass.rows.schema.dropsValues(of: schema)
-            ? pass : nil
+        if OwnColumn.hasFirstRules(schema) {
+            // The writer asks the registry for all schemas of the topic.
+            try await round.askRegistry(round.masking.refresh)
+            _ = try await intake.preparedWriter()
+            let view = round.masking.view
+            try pass.rows.leaveFirstRules(
+                home: round.topic.schemaHome, withdrawnMasks: round.head.custody.masking.withdrawnMasks,
+                in: view.scope, view.registry)
+            return pass
+        }
+        // Version 0.6.0 has left values out, rounded them, and marked no column of mixed kinds.
+        if !table.isWidened, OwnColumn.hasInferredColumns(schema) { pass.rows.joinSpellings() }
+        return wish.infers || pass.rows.schema.dropsValues(of: schema) ? pass : nil
     }
 
     private func pass(on table: IcebergTable, to schema: IcebergSchema?) -> Pass {
@@ -100,8 +121,9 @@ struct Widening {
             from: table.metadata.schema, to: schema, lastColumnID: table.metadata.lastColumnID,
             topic: round.topic.name, maskedFields: round.head.maskedFields,
             learnedMasks: table.masks(under: Intake.learnedMasksKey).filter { !withdrawn.contains($0) },
-            declared: declared)
-        return Pass(on: table, declared: declared, rows: rows)
+            infers: wish.infers, declared: wish.declared)
+        rows.originHeaders = DeadLetter.originHeaders
+        return Pass(on: table, wish: wish, rows: rows)
     }
 
     private func rewrite(_ file: DataFile, of table: IcebergTable, in pass: Pass, pause: () async throws -> Void)
@@ -150,7 +172,7 @@ struct Widening {
             // Rows may have gained values in columns that have kept their types.
             head.current?.discard()
         }
-        round.memory.widening = Memory(checkedTypes: declared)
+        round.memory.widening = Memory(checkedWish: wish)
         round.memory.cache.writer = nil
         round.memory.reading.dueAt = nil
         round.tools.log.info("table \(round.entry.table.fullName) has rewritten \(table.fileCount) files for its types")

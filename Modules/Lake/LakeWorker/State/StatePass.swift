@@ -60,6 +60,7 @@ final class StatePass {
         let isLast = taken.count == pending.count
         if isLast { progress.offsets = positions.nextOffsets }
         progress.rowFields = FieldChange(history.summary[FieldChange.summaryKey])
+        progress.steadyColumns = history.summary[SteadyColumns.summaryKey]
         self.base = base
         self.engine = engine
         self.progress = progress

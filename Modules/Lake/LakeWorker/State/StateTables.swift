@@ -30,6 +30,11 @@ struct StateTables {
             let progress = progress
             doubts.hasFormerKeys = progress.keyFields.isAfter(oldest)
             doubts.hasFormerColumns = progress.jsonFields.isAfter(oldest) || progress.rowFields.isAfter(oldest)
+            if doubts.hasFormerColumns, !progress.jsonFields.isAfter(oldest) {
+                let steady = SteadyColumns(progress.steadyColumns, for: progress.rowFields)
+                let others = steady?.others(in: served.metadata.schema)
+                doubts.formerColumns = others?.isEmpty == true ? nil : others
+            }
         }
         return doubts == StateDoubts() ? nil : doubts
     }
@@ -49,6 +54,8 @@ struct StateProgress {
     var offsets: [Int64] = []
     /// Of its keys, of its rows without a schema, and the history's of those with one.
     var keyFields = FieldChange(), jsonFields = FieldChange(), rowFields = FieldChange()
+    /// The history's text of `SteadyColumns`.
+    var steadyColumns: String?
 
     /// The first number is the version of the basis's format.
     init(_ layout: StateLayout, generation: Int) {
@@ -62,6 +69,7 @@ struct StateProgress {
         keyFields = FieldChange(summary[Self.keyFieldsKey])
         jsonFields = FieldChange(summary[Self.jsonFieldsKey])
         rowFields = FieldChange(summary[FieldChange.summaryKey])
+        steadyColumns = summary[SteadyColumns.summaryKey]
     }
 
     var summary: [String: String] {
@@ -69,7 +77,7 @@ struct StateProgress {
             Self.rulesKey: rules, Self.versionKey: "\(version)",
             Self.offsetsKey: offsets.map { "\($0)" }.joined(separator: ","),
             Self.keyFieldsKey: keyFields.text, Self.jsonFieldsKey: jsonFields.text,
-            FieldChange.summaryKey: rowFields.text,
+            FieldChange.summaryKey: rowFields.text, SteadyColumns.summaryKey: steadyColumns,
         ].compactMapValues(\.self)
     }
 }

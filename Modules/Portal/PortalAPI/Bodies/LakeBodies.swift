@@ -55,8 +55,14 @@ package struct LakeTableView: APIBody {
 
     package struct Field: Codable, Sendable {
         package var name, type: String
+        /// Why it, or a field within it, is text although its values are not all strings, and how to change that.
+        package var notes: [String]?
 
-        package init(name: String, type: String) { (self.name, self.type) = (name, type) }
+        package init(name: String, type: String, notes: [String]? = nil) {
+            self.name = name
+            self.type = type
+            self.notes = notes
+        }
     }
 
     /// Offsets that left the topic before they were read, from `from` up to but without `to`. With the cause
@@ -157,10 +163,10 @@ package struct LakeTableView: APIBody {
         (view.warnings, view.location) = (
             ["Its small files cannot be merged."], "s3://lake/production/payments/orders-0a1b"
         )
-        view.columns = [Field(name: "amount", type: "long")]
+        view.columns = [Field(name: "amount", type: "string", notes: ["It has numbers and strings."])]
         view.current = true
         view.infer = true
-        view.columnTypes = ["amount": "long"]
+        view.columnTypes = ["count": "long"]
         view.currentTable = CurrentTable(name: "orders_current", completeUntil: .example)
         view.retentionDays = 365
         view.inheritsRetention = true

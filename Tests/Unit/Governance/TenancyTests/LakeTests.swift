@@ -458,17 +458,24 @@ struct LakeTests {
         #expect(warnings.map { $0.contains("pay.orders_current") && $0.contains("no key") } == [true])
     }
 
-    @Test("the owner and every query hear of a split column")
+    @Test("the owner hears of a split column, and the flaw names the columns that it concerns")
     mutating func splits() throws {
         try switchOn()
         let owner = try portal.world.account(.viewer)
         try commit { $0.note(splits: [], hasRawValues: false) }
-        #expect(try !notices(of: owner).contains(.tableSplit) && entry.head.queryWarnings.isEmpty)
+        #expect(try !notices(of: owner).contains(.tableSplit) && entry.head.splitWarnings.isEmpty)
         try commit { $0.note(splits: [["amount", "amount__2"]], hasRawValues: true) }
         #expect(try notices(of: owner).contains(.tableSplit))
-        #expect(try entry.head.queryWarnings.map { $0.contains("amount and amount__2") } == [true, false])
-        try commit { $0.note(collisions: [["id", "ID__2"]]) }
-        #expect(try entry.head.queryWarnings.contains { $0.contains("id and ID__2") })
+        #expect(try entry.head.splitWarnings.map { $0.contains("amount and amount__2") } == [true])
+        #expect(try entry.openFlaws.map(\.columns) == [["amount", "amount__2"]])
+        for column in ["amount", "id"] {
+            let reason = try portal.rows.lake.reasonToWithhold(entry, inRegion: nil) { $0 == column }
+            #expect((reason == nil) == (column == "id"))
+        }
+        try commit { $0.note(splits: [["after.at.x", "after.at.x__2"]], hasRawValues: false) }
+        #expect(try entry.openFlaws.map(\.columns) == [["after", "at"]])
+        try commit { $0.note(splits: (0..<30).map { ["f\($0)", "f\($0)__2"] }, hasRawValues: false) }
+        #expect(try entry.openFlaws.map(\.columns) == [nil])
     }
 
     @Test("storage counts by day until the table is deleted, and a query for the team by which one reads")

@@ -51,6 +51,7 @@ struct ConnectColumnTests {
             Record(timestamp: Timestamp(5), value: Self.wrapped("{}", ["city": Self.text])),
         ]
         #expect(try Table().write([Batch(of: records)]).rowTimes.values.sorted() == [2, 3, 4])
+        #expect(try Table().write([Batch(of: Array(records[..<3]))]).commonRowNames == ["name", "city"])
     }
 
     @Test("logical types have their columns, and `_rest` has what those cannot hold")
@@ -83,19 +84,6 @@ struct ConnectColumnTests {
                 #expect(row.hasPrefix(#"{"_value_bytes":"#) && row.contains(#""_error":"'f' "#))
             }
         }
-    }
-
-    @Test("a table keeps its rules when another worker continues it", arguments: [ColumnRules.first, .second])
-    func rules(rules: ColumnRules) throws {
-        let table = Table(rules: rules)
-        try table.resume()
-        let version = table.register(
-            .avro, avroRecord(["due": #"{"type":"int","connect.name":"io.debezium.time.Date"}"#]))
-        #expect(try table.row(#"{"due":1}"#, version) == #"{"due":1}"#)
-        #expect(table.columns == (rules == .first ? "due int" : "due date"))
-        #expect(try table.row(Self.change).hasPrefix(rules == .first ? #"{"_value":"# : #"{"after":"#))
-        let deletion = try table.row(Record(key: Self.wrapped(#"{"id":"7"}"#, ["id": Self.text]), value: nil))
-        #expect(deletion.contains(#""_key":"{\"id\":\"7\"}""#) == (rules == .second))
     }
 
     @Test(

@@ -86,9 +86,9 @@ struct IdentityTests {
                 == table.hash(ofKey: SharedBytes(#"{"id":7, "a":1}"#)))
     }
 
-    @Test("a stored row gets the hash that its record would", arguments: [ColumnRules.first, .second])
-    func storedKeys(rules: ColumnRules) throws {
-        let old = Table(rules: rules)
+    @Test("a stored row gets the hash that its record would")
+    func storedKeys() throws {
+        let old = Table()
         let text = old.register(.avro, #""string""#, under: "sales-key")
         let new = Table(masking: [], subject: .key)
         new.image = old.image

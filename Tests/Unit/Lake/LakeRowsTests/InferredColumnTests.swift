@@ -51,9 +51,10 @@ struct InferredColumnTests {
 
     @Test("the comments by which stored tables are recognized stay as they are")
     func storedComments() throws {
-        try table.cells(#"{"n":null,"o":{}}"#)
+        try table.cells(#"{"n":null,"o":{},"v":1}"#, #"{"v":"n/a"}"#)
         let comments = [
-            "No value has told its type yet", "Only empty objects so far", "Column rules 3",
+            "No value has told its type yet", "Only empty objects so far",
+            "Text, because no other type holds all its numbers and strings.", "Column rules 3",
             "JSON has inferred columns, and all its fields in _value",
         ]
         #expect(table.writer.schema.fields.compactMap(\.doc) == comments)
@@ -68,14 +69,11 @@ struct InferredColumnTests {
         #expect(try table.stored(Record(value: SharedBytes(json))).verbatim?.value == SharedBytes(json))
     }
 
-    @Test("a table that was not asked to, or has the first rules, infers nothing")
-    func released() throws {
-        let first = Table(rules: .first)
-        first.writer.startInferring()
-        for table in [Table(), first] {
-            #expect(try table.cells(#"{"id":1}"#) == ["{}"])
-            #expect(table.columns == "")
-        }
+    @Test("a table that was not asked to infers nothing")
+    func unasked() throws {
+        let table = Table()
+        #expect(try table.cells(#"{"id":1}"#) == ["{}"])
+        #expect(table.columns == "")
     }
 
     @Test("the following records decide a type too, and values of several kinds are text")
@@ -174,6 +172,17 @@ struct InferredColumnTests {
         let early = try Table.inferring(masking: [mask]).stored(record)
         #expect(StoredRow(line, in: RowLayout(table.writer.schema)).document == early.document)
         #expect(RowDifference(from: row, to: line, after: .noMask).isChanged == (mask != "nothing"))
+    }
+
+    @Test("a later mask keeps the cell of a name that is spelled otherwise than its column")
+    func laterMaskOfSpellings() throws {
+        try table.cells(#"{"amt":1,"email":"a@b.c"}"#)
+        let row = try table.stored(Record(value: SharedBytes(#"{"Amt":2,"EMAIL":"SECRET"}"#)))
+        let masker = RowMasker(
+            topic: "sales", maskedFields: ["email"], learnedMasks: [], schema: table.writer.schema, in: table.scope,
+            table.image)
+        let masked = StoredRow(masker.mask(row), in: RowLayout(table.writer.schema)).document
+        #expect(masked["amt"] == 2 && !masked.text.contains("SECRET"))
     }
 
     @Test("an erasure reads a subject from _value, even if its column has rounded it or left it out")

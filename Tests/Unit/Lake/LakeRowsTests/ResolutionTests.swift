@@ -10,17 +10,15 @@ import Text
 
 @Suite("Records as a consumer of the latest version reads them")
 struct ResolutionTests {
-    @Test("older types are promoted to the columns of a new table", arguments: [ColumnRules.first, .second])
-    func promotions(rules: ColumnRules) throws {
+    @Test("older types are promoted to the columns of a new table")
+    func promotions() throws {
         func decimal(_ scale: Int) -> String { logical("bytes", "decimal", #","precision":9,"scale":\#(scale)"#) }
-        let table = Table(rules: rules)
+        let table = Table()
         let old = table.register(.avro, avroRecord(["n": "long", "s": "bytes", "d": decimal(1)]))
         table.register(.avro, avroRecord(["n": #"["null","double"]"#, "s": "string", "d": decimal(3)]))
         try table.writer.prepare(in: table.scope, table.image)
         let row = try table.row(#"{"n":9007199254740993,"s":"a","d":"\u0001"}"#, old)
-        let splits = ColumnCoverage.splits(in: table.writer.schema)
-        #expect(splits == (rules == .first ? [["d", "d__2"], ["n", "n__2"], ["s", "s__2"]] : []))
-        guard rules == .second else { return }
+        #expect(ColumnCoverage.splits(in: table.writer.schema).isEmpty)
         #expect(row == #"{"n":9007199254740993,"s":"a","d":"0.1","_rest":"{\"n\":9007199254740993}"}"#)
         #expect(table.columns == "n double, s string, d decimal(11, 3)")
     }

@@ -15,8 +15,8 @@ final class Table {
     let scope = SchemaScope(topic: "sales")
     var writer: RowWriter
 
-    init(masking fields: [String] = [], rules: ColumnRules = .latest) {
-        writer = RowWriter(topic: "sales", maskedFields: fields, schema: nil, rules: rules)
+    init(masking fields: [String] = []) {
+        writer = RowWriter(topic: "sales", maskedFields: fields, schema: nil)
     }
 
     /// Continues as another worker does, from what the table's metadata has.

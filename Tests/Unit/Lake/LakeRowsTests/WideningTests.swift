@@ -4,6 +4,7 @@ import Iceberg
 import LakeRows
 import Primitives
 import RecordBatch
+import RecordPrivacy
 import SchemaRegistry
 import Testing
 import Text
@@ -12,6 +13,7 @@ import Text
 private final class StoredTable {
     let table: Table
     private(set) var rewriteCount = 0
+    var isInferring: Bool
     private let masks: [String]
     private var declared = DeclaredTypes()
     private var lines: [JSONValue] = []
@@ -20,13 +22,42 @@ private final class StoredTable {
     init(inferring: Bool = true, masking masks: [String] = []) {
         table = inferring ? Table.inferring(masking: masks) : Table(masking: masks)
         self.masks = masks
+        isInferring = inferring
         schema = table.writer.schema
     }
 
-    init(_ fields: [IcebergField], lines: String...) throws {
-        (table, masks) = (Table.inferring(), [])
-        schema = IcebergSchema(fields: fields + table.writer.schema.fields)
-        self.lines = try lines.map { try JSONValue(parsing: $0) }
+    /// A table as an earlier release has left it. In its lines, the table's own columns have their names.
+    ///
+    /// - Parameter rules: The comment of `_type`.
+    init(_ fields: [IcebergField], rules: String? = "Column rules 3", lines: [JSONValue]) throws {
+        table = Table()
+        masks = []
+        isInferring = rules == "Column rules 3"
+        var own = table.writer.schema.fields
+        own[try #require(own.firstIndex { $0.name == "_type" })].doc = rules
+        schema = IcebergSchema(fields: fields + own)
+        self.lines = try lines.map { line in
+            var text = line.text
+            for field in own { text.replace("\"\(field.name)\":", with: "\"\(field.id)\":") }
+            return try JSONValue(parsing: text)
+        }
+    }
+
+    /// Each column of mixed kinds, such as `at.n: numbers and strings`.
+    var marks: [String] {
+        schema.mixedColumns.map { "\($0.path.joined(separator: ".")): \($0.field.mixedKinds ?? [])" }
+    }
+
+    /// One of the table's own cells in each row.
+    func cells(_ column: OwnColumn) -> [String?] {
+        lines.map { $0["\(column.field(in: schema)?.id ?? 0)"]?.stringValue }
+    }
+
+    func migrate() throws {
+        try rewrite(to: nil) { [table, schema] widener in
+            guard OwnColumn.hasFirstRules(schema) else { return widener.joinSpellings() }
+            try widener.leaveFirstRules(home: RowWriter.Home(), withdrawnMasks: [], in: table.scope, table.image)
+        }
     }
 
     /// The cells of each row, without those of the table's own columns besides `_rest` and `_error`.
@@ -61,10 +92,11 @@ private final class StoredTable {
         try rewrite(to: nil)
     }
 
-    func rewrite(to widened: IcebergSchema?) throws {
+    func rewrite(to widened: IcebergSchema?, prepare: (RowWidener) throws -> Void = { _ in }) throws {
         let widener = RowWidener(
             from: schema, to: widened, lastColumnID: 0, topic: "sales", maskedFields: masks, learnedMasks: [],
-            declared: declared)
+            infers: isInferring, declared: declared)
+        try prepare(widener)
         var (new, count) = ([JSONValue](), -1)
         while count != widener.wideningCount {
             count = widener.wideningCount
@@ -106,6 +138,66 @@ struct WideningTests {
         for index in order { try stored.add(#"{"n":\#(texts[index]),"id":1}"#) }
         #expect(stored.table.columns == "n \(texts[2]), id long")
         #expect(try stored.rows == order.map { #"{"n":\#(texts[3 + $0]),"id":1}"# })
+    }
+
+    @Test(
+        "a column of text names the kinds of its values, whichever came first",
+        arguments: [
+            ["12.5", #""n/a""#, "n: numbers and strings"], [#""2027-01-05T08:00Z""#, #""""#, "n: times and strings"],
+            [#""2027-01-05""#, #""2027-01-05T08:00Z""#, "n: times"], ["9007199254740993", "1e-30", "n: numbers"],
+            ["[true]", #"["x"]"#, "n: booleans and strings"], ["{}", "[1]", "n: objects and lists"],
+            [#"{"a":1}"#, #"{"a":"x"}"#, "n.a: numbers and strings"], [#""12""#, #""2027-01-05-x""#],
+        ], [false, true])
+    func marks(texts: [String], isReversed: Bool) throws {
+        for index in isReversed ? [1, 0] : [0, 1] { try stored.add(#"{"n":\#(texts[index])}"#) }
+        #expect(stored.marks == Array(texts.dropFirst(2)))
+    }
+
+    @Test("the mark of a column grows without a rewrite, outlasts a schema's comment, and ends with a declaration")
+    func markChanges() throws {
+        try stored.add(#"{"n":"x"}"#)
+        try stored.add(#"{"n":1}"#)
+        stored.table.register(.json, #"{"type":"object","properties":{"n":{"description":"Counts times."}}}"#)
+        try stored.table.writer.prepare(in: stored.table.scope, stored.table.image)
+        try stored.add(#"{"n":true}"#)
+        #expect(stored.marks == ["n: numbers, booleans and strings"] && stored.rewriteCount == 0)
+        #expect(stored.table.writer.schema.fields[0].doc?.hasSuffix("strings. Counts times.") == true)
+        try stored.declare(["n": "string"])
+        try stored.add(#"{"n":2}"#)
+        #expect(stored.marks.isEmpty)
+        try stored.declare([:])
+        #expect(stored.marks == ["n: numbers, booleans and strings"])
+    }
+
+    @Test("names that differ in case share a column, until one object has two of them")
+    func spellings() throws {
+        try stored.add(#"{"amt":1,"at":{"ärzte":1}}"#, #"{"AMT":3}"#)
+        try stored.add(#"{"Amt":2.5,"AT":{"Ärzte":2}}"#)
+        #expect(stored.table.columns == "amt decimal(38, 4), at {ärzte long}")
+        let others = [#"{"amt":"1","at":{"ärzte":1}}"#, #"{"amt":"3"}"#, #"{"amt":"2.5","at":{"ärzte":2}}"#]
+        #expect(try stored.rows == others)
+        try stored.add(#"{"AMT":4,"amt":5}"#)
+        #expect(
+            try stored.rows == [
+                others[0], #"{"AMT__2":3}"#, #"{"at":{"ärzte":2},"Amt__3":"2.5"}"#, #"{"amt":"5","AMT__2":4}"#,
+            ])
+    }
+
+    @Test("one record with more nested fields than a table has columns loses no value")
+    func wideRecord() throws {
+        let wide = "{" + (0..<150).map { #""k\#($0)":1"# }.joined(separator: ",") + "}"
+        try stored.add(#"{"a":\#(wide),"b":\#(wide),"c":\#(wide),"d":{"x":1}}"#)
+        #expect(try stored.rows == [#"{"a":\#(wide),"b":\#(wide),"c":\#(wide),"d":{"x":1}}"#])
+    }
+
+    @Test("the rows from before a table inferred columns get them too")
+    func laterInference() throws {
+        let stored = StoredTable(inferring: false)
+        try stored.add(#"{"n":1}"#, "text", #"{"n":0.5}"#)
+        stored.isInferring = true
+        try stored.rewrite(to: nil)
+        #expect(try stored.rows == [#"{"n":"1"}"#, "{}", #"{"n":"0.5"}"#])
+        #expect(stored.cells(.type) == ["JSON", nil, "JSON"] && stored.cells(.value)[1] == "text")
     }
 
     @Test("a field that has only been null has a column, and gets its type without a rewrite")
@@ -186,9 +278,62 @@ struct WideningTests {
             IcebergField(id: 33, name: "n__2", type: .decimal(precision: 38, scale: 9), doc: note),
             IcebergField(id: 34, name: "x__2", type: .double), IcebergField(id: 35, name: "N__3", type: .double),
         ]
-        let stored = try StoredTable(fields, lines: #"{"31":1,"34":0.5}"#, #"{"33":"1.5","32":2,"35":7}"#)
-        try stored.rewrite(to: nil)
+        let stored = try StoredTable(
+            fields, lines: [["31": 1, "34": .number("0.5")], ["33": "1.5", "32": 2, "35": 7]])
+        try stored.migrate()
         #expect(stored.table.columns == "n decimal(38, 9), x double, N__3 double")
         #expect(try stored.rows == [#"{"n":"1","x":0.5}"#, #"{"n":"1.5","x":2,"N__3":7}"#])
+    }
+
+    @Test("a table of version 0.6.0 gets its marks, the values that it has left out, and one column for a name")
+    func releasedInference() throws {
+        let fields = [
+            IcebergField(id: 31, name: "v", type: .string), IcebergField(id: 32, name: "amt", type: .long),
+            IcebergField(id: 33, name: "Amt__2", type: .long),
+        ]
+        let error: JSONValue = "'v' has another type than its column."
+        let lines: [JSONValue] = [
+            ["31": "n/a", "32": 1, "_type": "JSON", "_value": #"{"v":"n/a","amt":1}"#],
+            ["33": 2, "_type": "JSON", "_value": #"{"v":9,"Amt":2}"#, "_error": error],
+        ]
+        let stored = try StoredTable(fields, lines: lines)
+        try stored.migrate()
+        #expect(try stored.rows == [#"{"v":"n/a","amt":1}"#, #"{"v":"9","amt":2}"#])
+        #expect(stored.marks == ["v: numbers and strings"])
+    }
+
+    @Test("a table of version 0.4.0 gets Debezium's types, and keeps a field whose unit has changed")
+    func firstRulesOfAvro() throws {
+        func time(_ base: String, _ name: String) -> String {
+            #"{"type":"\#(base)","connect.name":"io.debezium.time.\#(name)"}"#
+        }
+        let element = IcebergField(id: 35, name: "element", type: .long)
+        let fields = [
+            IcebergField(id: 31, name: "due", type: .int), IcebergField(id: 32, name: "at", type: .string),
+            IcebergField(id: 33, name: "all", type: .list(element)), IcebergField(id: 34, name: "unit", type: .long),
+        ]
+        let line: JSONValue = ["31": 2, "32": "1970-01-01T01:00:01+01:00", "33": [3], "34": 4, "_type": "Sale"]
+        let stored = try StoredTable(fields, rules: nil, lines: [line])
+        for unit in ["Timestamp", "MicroTimestamp"] {
+            let schema = avroRecord([
+                "due": #"["null",\#(time("int", "Date"))]"#, "at": time("string", "ZonedTimestamp"),
+                "all": #"{"type":"array","items":\#(time("long", "Timestamp"))}"#, "unit": time("long", unit),
+            ])
+            stored.table.register(.avro, schema)
+        }
+        try stored.migrate()
+        #expect(stored.table.columns == "due date, at timestamptz, all [timestamp], unit long")
+        #expect(try stored.rows == [#"{"due":2,"at":1000000,"all":[3000],"unit":4}"#])
+        #expect(!OwnColumn.hasFirstRules(stored.table.writer.schema))
+    }
+
+    @Test("a table of version 0.4.0 gets the columns and keys of Connect's JSON, and keeps any other value")
+    func firstRulesOfJSON() throws {
+        let connect = #"{"schema":{"type":"struct","fields":[{"field":"id","type":"int32"}]},"payload":{"id":4}}"#
+        let lines: [JSONValue] = [["_key": .string(connect), "_value": .string(connect)], ["_value": #"{"id":5}"#]]
+        let stored = try StoredTable([], rules: nil, lines: lines)
+        try stored.migrate()
+        #expect(try stored.rows == [#"{"id":4}"#, "{}"])
+        #expect(stored.cells(.key) == [#"{"id":4}"#, nil] && stored.cells(.value) == [nil, #"{"id":5}"#])
     }
 }

@@ -228,7 +228,7 @@ struct DerivedPlanner: SubjectService {
             let present = try rows.derived.writer(of: request.output, in: topic.environment)?.definition
             if let present, present.input.topic == topic.name {
                 let schema = try IcebergSchema(json: JSONValue(parsing: present.input.schema, depthMax: 256))
-                if ColumnRules(of: schema) == .inferring { return .always }
+                if OwnColumn.infersColumns(schema) { return .always }
                 // Saving a query again must not give its `*` more columns.
                 if present.query == request.query { return .never }
             }

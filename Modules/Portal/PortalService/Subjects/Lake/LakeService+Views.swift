@@ -22,8 +22,14 @@ extension LakeService {
     /// Nil unless the table is `served` to the account, and the lake answers soon.
     package func columns(of table: LakeTableView, for account: Account) async -> [LakeTableView.Field]? {
         try? await environment(table.environment).within(.pagePart) {
-            try await metadata(of: served(table.fullName, in: table.environment, to: account)).schema.fields
-                .map { LakeTableView.Field(name: $0.name, type: $0.type.description) }
+            let schema = try await metadata(of: served(table.fullName, in: table.environment, to: account)).schema
+            let mixed = Dictionary(grouping: schema.mixedColumns) { $0.path[0] }
+            return schema.fields.map { column in
+                let notes = mixed[column.name]?.compactMap { path, field in
+                    field.mixedKindsAdvice(at: path.joined(separator: "."), topic: table.topic).map { $0 + "." }
+                }
+                return LakeTableView.Field(name: column.name, type: column.type.description, notes: notes)
+            }
         }
     }
 
@@ -85,7 +91,9 @@ extension LakeService {
         view.current = table.current == true
         view.infer = table.infersColumns
         view.columnTypes = isReader ? table.columnTypes : nil
-        if table.infersColumns == true, let warning = head.errorWarning { view.warnings.append(warning) }
+        if let warning = table.infersColumns == true ? head.errorWarning : head.rawValuesWarning {
+            view.warnings.append(warning)
+        }
         if let state = entry.currentState {
             var current = LakeTableView.CurrentTable(
                 name: state.table.name, completeUntil: state.completeUntil.map(Moment.init))
@@ -103,7 +111,7 @@ extension LakeService {
         if view.state == .withheld, head.outsideFile != nil {
             view.warnings.append("The company's own catalog may still serve it: no worker has withdrawn it there.")
         }
-        if isReader { view.warnings += head.columnWarnings }
+        if isReader { view.warnings += head.splitWarnings }
         view.lostRecords = head.lostRows?.count ?? 0
         view.lostRanges = (head.lostRows?.ranges ?? []).map {
             .init(partition: $0.partition, generation: $0.generation, from: $0.from, to: $0.to, at: Moment($0.at))

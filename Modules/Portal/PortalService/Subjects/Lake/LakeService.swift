@@ -77,9 +77,14 @@ package struct LakeService: SubjectService {
 
     /// A table whose files the account may get now. Its head has a `metadataFile`.
     ///
-    /// - Parameter fullName: `namespace.name`, in any letter case.
+    /// - Parameters:
+    ///   - fullName: `namespace.name`, in any letter case.
+    ///   - mayRead: Whether the caller may read a top-level column. A flaw of other columns does not withhold the table.
     /// - Throws: `.notFound`; `.forbidden` without access; `.conflict` if it is withheld or has no commit yet.
-    package func served(_ fullName: String, in environment: String?, to account: Account) async throws -> LakeEntry {
+    package func served(
+        _ fullName: String, in environment: String?, to account: Account,
+        reading mayRead: @escaping @Sendable (String) -> Bool = { _ in true }
+    ) async throws -> LakeEntry {
         let (environment, region) = (try self.environment(environment).name, try requireAccess().region)
         return try await store.read { rows in
             guard let entry = try rows.lake.entry(named: fullName, in: environment) else {
@@ -88,7 +93,8 @@ package struct LakeService: SubjectService {
             guard try rows.lake.mayRead(entry.topic, account, at: rows.now) else {
                 throw TenancyRefusal.forbidden(needs: "access to topic '\(entry.topic.name)'")
             }
-            if let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) {
+            if let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true, reading: mayRead)
+            {
                 throw TenancyRefusal.conflict(.withheld, "table '\(entry.table.fullName)' is withheld: \(reason)")
             }
             guard entry.head.metadataFile != nil else {
@@ -110,13 +116,16 @@ package struct LakeService: SubjectService {
     /// The metadata of a table that is `served`.
     package func metadata(of entry: LakeEntry) async throws -> TableMetadata {
         let files = try requireAccess().files
+        let metadata: TableMetadata
         do {
-            return try await files.metadata(at: files.url(of: entry.head.metadataFile ?? ""))
+            metadata = try await files.metadata(at: files.url(of: entry.head.metadataFile ?? ""))
         } catch {
             try Task.checkCancellation()
             throw ClusterTrouble.unable(
                 environment: entry.table.environment, because: "the lake does not give the table's metadata: \(error)")
         }
+        try entry.requireMigrated(metadata.schema)
+        return metadata
     }
 
     /// The answer of the REST catalog for a table that is `served`.
@@ -144,6 +153,14 @@ package struct LakeService: SubjectService {
         } catch {
             logger.info("a query is not metered: \(error)")
         }
+    }
+}
+
+extension LakeEntry {
+    /// Only the schema tells this, because the table's worker may still run version 0.6.0.
+    func requireMigrated(_ schema: IcebergSchema) throws {
+        guard let problem = schema.overflowProblem else { return }
+        throw TenancyRefusal.conflict(.withheld, "table '\(table.fullName)' is withheld: \(problem)")
     }
 }
 

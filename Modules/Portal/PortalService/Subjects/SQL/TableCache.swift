@@ -134,6 +134,7 @@ final class TableCache: Sendable {
     func table(of entry: LakeEntry, at now: Duration) async throws -> IcebergTable {
         let (edition, url) = (Edition(entry), access.files.url(of: entry.head.metadataFile ?? ""))
         let table = try await access.files.table(at: url, reusing: contents.withLock { $0.tables[edition]?.table })
+        try entry.requireMigrated(table.metadata.schema)
         contents.withLock { contents in
             contents.tables[edition] = (table, now)
             if contents.tables.count > Self.tableCountMax,

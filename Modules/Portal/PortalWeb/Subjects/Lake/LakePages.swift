@@ -110,7 +110,9 @@ struct LakePages: SubjectPages {
         if view.showsRecords {
             let list = TableView(
                 columns: [.text("Column"), .text("Type")],
-                rows: (await columns ?? []).map { [.init($0.name, isCode: true), .init($0.type)] })
+                rows: (await columns ?? []).map {
+                    [.init($0.name, isCode: true), .init($0.type, note: $0.notes?.joined(separator: " "))]
+                })
             let about = Panel("Columns", list, empty: "They are shown once the table can be read.")
             parts.append(Stack([readingPanel(of: table, visit), about], as: .columns))
         } else {

@@ -269,7 +269,8 @@ extension LakeTableView: TableRow, Tabular {
             "partition \($0.partition) lacks records in the offsets \($0.from) to \($0.to - 1): \($0.cause)"
         }
         return .sections(
-            facts.lines(on: terminal), fields.section(on: terminal), lossLines(on: terminal), flawLines(on: terminal),
+            facts.lines(on: terminal), fields.section(on: terminal), knownColumns.flatMap { $0.notes ?? [] },
+            lossLines(on: terminal), flawLines(on: terminal),
             ([reason, reason == nil ? nil : health?.remedy].compactMap(\.self) + warnings + missing).asWarnings)
     }
 }

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Iceberg
+internal import LakeRows
+internal import Primitives
+internal import Tenancy
+
+/// Supplies what earlier releases have not stored about a table. `Widening` then rewrites its rows.
+///
+/// - SeeAlso: docs/reference/tables.md
+struct Migration {
+    private let round: TableRound
+
+    init(_ round: TableRound) { self.round = round }
+
+    /// - Returns: The table's version afterwards.
+    func prepare(_ table: IcebergTable) async throws -> IcebergTable {
+        if round.head.lacksRecordsBefore == nil, let time = try await timeOfLostBeginning(table) {
+            try await round.write { $0.lacksRecordsBefore = time }
+        }
+        guard OwnColumn.hasFirstRules(table.metadata.schema) else { return table }
+        _ = try await TableIdentity(round).completeKeyHashes()
+        return try await round.table() ?? table
+    }
+
+    /// The value for `LakeHead.lacksRecordsBefore`, which version 0.6.0 does not keep.
+    private func timeOfLostBeginning(_ table: IcebergTable) async throws -> Timestamp? {
+        guard Expiry.expiredDays(of: table).isEmpty else {
+            // Retention spares the rows on which a current state rests, and leaves no trace of the table's beginning.
+            return round.entry.table.current == true ? nil : round.wallClock
+        }
+        if let error = round.topic.partitions.lazy.compactMap(\.error).first { throw error }
+        let positions = try await round.positions()
+        var doubtful = Set(
+            round.topic.partitions.indices.prefix(positions.count).filter {
+                round.topic.partitions[$0].logStartOffset > .zero && positions.erasedSpan(of: $0)?.hasFirst != true
+            })
+        let schema = table.metadata.schema
+        let offsetID = OwnColumn.offset.field(in: schema)?.id ?? 0
+        for file in table.files where !doubtful.isEmpty && (file.range(ofLong: offsetID)?.lowerBound ?? 0) == 0 {
+            try await round.scan(round.download(file), of: table, columns: RowLayout(schema).ids()) { row in
+                if row.offset == .zero { doubtful.remove(row.partition) }
+            }
+        }
+        return doubtful.isEmpty ? nil : round.head.createdAt
+    }
+}
