@@ -121,6 +121,8 @@ def test_everybody_is_told_of_a_split_column_until_a_rebuild_joins_it(portal: Po
     produce(node.bootstrap, topic, ["no payment"])
     table.until(records=3, errorRecords=1)
     query, told = f"SELECT count(amount) FROM {table.name}", "amount and amount__2"
+    assert sql(team.account, f"SELECT count(*), max(_offset) FROM {table.name}")["rows"] == [[3, 2]]
+    assert "several types" in sql(team.account, f"FROM {table.name}", 409)["detail"]
     assert "several types" in sql(team.account, query, 409)["detail"] and table.accept_flaws() == ["split"]
     assert "1 record was not read" in tool(portal, team.account, "sql", query).stderr
     pages = Pages(portal.address, team.account)

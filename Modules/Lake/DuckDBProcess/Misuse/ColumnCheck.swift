@@ -18,6 +18,12 @@ package struct ColumnCheck: Sendable {
     /// The parts of the query's references to columns, in its own spelling.
     package var spelledNames: Set<String> { QueryOutline(of: source.tree).names }
 
+    /// Gives false only for a top-level column that the query cannot read.
+    package var columnFilter: @Sendable (String) -> Bool {
+        let outline = QueryOutline(of: source.tree)
+        return { outline.mayRead($0) }
+    }
+
     /// Starts no process unless the query may read a marked column or has a `//`.
     ///
     /// - Returns: Nil also for a query that is wrong in another way, whose error running it will tell.

@@ -69,7 +69,7 @@ package struct SQLService: SubjectService {
     package func columns(of table: String, in environment: String?, for account: Account) async throws
         -> [TableColumn]
     {
-        let entry = try await lakeService.served(table, in: environment, to: account)
+        let entry = try await lakeService.served(table, in: environment, to: account) { _ in false }
         return TableColumn.all(in: try await lakeService.metadata(of: entry).schema, masks: entry.topic.maskedFields)
     }
 
@@ -162,11 +162,12 @@ package struct SQLService: SubjectService {
             throw DuckDBFault.refused("a query reads at most \(Self.tableCountMax) tables")
         }
         var entries: [LakeEntry] = []
+        let mayRead = query.columnCheck.columnFilter
         for name in query.tables {
             if let entry = try await store.read({ try $0.lake.entry(named: name.description, in: cluster.name) }) {
                 resources.append("topic:\(entry.topic.name)")
             }
-            entries.append(try await served(name.description, in: cluster.name, to: account))
+            entries.append(try await served(name.description, in: cluster.name, to: account, reading: mayRead))
         }
         // The check after the query sees what this finds.
         if !entries.isEmpty { try await recordService.confirm(entries.map(\.topic.name), in: cluster) }
@@ -267,7 +268,8 @@ package struct SQLService: SubjectService {
     /// Refuses if a table has had an erasure, a mask or a revocation since it was served.
     func requireUnchanged(_ entries: some Sequence<LakeEntry>, for account: Account) async throws {
         for entry in entries {
-            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account)
+            // The flaws of single columns were checked for the version that was read.
+            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account) { _ in false }
             guard TableCache.Edition(now) == TableCache.Edition(entry) else {
                 throw TenancyRefusal.conflict(
                     .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
@@ -325,9 +327,12 @@ package struct SQLService: SubjectService {
         return Set(words.filter { $0.count { $0 == "." } == 1 }.prefix(tableCountMax).map(String.init))
     }
 
-    private func served(_ name: String, in environment: String, to account: Account) async throws -> LakeEntry {
+    private func served(
+        _ name: String, in environment: String, to account: Account,
+        reading mayRead: @escaping @Sendable (String) -> Bool
+    ) async throws -> LakeEntry {
         do {
-            return try await lakeService.served(name, in: environment, to: account)
+            return try await lakeService.served(name, in: environment, to: account, reading: mayRead)
         } catch TenancyRefusal.forbidden(let needs) {
             let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
             throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
