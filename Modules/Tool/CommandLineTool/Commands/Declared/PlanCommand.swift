@@ -196,9 +196,7 @@ extension PortalSession {
         try failures.throwIfAny()
         for index in changes.indices {
             guard let topic = changes[index].takenTopic else { continue }
-            // A portal of an earlier release cannot tell.
-            let users =
-                (try? await applications(losing: topic, in: comparison.known.environment)) ?? ["all that its owner has"]
+            let users = try await applications(losing: topic, in: comparison.known.environment)
             if !users.isEmpty {
                 changes[index].notes.append("applications that lose it: \(users.joined(separator: ", "))")
             }
