@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension AccessToken {
-    /// No secret has such a hash, so a portal of an earlier release refuses the token too.
+    /// No secret has a hash with this prefix.
     static let endedPrefix = "ended:"
 
     /// Whether its account has been disabled since it was issued. It never works again.

@@ -8,8 +8,7 @@ public struct TopicAccess: ProvisionedRow {
 
     public enum Operation: String, Codable, CaseIterable, Sendable { case read, write }
 
-    /// It is stored in place of the operation. A portal of an earlier release fails on the word `read-masked`, whereas
-    /// it would ignore a flag beside `read`, and grant everything.
+    /// It is stored in place of the operation.
     public enum Right: String, Codable, Sendable {
         case read, write
         case readMasked = "read-masked"
@@ -96,7 +95,7 @@ public struct ApprovalRequest: Row {
     public var decidedAt: Timestamp?
     public var reason: String?
     /// The `TeamToken.principal` that has asked for a weakening. `createdBy` is then the token's creator, so that no
-    /// portal lets that person decide, even one of an earlier release or after the token has ended.
+    /// portal lets that person decide, even after the token has ended.
     public var token: String?
 
     /// The person or the team's token that has asked.

@@ -54,7 +54,7 @@ extension ProblemCode {
             }
     }
 
-    /// A portal of an earlier release sends the type `about:blank`.
+    /// A proxy in front of the portal may send another type, such as `about:blank`.
     init(type: String, status: Int) {
         guard type.hasPrefix(Self.typePrefix) else {
             self.init(status: status)

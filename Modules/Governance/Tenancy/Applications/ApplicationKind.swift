@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// What an application is, as its row stores it: a program's word, or a sender's object.
-///
-/// A portal of an earlier release fails on the object. It would drop a new field, and give the sender all rights of
-/// its tenant.
 enum ApplicationKind: Hashable, Sendable, Codable {
     case program(Program)
     case sender(Sender)
-    /// An earlier release fails on its word too.
     case derived
 
     private static let derivedWord = "derived-topic"

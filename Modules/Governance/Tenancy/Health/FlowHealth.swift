@@ -73,8 +73,7 @@ extension Notices<Draft> {
     ///
     /// - Parameters:
     ///   - health: Nil if another notice tells of the flow's state.
-    ///   - notice: Its text names the flow. Portals of earlier releases end the keys that they know, so it needs its
-    ///     own.
+    ///   - notice: Its text names the flow.
     package mutating func tell(of health: FlowHealth?, by notice: Notice) throws {
         guard let health, health.state == .failing else { return try end(notice.key) }
         var notice = notice

@@ -4,8 +4,6 @@ public import ClusterSecurity
 public import Primitives
 
 /// An external identity that logs in as an application.
-///
-/// It is a row of its own, so that a portal of an earlier release cannot drop it by rewriting the application.
 public struct ApplicationIdentity: ProvisionedRow {
     public static let kind = "identity"
 

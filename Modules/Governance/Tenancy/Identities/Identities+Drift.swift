@@ -16,10 +16,8 @@ public struct IdentityDrift: Equatable, Sendable {
     public var returned: [ApplicationIdentity] = []
     /// The cluster binds them to an application, and no row does.
     public var foreign: [ExternalIdentity] = []
-    /// Their application is gone.
-    public var orphaned: [ApplicationIdentity] = []
 
-    public var isEmpty: Bool { lost.isEmpty && returned.isEmpty && foreign.isEmpty && orphaned.isEmpty }
+    public var isEmpty: Bool { lost.isEmpty && returned.isEmpty && foreign.isEmpty }
 }
 
 extension Identities {
@@ -32,9 +30,7 @@ extension Identities {
             .filter { $0.environment == environment }
         var drift = IdentityDrift()
         for identity in stored where identity.state != .removing {
-            if try application(of: identity) == nil {
-                drift.orphaned.append(identity)
-            } else if bound.contains(identity.external) {
+            if bound.contains(identity.external) {
                 if identity.suspendedAt != nil { drift.returned.append(identity) }
             } else if identity.state == .ready, identity.suspendedAt == nil {
                 drift.lost.append(identity)
@@ -48,14 +44,11 @@ extension Identities {
 }
 
 extension Identities<Draft> {
-    /// Suspends the lost bindings, ends the orphaned ones, and gives notice.
+    /// Suspends the lost bindings, and gives notice.
     ///
     /// A lost binding is never restored, because an operator may have removed it in an emergency. Nor is it ended: a
     /// restore may bring it back, and a team's pipeline would bind it anew.
     public mutating func noteRepair(of drift: IdentityDrift, of user: String, in environment: String) throws {
-        for identity in drift.orphaned where try find(ApplicationIdentity.self, identity.id) == identity {
-            _ = try end(identity)
-        }
         for var identity in drift.returned where try find(ApplicationIdentity.self, identity.id) == identity {
             try liftSuspension(of: &identity)
             put(identity)

@@ -31,7 +31,7 @@ extension Identities {
             .filter { $0.identity?.belongs(to: application) == true }.sorted { $0.createdAt < $1.createdAt }
     }
 
-    /// The identity's application; nil if that is deleted. A portal of an earlier release leaves such identities.
+    /// The identity's application; nil if that is deleted.
     public func application(of identity: ApplicationIdentity) throws -> ClientApplication? {
         try find(ClientApplication.self, ClientApplication.id(identity.environment, identity.application))
             .flatMap { identity.belongs(to: $0) && $0.state != .removing ? $0 : nil }
@@ -162,8 +162,7 @@ extension Identities<Draft> {
     {
         try requireRoom(in: application)
         var (identity, application) = (identity, application)
-        // A portal of an earlier release drops the count when it rewrites the application.
-        identity.number = max(application.identityCount ?? 0, try list(of: application).last?.number ?? 0) + 1
+        identity.number = (application.identityCount ?? 0) + 1
         application.identityCount = identity.number
         put(application)
         put(identity)

@@ -32,6 +32,17 @@ extension RowMigration {
         RowMigration(6, "delete the delegations of deleted teams", of: IdentityDelegation.self) { delegation, draft in
             if try draft.find(Tenant.self, delegation.tenant) == nil { draft.delete(delegation) }
         },
+
+        RowMigration(8, "count identities, and end those of deleted applications", of: ApplicationIdentity.self) {
+            identity, draft in
+            guard var application = try draft.identities.application(of: identity) else {
+                if identity.state != .removing { _ = try draft.identities.end(identity) }
+                return
+            }
+            guard application.identityCount ?? 0 < identity.number else { return }
+            application.identityCount = identity.number
+            draft.put(application)
+        },
     ]
 }
 

@@ -4,8 +4,7 @@ public import Primitives
 
 /// A token that belongs to a tenant, so that a pipeline needs no person's account.
 ///
-/// It has no `Account`, `Member` or `AccessToken` row. Therefore nothing counts it as a person, and a portal of an
-/// earlier release does not find it.
+/// It has no `Account`, `Member` or `AccessToken` row. Therefore nothing counts it as a person.
 /// - SeeAlso: docs/guides/automation.md
 public struct TeamToken: Row {
     public static let kind = "team-token"

@@ -55,7 +55,7 @@ package struct LineageGraphBody: APIBody {
     package var nodes: [LineageNode]
     package var edges: [LineageArrow]
     package var isTruncated: Bool
-    /// What lies beyond the applications that are connectors. An earlier tool would fail on a new kind of node.
+    /// What lies beyond the applications that are connectors.
     package var systems: [LineageSystem]?
 
     package init(nodes: [LineageNode], edges: [LineageArrow], isTruncated: Bool, systems: [LineageSystem]? = nil) {

@@ -12,7 +12,6 @@ package enum ApplicationEndpoints {
     package static let createApplication = Endpoint<NewApplication, ApplicationKey>(
         .post(retry: .resumed), "tenants/{tenant}/applications", "Create an application, and get what its client needs",
         .developer)
-    /// It is a route of its own, so that a portal of an earlier release cannot make a full application instead.
     package static let createSender = Endpoint<NewSender, ApplicationKey>(
         .post(retry: .resumed), "tenants/{tenant}/senders", "Create an application that can only write one topic",
         .developer)

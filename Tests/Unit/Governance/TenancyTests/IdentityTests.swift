@@ -153,10 +153,18 @@ struct IdentityTests {
         _ = try world.act(as: .developer, at: 2_000) {
             try $0.applications.create("bill", of: "pay", in: "production", by: $1)
         }
-        let drift = try world.rows.identities.drift(of: "pay.bill", in: "production", bound: [Self.token("a")])
-        #expect(try bound().isEmpty && drift.orphaned == [outcome.identity])
-        try world.rows.decide { try $0.identities.noteRepair(of: drift, of: "pay.bill", in: "production") }
+        try world.rows.migrate()
+        #expect(try bound().isEmpty)
         #expect(try world.rows.find(ApplicationIdentity.self, outcome.identity.id)?.state == .removing)
+    }
+
+    @Test("keep their numbers if an earlier release has rewritten their application")
+    mutating func lostCount() throws {
+        let before = try #require(try world.rows.find(ClientApplication.self, "production/pay.bill"))
+        _ = try add("a", as: .platformAdmin)
+        try world.rows.decide { $0.put(before) }
+        try world.rows.migrate()
+        #expect(try add("b", as: .platformAdmin).identity.number == 2)
     }
 
     @Test("are read as release 0.6.0 stores them")

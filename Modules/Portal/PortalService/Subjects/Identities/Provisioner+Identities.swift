@@ -22,7 +22,7 @@ extension Provisioner {
                 "repaired the identities of '\(user)' in cluster '\(name)'",
                 metadata: [
                     "suspended": "\(drift.lost.map(\.external))", "resumed": "\(drift.returned.map(\.external))",
-                    "ended": "\(drift.foreign + drift.orphaned.map(\.external))",
+                    "ended": "\(drift.foreign)",
                 ])
         }
         let pending = try await store.read { try $0.all(ApplicationIdentity.self, where: "application", is: user) }

@@ -117,8 +117,7 @@ struct ClusterInquiry: SubjectService {
 extension Admin.UserInfo {
     var passwords: [ClusterPassword] {
         credentials.flatMap { credential in
-            // An earlier release has one password for each mechanism, and no labels.
-            (credential.labels.isEmpty ? [""] : credential.labels).map {
+            credential.labels.map {
                 ClusterPassword(of: name, mechanism: credential.mechanism, label: $0, salt: credential.salt.array)
             }
         }
