@@ -306,8 +306,7 @@ struct NodeStart: Sendable {
                 guard !identity.isStandalone else { return }
                 let overruled = OverruledSetting.all(of: identity.id, identity.settings, in: image)
                 for setting in overruled where !reported.contains(setting) {
-                    let line = "a setting is not in force: \(setting)"
-                    setting.inForce == nil ? log.notice(line) : log.warning(line)
+                    log.warning("a setting is not in force: \(setting)")
                 }
                 reported = overruled
             }
