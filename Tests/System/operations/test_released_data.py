@@ -165,6 +165,15 @@ def test_the_life_and_the_compaction_bounds_of_level_13_open_whole() -> None:
         assert set(cluster.kcat("-C", "-t", "state", "-e", "-f", "%k ").stdout.split()) == {"kept", "end"}
 
 
+@pytest.mark.long
+def test_a_snapshot_of_level_13_is_restored_at_the_newest_level(own_node: Any, tmp_path: Path) -> None:
+    unpack(RELEASED / "cluster-13.tar.zst", tmp_path / "lost")
+    node = own_node(settings={"myelin.store.url": f"file://{tmp_path}/lost/store"})
+    until(lambda: node.myelin("cluster", "restore", "--yes", check=False).returncode == 0, "the lost cluster's lease has ended")
+    assert "compact" in node.myelin("topic", "describe", "state").stdout
+    assert metadata_level(node.myelin) > LEVEL_MIN
+
+
 def test_a_cluster_that_was_never_finalized_opens_whole_while_an_older_broker_is_dead() -> None:
     with contextlib.closing(Cluster()) as cluster:
         unpack_cluster(RELEASED / "acf3b4a9/unfinalized.tar.zst", cluster)
