@@ -6,8 +6,6 @@ import Settings
 ///
 /// Each release replaces the list, as it adds its upgrade steps to the changelog.
 struct ChangedDefault {
-    private static let formerRelease = "0.6.0"
-
     private static let all = [
         Self("default.replication.factor", was: "1", on: [.clusterNode], now: "new topics get up to three replicas"),
         Self(
@@ -41,7 +39,8 @@ struct ChangedDefault {
     static func taken(by settings: BrokerSettings, of role: SettingsInput.Role, given: Set<String>) -> [String] {
         all.filter { $0.roles.contains(role) && !given.contains($0.name) && settings.text(of: $0.name) != $0.former }
             .map {
-                "changed default: \($0.name) was '\($0.former)' in \(formerRelease). Unless it is set, \($0.effect)"
+                "changed default: \($0.name) was '\($0.former)' in \(MetadataFeature.previousRelease). "
+                    + "Unless it is set, \($0.effect)"
             }
     }
 }

@@ -56,7 +56,7 @@ package struct PortalIdentity: Sendable {
         return try ClockWatch(of: cluster, credentials: credentials, limitMilliseconds: limit, log: log)
     }
 
-    /// A cluster of the previous release may never have been finalized. A process also starts while its cluster is down.
+    /// A cluster of the previous release may never have been finalized. One that is down does not stop the start.
     private static func refuseOldCluster(_ cluster: String, _ credentials: RPCCredentials) async throws {
         let admin = try AdminClient(
             address: cluster, hello: .portal, deadlineMilliseconds: 1_000, credentials: credentials)
