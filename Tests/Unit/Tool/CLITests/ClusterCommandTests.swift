@@ -477,24 +477,23 @@ struct ClusterCommandTests {
             let run = await tool(["cluster", "upgrade", "--finalize", "--yes", "--cluster", node.address])
             #expect(run.status == .success, "\(run.errors)")
             let request = try #require(node.read { $0.levels.last })
-            #expect(request.updates.map(\.level) == [16])
+            #expect(request.updates.map(\.level) == [15])
             #expect(!request.allowsDowngrade && !request.validateOnly)
         }
     }
 
-    @Test("rolling back lowers features to the lowest level that the cluster accepts, and says why when there is none")
+    @Test("rolling back lowers only the metadata level, and only if that is above the previous release's")
     func rollback() async throws {
         try await ScriptedNode.with { node in
             let arguments = ["cluster", "upgrade", "--rollback", "--yes", "--cluster", node.address]
-            let refused = await tool(arguments)
-            #expect(refused.status == .failure)
-            #expect(refused.errors.contains("myelin.metadata: an ACL has an end"), "\(refused.errors)")
+            node.change { $0.cluster.features.append(.with { ($0.name, $0.finalizedLevel) = ("other", 20) }) }
+            #expect(await tool(arguments).status == .success)
             #expect(node.read(\.levels).isEmpty)
-            node.change { $0.cluster.features[0].finalizedLevel = 16 }
+            node.change { $0.cluster.features[0].finalizedLevel = 15 }
             let run = await tool(arguments)
             #expect(run.status == .success, "\(run.errors)")
             let request = try #require(node.read { $0.levels.last })
-            #expect(request.updates.map(\.level) == [15])
+            #expect(request.updates.map { "\($0.name)=\($0.level)" } == ["myelin.metadata=14"])
             #expect(request.allowsDowngrade && !request.validateOnly)
         }
     }

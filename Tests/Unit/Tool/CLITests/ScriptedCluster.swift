@@ -33,7 +33,7 @@ extension Admin.ClusterInfoResponse {
         info.features = [
             .with {
                 ($0.name, $0.finalizedLevel, $0.supportedLevelMin, $0.supportedLevelMax) = (
-                    "myelin.metadata", 15, 14, 16
+                    "myelin.metadata", 14, 14, 15
                 )
             }
         ]
@@ -55,7 +55,7 @@ extension SharedState {
         service.on(Admin.voterChange) { [self] _, _ in
             .with { $0.controllers = mutex.withLock { $0.cluster.controllers } }
         }
-        service.on(Admin.featureUpdate) { [self] request, _ in try updateFeatures(request) }
+        service.on(Admin.featureUpdate) { [self] request, _ in updateFeatures(request) }
         service.on(Admin.balance) { [self] request, _ in balance(request) }
     }
 
@@ -93,12 +93,8 @@ extension SharedState {
         }
     }
 
-    /// Level 14 is refused, as where something needs level 15.
-    private func updateFeatures(_ request: Admin.FeatureUpdateRequest) throws -> Admin.FeatureUpdateResponse {
-        if let update = request.updates.first(where: { $0.level < 15 }) {
-            throw RPCError(.refused, "\(update.name): an ACL has an end")
-        }
-        return mutex.withLock { state in
+    private func updateFeatures(_ request: Admin.FeatureUpdateRequest) -> Admin.FeatureUpdateResponse {
+        mutex.withLock { state in
             state.levels.append(request)
             return .with { $0.features = state.cluster.features }
         }

@@ -22,7 +22,8 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             cannot be asked, so it takes --only brokers.
 
             At the end it compares the builds of all nodes. When they run the new one, --finalize raises the features. Until then, going back is installing the old \
-            version and running the command again; --rollback lowers features as far as nothing that is stored is lost.
+            version and running the command again. After --finalize, run --rollback first. It is refused if the \
+            old version could not read what is stored.
 
             A cluster must have level 14 of myelin.metadata, as a finalized cluster of 0.6.0 has. Upgrade one that is \
             older to 0.6.0 first, or stop all its nodes and start them with the new version.
@@ -50,7 +51,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
     @Flag(help: "Raise every feature to the highest level that all nodes can; restart nothing.")
     var finalize = false
 
-    @Flag(help: "Lower every feature to the lowest level that can say what is stored; restart nothing.")
+    @Flag(help: "Lower myelin.metadata to the level of the previous release; restart nothing.")
     var rollback = false
 
     @OptionGroup var confirmation: ConfirmationOptions
@@ -108,8 +109,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         _ info: Admin.ClusterInfoResponse, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let updates =
-            try await rollback
-            ? lowestLevels(of: info.features, node, context) : UpgradePlan.finalLevels(of: info.features)
+            rollback ? UpgradePlan.formerLevels(of: info.features) : UpgradePlan.finalLevels(of: info.features)
         guard !updates.isEmpty else {
             return try context.show(FeatureListReport(features: info.features), as: common.output)
         }
@@ -126,44 +126,6 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback)
         }
         try context.show(FeatureListReport(features: features), as: common.output)
-    }
-
-    /// The lowest level of each feature that the cluster accepts. Prints which features cannot be lowered, and why.
-    ///
-    /// - Throws: The cluster's refusal, if no feature can be lowered.
-    private func lowestLevels(
-        of features: [Admin.FeatureInfo], _ node: NodeSession, _ context: CommandEnvironment
-    ) async throws -> [Admin.FeatureUpdate] {
-        var updates: [Admin.FeatureUpdate] = []
-        var refusals: [RPCError] = []
-        for feature in features {
-            var refusal: RPCError?
-            for update in UpgradePlan.lowerLevels(of: feature) {
-                refusal = try await validateDowngrade(update, node)
-                if refusal == nil {
-                    updates.append(update)
-                    break
-                }
-            }
-            if let refusal { refusals.append(refusal) }
-        }
-        if updates.isEmpty, let refusal = refusals.first { throw refusal }
-        for refusal in refusals { context.console.tell(common.connection.repeated(in: refusal.message)) }
-        return updates
-    }
-
-    /// Why the cluster refuses to downgrade to a level; nil if it would accept.
-    private func validateDowngrade(_ update: Admin.FeatureUpdate, _ node: NodeSession) async throws(RPCError)
-        -> RPCError?
-    {
-        do throws(RPCError) {
-            _ = try await node.client.updateFeatures(
-                [update], allowsDowngrade: true, validateOnly: true)
-            return nil
-        } catch {
-            guard error.code == .refused else { throw error }
-            return error
-        }
     }
 }
 

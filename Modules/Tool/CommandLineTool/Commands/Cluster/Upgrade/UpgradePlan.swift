@@ -3,6 +3,7 @@
 import AdminClient
 package import AdminProtocol
 package import Primitives
+import Settings
 import WireProtocol
 
 /// A process that an upgrade restarts.
@@ -119,9 +120,10 @@ package enum UpgradePlan {
         }
     }
 
-    /// The levels that a feature might be lowered to, lowest first. Only the cluster knows which can hold its data.
-    package static func lowerLevels(of feature: Admin.FeatureInfo) -> [Admin.FeatureUpdate] {
-        stride(from: feature.supportedLevelMin, to: feature.finalizedLevel, by: 1).map { level in
+    /// The levels that the previous release needs; features that are there already are left out.
+    static func formerLevels(of features: [Admin.FeatureInfo]) -> [Admin.FeatureUpdate] {
+        let level = Int32(MetadataFeature.levelMin)
+        return features.filter { $0.name == MetadataFeature.levelName && $0.finalizedLevel > level }.map { feature in
             .with { ($0.name, $0.level) = (feature.name, level) }
         }
     }
