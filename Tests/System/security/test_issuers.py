@@ -301,7 +301,7 @@ def test_a_standby_that_has_other_groups_gets_no_allow_that_a_role_restricts(nod
         denies = AclBindingFilter(
             ResourceType.TOPIC, topic, ResourcePatternType.LITERAL, None, None, AclOperation.ANY, AclPermissionType.DENY)
         return {one.principal for one in admin.describe_acls(denies).result(PATIENCE)}
-    # A link of an earlier release does not understand the second principal, and so withholds the allow.
+    # The second principal tells a link that the role has groups.
     assert denied("myelin-link:dr@") == {f"Role:{topic}", f"GroupsInRole:{topic}"} and denied("tool") == {f"Role:{topic}"}
 
     with closing(TokenNode(issuers.settings | {"myelin.oauth.groups.claims": "pods=roles"}).start()) as standby:

@@ -4,8 +4,8 @@ internal import PersistentCollections
 
 extension Principal {
     /// A source lists each deny rule of a role that has groups to a cluster link a second time, with this prefix and
-    /// the role's name as its principal. A link of an earlier release copies no groups. It does not understand that
-    /// principal either, and therefore withholds the allow rules that the deny may restrict.
+    /// the role's name as its principal. The link, also one of 0.6.0, learns from it that groups must follow before
+    /// it copies the allow rules that the deny may restrict.
     public static let groupsInRolePrefix = "GroupsInRole:"
 
     /// An issuer's name has no colon, so the first separator in a group's name ends it.

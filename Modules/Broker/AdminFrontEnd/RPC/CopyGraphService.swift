@@ -38,7 +38,7 @@ extension Admin.CopyGraphResponse {
         nodes = zip(map.places, owners).map { place, owner in
             var node = Admin.CopyNode()
             (node.kind, node.isOrigin, node.region) = (place.kind.rawValue, place.isOrigin, place.region ?? "")
-            // Its edge stays a mirror's, so that an earlier portal counts the table as a place that it has not read.
+            // The edge to a table or a sink has the kind `mirror`, as the tool and the portal of 0.6.0 expect.
             if CopyKind(storedCluster: place.cluster) == .table { node.kind = "table" }
             if CopyKind(storedCluster: place.cluster) == .sink { node.kind = "sink" }
             (node.isRemote, node.isFormer) = (place.cluster != nil, place.isFormer)

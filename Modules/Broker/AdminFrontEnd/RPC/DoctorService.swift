@@ -76,10 +76,7 @@ struct DoctorService: RPCSubject {
         by checks: [DoctorCheck], in image: MetadataImage, withinMilliseconds milliseconds: Int64
     ) async -> [NodeID: Result<Admin.DoctorResponse, RPCError>] {
         guard !checks.isEmpty else { return [:] }
-        // Send no names to mean all checks, because an older broker would refuse a name that it does not know.
-        let mayWrite = checks.contains(.readBack)
-        let isEvery = checks == DoctorCheck.all(mayWrite: mayWrite).filter(\.asksEveryBroker)
-        let names = isEvery ? [] : checks.map(\.rawValue)
+        let (names, mayWrite) = (checks.map(\.rawValue), checks.contains(.readBack))
         return await node.peers.askEach(
             image.peers(of: node.identity.id), in: image, Admin.doctor, withinMilliseconds: milliseconds
         ) { _ in .with { ($0.checks, $0.localOnly, $0.mayWrite) = (names, true, mayWrite) } }

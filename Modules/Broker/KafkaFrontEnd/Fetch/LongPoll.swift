@@ -32,8 +32,8 @@ final class LongPoll {
 
     private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
 
-    /// The rack to which a consumer that names none is sent. Links and RPC clients of earlier releases can take a
-    /// redirect for an empty partition, so they have to name theirs.
+    /// The rack to which a consumer that names none is sent. Links and RPC clients name their rack whenever they can
+    /// follow a redirect.
     private var inferredRack: String? {
         guard context.version >= 11, let rack = context.rack, context.connection.listener != nil,
             context.clientID?.hasPrefix(Link.clientIDPrefix) != true
