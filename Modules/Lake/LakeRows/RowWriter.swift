@@ -83,6 +83,9 @@ package final class RowWriter {
         set { plans.keepsMaskedColumns = newValue }
     }
 
+    /// Whether the topic's latest schema is a JSON Schema, as of the last call with a registry.
+    package var hasJSONSchema: Bool { plans.hasJSONSchema }
+
     /// Gives the following records inferred columns.
     package func startInferring() { plans.startInferring() }
 

@@ -142,3 +142,16 @@ def test_earlier_rows_get_columns_and_the_table_says_why_one_is_text(portal: Por
     advice = f"numbers and strings. To declare its type, run 'myelin table create {topic} --column zip:double'"
     assert advice in tool(portal, team.account, "table", "describe", topic).stdout
     assert [column["name"] for column in table.describe()["columns"] if "notes" in column] == ["zip"]
+
+
+def test_rows_from_before_a_json_schema_get_its_columns(portal: Portal) -> None:
+    team, node = Team(portal, "shop"), portal.node
+    topic = team.topic("totals")
+    produce(node.bootstrap, topic, ['{"total": 1}'])
+    table = Table(team.account, topic)
+    table.until(records=1)
+    schema = json.dumps({"type": "object", "properties": {"total": {"type": "integer"}}})
+    Registry(node.registry).register(f"{topic}-value", schema, schemaType="JSON")
+    produce(node.bootstrap, topic, ['{"total": 2}'])
+    table.until(records=2, warnings=[])
+    assert sql(team.account, f"SELECT sum(total) FROM {table.name}")["rows"] == [[3]]

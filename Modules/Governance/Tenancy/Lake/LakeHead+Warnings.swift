@@ -43,8 +43,8 @@ extension LakeHead {
     /// For a table that infers no columns. In one that does, only a value without fields is outside them.
     public var rawValuesWarning: String? {
         guard hasRawValues == true else { return nil }
-        return "Some rows have their value only in _value or _value_bytes, because their records name no schema. "
-            + "'myelin table create \(topic) --infer' gives columns to those that are JSON."
+        return "Some rows have their value only in _value or _value_bytes, and null in the other columns, "
+            + "because no schema describes their records."
     }
 
     /// They name columns, so they are for readers only.

@@ -41,6 +41,8 @@ final class TablePlans {
     private let payloadMasks: PayloadMasks
     /// Of the latest version of the values' subject.
     private var latestTag: SchemaTag?
+    /// Whether that version is a JSON Schema, by which plain JSON gets columns too.
+    private(set) var hasJSONSchema = false
     /// Whether that version is Protobuf, and the masker applies it to values without a schema id.
     private(set) var masksUntaggedProtobuf = false
     var home = RowWriter.Home() {
@@ -94,6 +96,7 @@ final class TablePlans {
         (registry, self.scope, position) = (image, scope, image.position)
         let latest = versions(in: home.context ?? scope.context).last { !$0.isDeleted }
         latestTag = latest.map { .guid($0.guid) }
+        hasJSONSchema = latest?.definition.format == .json
         masksUntaggedProtobuf =
             latest?.definition.format == .protobuf && !home.holdsCopies
             && !scope.distrustsIDs

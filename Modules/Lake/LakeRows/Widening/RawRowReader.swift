@@ -7,7 +7,8 @@ internal import RecordPrivacy
 internal import SchemaRegistry
 internal import Text
 
-/// Reads what version 0.4.0 has left as JSON in `_key` and `_value`, as a new record would be read.
+/// Reads the JSON that a row has in `_key` and `_value` as a new record would be read. Such a row is older than its
+/// topic's JSON Schema, or version 0.4.0 has written it.
 final class RawRowReader {
     private let plans: TablePlans
     private let composer: RowComposer

@@ -63,14 +63,16 @@ package final class RowWidener {
         plans.migrate { fields, _ in fields.dropSpellings() }
     }
 
-    /// Gives a table with `OwnColumn.hasFirstRules` the columns of a new one. Call it before the first row.
-    package func leaveFirstRules(
+    /// Gives columns to the JSON in `_value` that a schema describes, and today's types to a table with
+    /// `OwnColumn.hasFirstRules`. Call it before the first row.
+    package func applySchemas(
         home: RowWriter.Home, withdrawnMasks: [String], in scope: SchemaScope, _ registry: RegistryImage
     ) throws(MaskedColumns) {
         plans.home = home
         plans.masks.withdraw(withdrawnMasks)
         var types: [Int: ConnectLogicalType] = [:]
         try plans.using(registry, in: scope) { () throws(MaskedColumns) in
+            guard OwnColumn.hasFirstRules(stored) else { return }
             let sources = plans.valueSources.filter { $0.format == .avro }
             plans.migrate { $0.convertLogicalTypes(of: sources, noting: &types, lastID: &$1) }
         }

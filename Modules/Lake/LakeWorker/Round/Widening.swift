@@ -61,10 +61,18 @@ struct Widening {
         return summary
     }
 
-    /// Ends the round if the writer has widened a column of the table. The next round begins the rewrite.
+    /// Ends the round if the writer has widened a column of the table, or has its first columns from a JSON Schema that
+    /// earlier rows may fit too. The next round begins the rewrite.
     func require(for writer: RowWriter) async throws {
-        guard let table = try await round.table(), writer.schema.dropsValues(of: table.metadata.schema) else { return }
-        round.memory.widening.pass = pass(on: table, to: writer.schema)
+        guard let table = try await round.table() else { return }
+        func hasFields(_ schema: IcebergSchema) -> Bool { schema.fields.contains { OwnColumn($0) == nil } }
+        let getsSchema =
+            !wish.infers && writer.hasJSONSchema && table.recordCount > 0 && !hasFields(table.metadata.schema)
+            && hasFields(writer.schema)
+        guard getsSchema || writer.schema.dropsValues(of: table.metadata.schema) else { return }
+        let pass = pass(on: table, to: writer.schema)
+        if getsSchema { try applySchemas(in: pass) }
+        round.memory.widening.pass = pass
         throw RoundEnd.unfinished
     }
 
@@ -100,19 +108,25 @@ struct Widening {
         let startsInferring = wish.infers && !OwnColumn.infersColumns(schema)
         guard startsInferring || isRedeclared(table) || !table.isWidened else { return nil }
         let pass = pass(on: table, to: nil)
-        if OwnColumn.hasFirstRules(schema) {
+        let hasFirstRules = OwnColumn.hasFirstRules(schema)
+        if hasFirstRules || !wish.infers && round.head.hasRawValues == true {
             // The writer asks the registry for all schemas of the topic.
             try await round.askRegistry(round.masking.refresh)
-            _ = try await intake.preparedWriter()
-            let view = round.masking.view
-            try pass.rows.leaveFirstRules(
-                home: round.topic.schemaHome, withdrawnMasks: round.head.custody.masking.withdrawnMasks,
-                in: view.scope, view.registry)
-            return pass
+            if try await intake.preparedWriter().hasJSONSchema || hasFirstRules {
+                try applySchemas(in: pass)
+                return pass
+            }
         }
         // Version 0.6.0 has left values out, rounded them, and marked no column of mixed kinds.
         if !table.isWidened, OwnColumn.hasInferredColumns(schema) { pass.rows.joinSpellings() }
         return wish.infers || pass.rows.schema.dropsValues(of: schema) ? pass : nil
+    }
+
+    private func applySchemas(in pass: Pass) throws {
+        let view = round.masking.view
+        try pass.rows.applySchemas(
+            home: round.topic.schemaHome, withdrawnMasks: round.head.custody.masking.withdrawnMasks, in: view.scope,
+            view.registry)
     }
 
     private func pass(on table: IcebergTable, to schema: IcebergSchema?) -> Pass {

@@ -55,8 +55,8 @@ private final class StoredTable {
 
     func migrate() throws {
         try rewrite(to: nil) { [table, schema] widener in
-            guard OwnColumn.hasFirstRules(schema) else { return widener.joinSpellings() }
-            try widener.leaveFirstRules(home: RowWriter.Home(), withdrawnMasks: [], in: table.scope, table.image)
+            guard !OwnColumn.infersColumns(schema) else { return widener.joinSpellings() }
+            try widener.applySchemas(home: RowWriter.Home(), withdrawnMasks: [], in: table.scope, table.image)
         }
     }
 
@@ -198,6 +198,16 @@ struct WideningTests {
         try stored.rewrite(to: nil)
         #expect(try stored.rows == [#"{"n":"1"}"#, "{}", #"{"n":"0.5"}"#])
         #expect(stored.cells(.type) == ["JSON", nil, "JSON"] && stored.cells(.value)[1] == "text")
+    }
+
+    @Test("the rows from before a JSON Schema get its columns if they fit it")
+    func laterSchema() throws {
+        let stored = StoredTable(inferring: false)
+        try stored.add(#"{"n":1,"more":true}"#, #"{"n":"x"}"#)
+        stored.table.register(.json, #"{"type":"object","properties":{"n":{"type":"integer"}}}"#)
+        try stored.migrate()
+        #expect(try stored.rows == [#"{"n":1,"_rest":"{\"more\":true}"}"#, "{}"])
+        #expect(stored.cells(.value) == [nil, #"{"n":"x"}"#])
     }
 
     @Test("a field that has only been null has a column, and gets its type without a rewrite")
