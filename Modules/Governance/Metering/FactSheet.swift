@@ -45,8 +45,7 @@ public struct FactSheet: Sendable {
         return parts
     }
 
-    /// The transfers, divided in the same way. They get reports of their own, so a portal of an earlier release, which
-    /// skips those, still counts everything else.
+    /// The transfers, divided in the same way. They get reports of their own, as in 0.6.0.
     public var transferParts: [[TransferFact]] {
         let sorted = transfers.sorted { ($0.topic, $0.principal) < ($1.topic, $1.principal) }
         return stride(from: 0, to: sorted.count, by: Self.factCountMax).map {

@@ -7,8 +7,8 @@ internal import Usage
 
 /// The SQL of the table `flows`, which an index and the archive both have. An integer key selects the rows of one day.
 ///
-/// A flow's transfers are in the table `transfers`, because version 0.4.0 cannot insert into a wider `flows`.
-/// That version adds and deletes only rows of `flows`, so a row of either table can lack its partner.
+/// A flow's transfers are in the table `transfers`. In a file that 0.4.0 has written to, a row of either table can lack
+/// its partner.
 struct FlowTable: Sendable {
     /// Of an index, where the key is the day's number.
     static let byDay = FlowTable(key: "day")

@@ -7,7 +7,7 @@ package import Usage
 
 /// The records written to each topic in each minute of the last hours. A minute without records has no row.
 enum MinuteTable {
-    /// The table has no layout number of its own: an earlier release ignores it, but clears a file of a later layout.
+    /// The table has no layout number of its own: after a rollback, a portal would clear a file of a later layout.
     static let creation = """
         CREATE TABLE IF NOT EXISTS minutes (
             start INTEGER, topic TEXT, generation INTEGER, records INTEGER,

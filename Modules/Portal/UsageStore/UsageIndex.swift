@@ -33,7 +33,7 @@ package final class UsageIndex: Sendable {
 
     /// A file of an unknown layout is built again, so a rollback would lose usage if this number rose.
     private static let layout = 3
-    /// The tables that version 0.4.0 ignores. It drops them with the others when it clears the file.
+    /// The tables that a file of this layout may lack.
     private static let sideTables = """
         \(MinuteTable.creation)
         \(FlowTable.byDay.transfersCreation)

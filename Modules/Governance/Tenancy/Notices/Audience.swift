@@ -28,7 +28,7 @@ public enum Audience: Hashable, Sendable {
 }
 
 extension Audience: RawRepresentable, Codable, CustomStringConvertible {
-    /// These are stored as accounts that cannot exist, since an earlier release reads no other kind of audience.
+    /// These are stored as accounts that cannot exist, which is the form that 0.6.0 reads and writes.
     private static let followersPrefix = "followers/", privacyName = "role/privacy"
 
     public var description: String { rawValue }

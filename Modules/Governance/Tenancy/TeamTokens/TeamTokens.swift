@@ -22,7 +22,7 @@ extension TeamTokens {
 
     /// Whether a token is refused, because the person who knows its secret could not do the same without it.
     ///
-    /// Each use asks, so the answer also holds for a role that has expired, or that an earlier release has taken away.
+    /// Each use asks, so the answer also holds for a role that has expired.
     func isStopped(_ token: TeamToken) throws -> Bool {
         guard token.identity == nil else { return false }
         guard !token.isStopped, let creator = try find(Account.self, token.createdBy), !creator.isDisabled,

@@ -217,7 +217,7 @@ extension ProductTerms {
                 (.silenceMinutes, freshness?.silenceMinutesMax?.description),
             ]
             promises += values.map { Promise($0, of: topic.name, $1 ?? "") }
-            // Earlier releases cannot read these terms, so only a topic that has had a table or a retention gets them.
+            // Only a topic that has had a table or a retention gets these terms, so that stored terms stay current.
             let table = try rows.lake.table(of: topic)
             let lag = table.map { "\($0.lagSeconds)" }
             if lag != nil || terms?.value(of: .table, of: topic.name) != nil {

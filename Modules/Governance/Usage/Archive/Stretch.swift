@@ -21,7 +21,7 @@ public struct Stretch: Hashable, Sendable {
     public var missingBefore: Timestamp?
     /// Whether a broker's crash has left some of the usage uncertain.
     public var isEstimated: Bool
-    /// Whether any of its flows has transfers. A portal of version 0.4.0 skips their reports.
+    /// Whether any of its flows has transfers. The stretches that 0.4.0 has stored have none.
     public var hasTransfers: Bool
     /// The days, up to this one, whose skipped transfers may have expired before an upgraded portal read them.
     public var expiredTransfers: ClosedRange<Day>?
@@ -79,8 +79,7 @@ public struct Stretch: Hashable, Sendable {
         return (digest ?? "", environment) < (other.digest ?? "", other.environment)
     }
 
-    /// A final day without transfers stays beside one with them. A portal of version 0.4.0 cannot read the better one,
-    /// and would upload its own again after each deletion.
+    /// A final day without transfers stays beside one with them, as in 0.6.0. It is stored data of a closed day.
     fileprivate func replaces(_ other: Stretch) -> Bool {
         let isAlike = hasTransfers == other.hasTransfers && expiredTransfers == other.expiredTransfers
         return precedes(other) && covers(other) && (isAlike || !other.isFinal)

@@ -40,7 +40,7 @@ public struct StretchPart: Hashable, Sendable {
 
     public func encoded() -> SharedBytes {
         let start = stretch.day.start.rawValue
-        // The lowest version that has the flows, which portals of earlier releases can read too.
+        // The lowest version that has the flows, so that a portal of 0.6.0 stores the same bytes.
         let flowVersion = flows.map(\.use.archiveVersion).max() ?? 1
         let version = stretch.expiredTransfers == nil ? flowVersion : Self.expiryVersion
         var writer = ByteWriter()

@@ -195,7 +195,6 @@ extension Connectors<Draft> {
                 field: ConnectorPolicy.classSetting, "cannot be changed: create another connector",
                 validValue: connector.className)
         }
-        // A portal of an earlier release can delete the application.
         guard let application = try find(ClientApplication.self, wanted.id), application.state != .removing else {
             throw TenancyRefusal.conflict(
                 .wrongState, "application '\(wanted.user)' was deleted: delete the connector, and create it again")

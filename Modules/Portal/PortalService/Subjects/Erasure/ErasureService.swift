@@ -155,7 +155,7 @@ package struct ErasureService: SubjectService {
         item.foundCount = erasure.foundCount
         // An earlier release has certified without a verdict.
         if erasure.state == .certified { item.result = erasure.result.flatMap(VerdictResult.init) ?? .unknown }
-        // A program of an earlier release looks only at the stage.
+        // A program that looks only at the stage must not take a failed order for certified.
         if item.result == .failed { (item.stage, item.certifiedAt) = (.failed, nil) }
         guard erasure.state == .open else { return item }
         guard let cluster = try? environment(erasure.environment), cluster.health.answers,

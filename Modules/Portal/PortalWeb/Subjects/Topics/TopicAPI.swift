@@ -155,7 +155,7 @@ struct TopicAPI: SubjectAPI {
             if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
             return .first(OK(item, version: try topic.version()))
         } catch let waiting as AwaitsApproval where edit.reason != nil {
-            // A client that gives no reason may be of an earlier release, and take any 2xx for the change itself.
+            // A client that gives no reason expects no approval, and may take any 2xx for the change itself.
             return .second(Accepted(AskedTopic(request: waiting.request.id, maskWarning: warning)))
         }
     }
