@@ -58,10 +58,8 @@ extension SettingError {
         case .tier(.relayOfInternalTopic), .tier(.relayWithoutSharedStore): return [RelaySwitch.name]
         case .tier: return [tier]
         case .residency(let problem):
-            let letters = TopicSetting.deadLetterTopic.name
             switch problem.place {
             case .store: return [tier, Residency.settingName, RelaySwitch.name]
-            case .deadLetters: return [letters, Residency.settingName]
             case .broker, .copy, .storeOfCopy, .behindCopy: return [Residency.settingName]
             }
         case .protection(.weakerThanOrigin(_, _, let lost)), .protection(.weakensMirror(_, let lost)):
