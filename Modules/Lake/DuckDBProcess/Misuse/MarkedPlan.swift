@@ -5,8 +5,8 @@ import Text
 /// Goes through a plan in which each `MarkedColumn` is an enum, and throws at the first operation that would give a
 /// wrong result on its text.
 ///
-/// A cast that the author has written, or a function of text, makes plain text of such a value. A cast that DuckDB adds,
-/// as in `coalesce(total, '0')`, does not. Its result has lost the enum, so this type follows it by its position.
+/// A cast that the author has written, or a function of text, makes plain text of such a value. A cast that DuckDB
+/// adds, as in `coalesce(total, '0')`, does not. Its result has lost the enum, so this type follows it by its position.
 struct MarkedPlan {
     struct Finding: Error {
         let problem: String

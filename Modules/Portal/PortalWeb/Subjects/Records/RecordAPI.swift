@@ -62,7 +62,7 @@ struct RecordAPI: SubjectAPI {
     }
 }
 
-/// Records as JSON lines or CSV. After a failure, the body lacks its last chunk, so no client takes it for the whole file.
+/// Records as JSON lines or CSV. After a failure, the body lacks its last chunk, so no client takes it for whole.
 struct RecordFile: Reply {
     static let kinds = ["application/jsonl", "text/csv"].map { ReplyKind(status: .ok, body: nil, mediaType: $0) }
 
