@@ -14,13 +14,10 @@ final class CellConverter {
     private let logicalTypes: [Int: ConnectLogicalType]
     /// By the id of a replaced column, the new one, and a plan in which that is the only member.
     private var successors: [Int: (field: IcebergField, plan: InferredPlan)] = [:]
-    /// The ids of the columns that nothing has replaced.
-    private var dropped: Set<Int> = []
     private let row = Row()
     /// Of the row at hand.
     private var rest: [JSONMember] = []
     private var error: String?
-    private var hasDroppedCell = false
 
     init(from stored: IcebergSchema, to widened: IcebergSchema, logicalTypes: [Int: ConnectLogicalType]) {
         self.stored = stored
@@ -39,8 +36,7 @@ final class CellConverter {
             let stem = Array(ColumnName.stem(of: field.name).utf8)
             let namesakes = new.filter { ColumnName.stem(of: $0.name).utf8.elementsEqual(stem) }
             guard var successor = namesakes.first(where: { $0.name == field.name }) ?? namesakes.first else {
-                dropped.insert(field.id)
-                continue
+                preconditionFailure("no column has replaced the one with the id \(field.id)")
             }
             successor.name = "cell"
             let masks = MaskedTopic("", fields: [], learnedMasks: [])
@@ -48,11 +44,9 @@ final class CellConverter {
         }
     }
 
-    /// Nil if the row has a cell in a column that nothing has replaced.
-    func line(for old: StoredRow) -> JSONValue? {
-        (rest, error, hasDroppedCell) = ([], nil, false)
+    func line(for old: StoredRow) -> JSONValue {
+        (rest, error) = ([], nil)
         var line = converted(old.line, .structure(stored.fields), at: [])
-        guard !hasDroppedCell else { return nil }
         if !rest.isEmpty, let field = old.layout.own[.rest] {
             // Its members may repeat a name, so it is not parsed.
             let added = JSONValue.object(rest).text
@@ -72,7 +66,6 @@ final class CellConverter {
             return RowMasker.object(
                 fields.compactMap { field in
                     guard let value = Line.member(field, of: cell) else { return nil }
-                    if dropped.contains(field.id) { hasDroppedCell = true }
                     let inner = path + [ColumnName.field(of: field.name)]
                     guard let (successor, plan) = successors[field.id] else {
                         return (field, converted(value, field.type, at: inner))

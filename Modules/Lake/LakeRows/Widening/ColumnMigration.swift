@@ -23,13 +23,16 @@ extension [IcebergField] {
         self = joined
     }
 
-    /// Removes the columns that version 0.6.0 has given to further spellings of a name. An object with two spellings
-    /// brings such a column back.
-    mutating func dropSpellings() {
+    /// Makes the columns of strings wait for their first value, and removes those of further spellings of a name. An
+    /// object with two spellings brings such a column back.
+    mutating func forgetStringsAndSpellings() {
         var firsts: [[UInt8]: [UInt8]] = [:]
         self = compactMap { original -> IcebergField? in
             var field = original
-            field.type.editStruct { $0.dropSpellings() }
+            field.type.editStruct { $0.forgetStringsAndSpellings() }
+            if field.type.holdsStrings, !field.isJSONText, !field.isProvisional, !field.isEncrypted {
+                field.doc = IcebergField.onlyNullNote
+            }
             let (folded, name) = (ColumnInference.foldedMember(of: field.name), ColumnInference.member(of: field.name))
             if firsts[folded] == nil { firsts[folded] = name }
             return firsts[folded] == name ? field : nil
@@ -64,6 +67,14 @@ extension [IcebergField] {
 }
 
 extension IcebergType {
+    /// Whether it is `string`, or has that within its lists and maps.
+    fileprivate var holdsStrings: Bool {
+        switch self {
+        case .list(let part), .map(_, let part): part.type.holdsStrings
+        default: self == .string
+        }
+    }
+
     /// The type with another one within its lists and maps; nil if it has that, or a decimal already.
     fileprivate func replacingStoredForm(with type: IcebergType) -> IcebergType? {
         switch self {

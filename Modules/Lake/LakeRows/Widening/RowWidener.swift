@@ -27,8 +27,8 @@ package final class RowWidener {
     private var converter: (value: CellConverter, wideningCount: Int)?
     private var rawRows: RawRowReader?
     private var logicalTypes: [Int: ConnectLogicalType] = [:]
-    /// The columns from before `dropSpellings`, and how often they had to come back.
-    private var spelledFields: [IcebergField]?
+    /// The columns from before `inferAgain`, and how often they had to come back.
+    private var formerFields: [IcebergField]?
     private var restoreCount = 0
 
     /// - Parameters:
@@ -57,10 +57,15 @@ package final class RowWidener {
     /// Like `RowWriter.wideningCount`.
     package var wideningCount: Int { plans.columns.wideningCount + restoreCount }
 
-    /// Gives the spellings of a name one column, unless an object has two of them. Call it before the first row.
-    package func joinSpellings() {
-        spelledFields = plans.columns.fields
-        plans.migrate { fields, _ in fields.dropSpellings() }
+    /// Lets `_value` decide again what version 0.6.0 has inferred otherwise: which strings are times, and which
+    /// spellings of a name are one field. Call it before the first row.
+    package func inferAgain() {
+        formerFields = plans.columns.fields
+        let declared = plans.columns.declared
+        plans.migrate { fields, lastID in
+            fields.forgetStringsAndSpellings()
+            declared.apply(to: &fields, lastID: &lastID)
+        }
     }
 
     /// Gives columns to the JSON in `_value` that a schema describes, and today's types to a table with
@@ -97,15 +102,16 @@ package final class RowWidener {
     }
 
     private func convertedLine(for old: StoredRow) -> JSONValue {
-        if converter?.wideningCount != wideningCount {
-            converter = (CellConverter(from: stored, to: schema, logicalTypes: logicalTypes), wideningCount)
+        guard old.layout.fields.contains(where: { Line.member($0, of: old.line) != nil }) else { return old.line }
+        // A schema has written these cells, and the row has no `_value` from which to infer their columns again.
+        if let former = formerFields.take() {
+            plans.migrate { fields, _ in fields = former }
+            restoreCount += 1
         }
-        if let line = converter?.value.line(for: old) { return line }
-        // A schema has written two spellings of a name, and its rows have no `_value` to tell them apart again.
-        guard let spelled = spelledFields.take() else { preconditionFailure("no column has replaced one of a row") }
-        plans.migrate { fields, _ in fields = spelled }
-        restoreCount += 1
-        return convertedLine(for: old)
+        if let converter, converter.wideningCount == wideningCount { return converter.value.line(for: old) }
+        let new = CellConverter(from: stored, to: schema, logicalTypes: logicalTypes)
+        converter = (new, wideningCount)
+        return new.line(for: old)
     }
 
     /// Nil for a row without inferred columns whose value is not a JSON object.

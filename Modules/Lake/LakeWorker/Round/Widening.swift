@@ -118,7 +118,7 @@ struct Widening {
             }
         }
         // Version 0.6.0 has left values out, rounded them, and marked no column of mixed kinds.
-        if !table.isWidened, OwnColumn.hasInferredColumns(schema) { pass.rows.joinSpellings() }
+        if !table.isWidened, OwnColumn.hasInferredColumns(schema) { pass.rows.inferAgain() }
         return wish.infers || pass.rows.schema.dropsValues(of: schema) ? pass : nil
     }
 

@@ -55,7 +55,7 @@ private final class StoredTable {
 
     func migrate() throws {
         try rewrite(to: nil) { [table, schema] widener in
-            guard !OwnColumn.infersColumns(schema) else { return widener.joinSpellings() }
+            guard !OwnColumn.infersColumns(schema) else { return widener.inferAgain() }
             try widener.applySchemas(home: RowWriter.Home(), withdrawnMasks: [], in: table.scope, table.image)
         }
     }
@@ -295,20 +295,24 @@ struct WideningTests {
         #expect(try stored.rows == [#"{"n":"1","x":0.5}"#, #"{"n":"1.5","x":2,"N__3":7}"#])
     }
 
-    @Test("a table of version 0.6.0 gets its marks, the values that it has left out, and one column for a name")
+    @Test("a table of version 0.6.0 gets the columns of a new one, and the values that it has left out")
     func releasedInference() throws {
         let fields = [
             IcebergField(id: 31, name: "v", type: .string), IcebergField(id: 32, name: "amt", type: .long),
-            IcebergField(id: 33, name: "Amt__2", type: .long),
+            IcebergField(id: 33, name: "Amt__2", type: .long), IcebergField(id: 34, name: "day", type: .string),
         ]
         let error: JSONValue = "'v' has another type than its column."
         let lines: [JSONValue] = [
             ["31": "n/a", "32": 1, "_type": "JSON", "_value": #"{"v":"n/a","amt":1}"#],
-            ["33": 2, "_type": "JSON", "_value": #"{"v":9,"Amt":2}"#, "_error": error],
+            [
+                "33": 2, "34": "1970-01-03", "_type": "JSON", "_value": #"{"v":9,"Amt":2,"day":"1970-01-03"}"#,
+                "_error": error,
+            ],
         ]
         let stored = try StoredTable(fields, lines: lines)
         try stored.migrate()
-        #expect(try stored.rows == [#"{"v":"n/a","amt":1}"#, #"{"v":"9","amt":2}"#])
+        #expect(try stored.rows == [#"{"v":"n/a","amt":1}"#, #"{"v":"9","amt":2,"day":2}"#])
+        #expect(stored.table.columns == "v string, amt long, day date")
         #expect(stored.marks == ["v: numbers and strings"])
     }
 
