@@ -841,6 +841,7 @@ let fuzzers: [Target] = [
             "Tenancy", "Metering", "Usage", "Ledger", "Consensus", "Settings", "ServiceSettings", "Metadata", "Groups",
             "ShareGroups", "Tiering", "Transactions", "DataContracts", "RecordSearch", "HTTPCalls", "Markdown",
             "TextFiles", "SchemaRegistry", "SchemaValidation", "HTTPEvents", "RegistryClient", "Harness", "Yams",
+            "CExpat",
         ]),
     fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol", "Harness"]),
     fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch", "Harness"]),
