@@ -159,7 +159,7 @@ func checkProperties(_ bytes: SharedBytes) {
 
 func checkXML(_ bytes: SharedBytes) {
     let document = XMLElements(bytes.array)
-    _ = (document.text, document.all("Contents").map { $0["Key"] })
+    _ = (document.root, document.all("Contents").map { $0["Key"] })
 }
 
 /// A line for each header, with `=` after its name.
