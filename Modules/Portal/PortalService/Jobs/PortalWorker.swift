@@ -76,6 +76,8 @@ package struct PortalWorker: Sendable {
                     told = ""
                 } catch is StandingBy {
                     // The standby began during the round, and `Job.standby` logs it.
+                } catch is StillMigrating {
+                    // The next round waits for the migrations again.
                 } catch {
                     guard !Task.isCancelled else { return }
                     if told != "\(error)" { service.logger.warning("\(error)", metadata: ["work": "\(job.name)"]) }
@@ -94,7 +96,7 @@ package struct PortalWorker: Sendable {
             try await round()
             failures.forget(job.name, in: environment.name)
         } catch {
-            if error is StandingBy || !environment.health.answers
+            if error is StandingBy || error is StillMigrating || !environment.health.answers
                 || service.environments[0].monitor.writeObstacle != nil
             {
                 failures.forget(job.name, in: environment.name)

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Logging
-internal import Primitives
+internal import OrderedCollections
 internal import RowStore
 internal import Synchronization
 package import Tenancy
 
-/// Keeps the tasks of one portal from rows for which migrations are due, and lets one task at a time take a step.
+/// The migrations have not finished in the time that a call may take.
+package struct StillMigrating: Error, CustomStringConvertible {
+    package let description = "the portal is still migrating its rows after an upgrade: try again in a moment"
+}
+
+/// Keeps the tasks of one portal from rows for which migrations are due, and lets one task at a time take the steps.
 ///
 /// It remembers nothing about the rows, because a restore, a takeover or a failback can bring older ones at any time.
 final class Migrator: Sendable {
@@ -19,11 +24,16 @@ final class Migrator: Sendable {
 
     func check(_ rows: StoredRows) throws { if try migrations.areDue(in: rows) { throw Due() } }
 
-    /// Runs `step`, or waits a moment if another task is running one.
-    fileprivate func take(_ step: () async throws -> Void) async throws {
-        guard !isBusy.exchange(true, ordering: .acquiring) else { return try await Task.sleep(for: .milliseconds(20)) }
+    /// Repeats `step` until it returns false. If another task is doing that, it only waits for that task.
+    fileprivate func run(until deadline: ContinuousClock.Instant, _ step: () async throws -> Bool) async throws {
+        guard !isBusy.exchange(true, ordering: .acquiring) else {
+            while isBusy.load(ordering: .acquiring), ContinuousClock.now < deadline {
+                try await Task.sleep(for: .milliseconds(50))
+            }
+            return
+        }
         defer { isBusy.store(false, ordering: .releasing) }
-        try await step()
+        while ContinuousClock.now < deadline, try await step() {}
     }
 }
 
@@ -35,18 +45,19 @@ extension TenancyStore {
         let deadline = ContinuousClock.now + .milliseconds(clock.milliseconds(of: .call))
         while true {
             do { return try await attempt() } catch is Migrator.Due {}
-            guard ContinuousClock.now < deadline else {
-                throw TableError.timedOut(
-                    topic: InternalTopic.portal.name, because: "the portal is still migrating its rows after an upgrade"
-                )
-            }
-            try await migrator.take(step)
+            guard ContinuousClock.now < deadline else { throw StillMigrating() }
+            try await migrator.run(until: deadline, step)
         }
     }
 
-    private func step() async throws {
-        let changing = try await write { [migrator] in try migrator.migrations.step(through: $0, in: &$1) }
+    /// False if no step was due.
+    private func step() async throws -> Bool {
+        let (changing, wasDue) = try await write { [migrator] (stored, draft) -> (RowMigration?, Bool) in
+            let changing = try migrator.migrations.step(through: stored, in: &draft)
+            return (changing, !draft.changes.isEmpty)
+        }
         if let changing { logger.info("migration \(changing.number) has changed rows: \(changing.summary)") }
+        return wasDue
     }
 }
 

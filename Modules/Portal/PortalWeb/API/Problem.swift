@@ -119,8 +119,8 @@ extension Problem {
         case let fault as any UpstreamFault where fault.mayPass:
             self.init(.serviceUnavailable, "\(fault)", headers: ["retry-after": "5"])
         case let fault as any UpstreamFault: self.init(.conflict, code: ProblemCode(.upstreamRefused), "\(fault)")
-        case let trouble as TableError:
-            self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
+        case is TableError, is StillMigrating:
+            self.init(.serviceUnavailable, "\(error)", headers: ["retry-after": "5"])
         case is UnusableTrustFile:
             self.init(
                 .serviceUnavailable, "the portal cannot read the authorities that applications have to trust: \(error)",
