@@ -122,7 +122,7 @@ package struct PartitionTable {
     private func skew(of recordCount: Int64) -> String {
         guard meanCount > 0 else { return "–" }
         let percent = Int64(((Double(recordCount) / meanCount - 1) * 100).rounded())
-        return "\(percent > 0 ? "+" : "")\(Wording.grouped(percent))%"
+        return "\(percent > 0 ? "+" : percent < 0 ? "−" : "")\(Wording.grouped(percent.magnitude))%"
     }
 
     private func isSkewed(_ recordCount: Int64) -> Bool {

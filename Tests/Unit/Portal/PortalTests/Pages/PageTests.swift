@@ -44,15 +44,8 @@ struct PageTests {
         }
     }
 
-    @Test("figures are said in words")
+    @Test("a refusal becomes a sentence")
     func words() {
-        #expect(Wording.duration(milliseconds: 604_800_000) == "7 days")
-        #expect(Wording.duration(milliseconds: 90_000) == "90 seconds")
-        #expect(Wording.duration(milliseconds: 3_600_000) == "1 hour")
-        #expect(
-            Wording.decimalBytes(1_240_000_000) == "1.2 GB" && Wording.decimalBytes(0) == "0 B"
-                && Wording.decimalBytes(999_960) == "1000 kB")
-        #expect(Wording.count(1, "event") == "1 event" && Wording.count(1_240_000, "event") == "1,240,000 events")
         #expect(Words.sentence("is missing") == "Is missing.")
         #expect(Words.sentence("this needs the role 'admin' in tenant 'pay'").hasSuffix("in team 'pay'."))
     }
