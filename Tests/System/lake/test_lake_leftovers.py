@@ -114,7 +114,10 @@ def test_a_withheld_table_says_that_an_outside_catalog_still_has_it(company: tup
 
 def test_an_outside_catalog_refuses_a_flawed_table_until_the_flaw_is_accepted(company: tuple[Node, Team, OutsideCatalog]) -> None:
     node, shop, catalog = company
-    topic, table = filled(node, shop, "ann")
+    topic = shop.topic("retyped")
+    write(node, topic, "ann")
+    table = Table(shop.account, topic)
+    table.until(records=1)
     until_published(catalog, table)
     registry = Registry(node.registry)
     registry.call("PUT", f"/config/{topic}-value", {"compatibility": "NONE"})

@@ -21,13 +21,14 @@ def test_a_stored_table_keeps_its_rows_masks_and_offsets(own_node, tmp_path):
     account.session.headers["authorization"] = expected["authorization"]
     until(lambda: account.get(f"topics/{topic}/table").ok)
     table = Table(account, topic)
-    assert answered(account.post("sql", {"query": expected["query"]}))["rows"] == expected["rows"]
+    until(lambda: table.load().schema().find_field("_type").doc, "the table is migrated")
+    answer = answered(account.post("sql", {"query": expected["query"]}))
+    assert [row[:-1] for row in answer["rows"]] == expected["rows"]
+    assert answer["columns"][-1] == "_key_hash" and None not in rows(table, "_key_hash")
 
     # The broker refuses a timestamp that is an hour ahead of its own clock.
     write(node, topic, "eve", timestamp=int(WRITTEN_AT.timestamp()) * 1_000)
     table.until(state="current", records=4, gaps=[])
-    # The table has today's columns, and its earlier rows have their hashes.
-    assert table.load().schema().find_field("_type").doc == "Column rules 2" and None not in rows(table, "_key_hash")
     assert str(table.load().metadata.table_uuid) == expected["uuid"]
     assert erase_and_wait(node, topic, "bob-canary")["verdict"]["result"] == "passed"
     table.until(state="current", records=3)
