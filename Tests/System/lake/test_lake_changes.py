@@ -46,9 +46,6 @@ def test_the_table_has_the_values_of_the_database(portal: Portal, form: str) -> 
     state = {json.loads(key)["id"]: row for key, row in rows(table, "_key", "after")}
     wanted = [{name: row[name] and read(row[name]) for name, read in READERS.items()} for row in captured.database()["rows"]]
     assert [{name: row[name] for name in READERS} for _, row in sorted(state.items()) if row] == wanted
-    # Earlier releases cannot mask the rows of Connect's JSON, and refuse a manifest list with this key.
-    manifests = Path(table.load().current_snapshot().manifest_list.removeprefix("file://")).read_bytes()
-    assert (b"myelin.crc32c.2" in manifests) == (form == "json")
     assert state[1]["plan"] == ("basic" if form == "avro" else None)
     answer = sql(table.account, re.findall(r"SELECT after\.\*[^;]*", MANUAL)[0].replace("shop.customers", table.name))
     assert sorted(row[0] for row in answer["rows"]) == [row["id"] for row in wanted] and "warnings" not in answer

@@ -77,6 +77,29 @@ def test_a_renamed_key_withholds_the_state_until_a_new_snapshot(portal: Portal) 
     assert answer()["rows"] == [[1]] and table.describe()["flaws"] == []
 
 
+def test_an_added_column_withholds_only_itself_from_sql(portal: Portal) -> None:
+    def struct(*names: str) -> dict[str, Any]:
+        return {"type": "struct", "optional": True, "fields": [{"field": name, "type": "string", "optional": True} for name in names]}
+
+    def send(row: dict[str, str]) -> None:
+        source = {"connector": "postgresql", "name": "shop", "table": "items"}
+        parts = {"before": struct(*row), "after": struct(*row), "source": struct(*source), "op": {"type": "string"}}
+        schema = {"type": "struct", "fields": [{"field": name} | part for name, part in parts.items()]}
+        write(portal, topic, {row["id"]: json.dumps({"schema": schema, "payload": {"before": None, "after": row, "source": source, "op": "c"}})})
+        table.until_current()
+
+    shop = Team(portal, "shop")
+    topic = shop.topic("items")
+    table = Table(shop.account, topic, current=True)
+    send({"id": "a", "city": "Bath"})
+    send({"id": "b", "city": "Rome", "plan": "gold"})
+    assert sql(shop.account, f"SELECT city FROM {table.name}_current ORDER BY id")["rows"] == [["Bath"], ["Rome"]]
+    for columns in ("plan", "*"):
+        assert "columns have changed" in sql(shop.account, f"SELECT {columns} FROM {table.name}_current", 409)["detail"]
+    with pytest.raises(ForbiddenError):
+        table.load("_current")
+
+
 def test_a_state_that_lacks_its_beginning_is_withheld_until_that_is_accepted(portal: Portal) -> None:
     shop = Team(portal, "shop")
     topic = shop.topic("prices", partitions=1)

@@ -59,10 +59,4 @@ struct ColumnCommentTests {
         let row = try table.row(#"{"store": "Oslo", "next": null, "lines": []}"#, version)
         #expect(row.contains("_value_bytes") && row.contains("encrypted as a whole") && !row.contains("Oslo"))
     }
-
-    @Test("a table that an earlier worker may continue gets none")
-    func firstRules() throws {
-        let table = Table(rules: .first)
-        #expect(try comments(of: table, after: table.register(.avro, schema("In euros"))) == [nil, "JSON text", nil])
-    }
 }

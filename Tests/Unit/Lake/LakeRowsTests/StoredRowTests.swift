@@ -111,14 +111,14 @@ struct RowMaskerTests {
 
     @Test("reaches values without a schema, undeclared members, keys with fields, and bytes that did not fit")
     func withoutColumns() throws {
-        let table = Table(rules: .first)
-        let version = table.register(.json, #"{"properties":{"id":{"type":"integer"}}}"#)
+        let table = Table()
         let keys = table.register(.avro, avroRecord(["phone": "string"]), under: "sales-key")
         let plain = Record(
             key: try table.encode(#"{"phone":"SECRET"}"#, keys), value: SharedBytes(#"{"phone":"SECRET","n":1}"#))
         let masked = try table.remasked(plain, by: ["phone"]).row
         #expect(masked["_value"] == #"{"phone":null,"n":1}"#)
         #expect(masked["_key_bytes"] == .string(Base64.encode(try table.encode(#"{"phone":""}"#, keys).array)))
+        let version = table.register(.json, #"{"properties":{"id":{"type":"integer"}}}"#)
         let open = Record(value: try table.encode(#"{"id":1,"more":{"phone":"SECRET"},"n":2}"#, version))
         #expect(try table.remasked(open, by: ["phone"]).row["_rest"] == #"{"n":2}"#)
         for value in [table.tagged(Array("{SECRET".utf8), version), SharedBytes("SECRET text")] {
