@@ -40,16 +40,16 @@ struct ColumnRefusals {
     }
 
     private func advice(for column: MarkedColumn) -> String {
-        let (path, name) = (column.path.joined(separator: "."), column.path[column.path.count - 1])
+        let path = column.path.joined(separator: ".")
         guard let kinds = column.kinds, let table = tables[column.table] else {
             return "'\(path)' is encrypted, so the query sees only its ciphertext. Decrypt it in a consumer, or write "
-                + "\(name)::VARCHAR to work on the ciphertext"
+                + "\(path)::VARCHAR to work on the ciphertext"
         }
         let field = table.schema.mixedColumns.first { $0.path == column.path }?.field
         let type = kinds.contains(.numbers) ? "DOUBLE" : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
-        let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : "TRY_CAST(\(name) AS \(type)), or "
+        let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : "TRY_CAST(\(path) AS \(type)), or "
         return (field?.mixedKindsAdvice(at: path, topic: table.topic) ?? "")
-            + ". Or cast it in the query: \(casts)\(name)::VARCHAR if you mean its text"
+            + ". Or cast it in the query: \(casts)\(path)::VARCHAR if you mean its text"
     }
 
     /// SQL ignores letter case, so `E` would find the column of the field `e`.
