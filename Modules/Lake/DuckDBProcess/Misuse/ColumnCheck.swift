@@ -36,7 +36,7 @@ package struct ColumnCheck: Sendable {
         guard !read.isEmpty || outline.hasIntegerDivision else { return nil }
         let (real, plan) = try await plans(marking: read, on: schemas, limits: limits)
         guard let root = plan.list("plans").first else { return misuse(failingAs: plan, unmarked: real, read) }
-        var walk = MarkedPlan(columns: read, casts: outline.casts)
+        var walk = MarkedPlan(columns: read, casts: outline.casts(beside: read.map { $0.path[0] }))
         do { _ = try walk.outputs(of: root) } catch {
             return ColumnMisuse(problem: source.message(error.problem, at: error.offset), column: error.column)
         }

@@ -170,7 +170,8 @@ struct MarkedPlan {
     }
 
     private func cast(_ value: Value?, by call: JSONValue) throws(Finding) -> Value? {
-        guard let value, !casts.contains(QueryOutline.place(of: call)) else { return nil }
+        let isWritten = call["function_data"]?["try_cast"] == true || casts.contains(QueryOutline.place(of: call))
+        guard let value, !isWritten else { return nil }
         let converted = Value(index: value.index, isEnum: false, offset: call.integer("query_location"))
         // DuckDB rounds the text 12.4 to compare it with the integer 12.
         guard SQLType(of: call).mayHoldDocument else { throw finding("convert", converted) }

@@ -5,22 +5,36 @@ import Text
 struct QueryOutline {
     /// The parts of all references to columns, as the query spells them.
     private(set) var names: Set<String> = []
-    /// The start and the length of each cast that the author has written.
-    private(set) var casts: Set<[Int?]> = []
+    /// The places of the casts that the author has written, and of their operands.
+    private var castPlaces: Set<[Int?]> = []
+    /// The aliases of such casts, in lower case.
+    private var castAliases: Set<String> = []
+    /// The places of the references that are a single name, by that name in lower case.
+    private var references: [String: [[Int?]]] = [:]
     private(set) var hasIntegerDivision = false
     /// Whether it reaches columns without their names, as `*` does.
     private var hasUnnamedColumns = false
     /// The names and aliases of its tables, in lower case. Used as a value, each stands for a whole row.
     private var rowNames: Set<String> = []
-    private var lastNames: Set<String> = []
+    /// How many references end with each name, in lower case.
+    private var lastNames: [String: Int] = [:]
 
     /// - Parameter syntax: What `json_serialize_sql` returns.
     init(of syntax: JSONValue) { add(syntax) }
 
     /// False only if the query cannot read this top-level column.
     func mayRead(_ column: String) -> Bool {
-        hasUnnamedColumns || !rowNames.isDisjoint(with: lastNames)
+        hasUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys)
             || names.contains { $0.lowercased() == column.lowercased() }
+    }
+
+    /// The places that the author's casts have in a plan.
+    ///
+    /// A cast that is the body of a lambda has the place of its operand, and one that the query repeats by its alias
+    /// has the place of that alias.
+    /// - Parameter columns: Names that mean a column even if an alias has them too.
+    func casts(beside columns: [String]) -> Set<[Int?]> {
+        castPlaces.union(castAliases.subtracting(columns.map { $0.lowercased() }).flatMap { references[$0] ?? [] })
     }
 
     /// Tells the nodes of a plan apart, and finds them in the syntax tree.
@@ -29,13 +43,20 @@ struct QueryOutline {
     }
 
     private mutating func add(_ node: JSONValue) {
+        let alias = QuerySyntax.text(node["alias"])
+        let useCount = lastNames[alias]
         for part in SyntaxTree.parts(of: node) { add(part) }
         guard case .object = node else { return }
         let reference = node.list("column_names")
         names.formUnion((reference + node.list("using_columns")).compactMap(\.stringValue))
-        if let last = reference.last { lastNames.insert(QuerySyntax.text(last)) }
+        if let last = reference.last { lastNames[QuerySyntax.text(last), default: 0] += 1 }
         if node["type"] == "BASE_TABLE" { rowNames.insert(QuerySyntax.text(node["alias"] ?? node["table_name"])) }
-        if node["class"] == "CAST" { casts.insert(Self.place(of: node)) }
+        if reference.count == 1 { references[QuerySyntax.text(reference[0]), default: []].append(Self.place(of: node)) }
+        if node["class"] == "CAST", let operand = node["child"] {
+            castPlaces.formUnion([Self.place(of: node), Self.place(of: operand)].filter { $0[0] != nil })
+            // In `total::DOUBLE AS total`, the name keeps meaning the column.
+            if !alias.isEmpty, lastNames[alias] == useCount { castAliases.insert(alias) }
+        }
         if node["function_name"] == "//" { hasIntegerDivision = true }
         if node["class"] == "STAR" || node["class"] == "POSITIONAL_REFERENCE" || node["type"] == "PIVOT"
             || node["ref_type"] == "NATURAL" || node["column_name_alias"] != nil

@@ -29,6 +29,7 @@ struct ColumnCheckTests {
         "SELECT id FROM s.o WHERE v = 'n/a' OR v IN ('', '10115') OR ts <> '' OR v IS NULL OR 'x' IN l",
         "SELECT max(TRY_CAST(v AS DOUBLE)), sum(nullif(v, 'n/a')::DOUBLE), min(CAST(ts AS TIMESTAMPTZ)) FROM s.o",
         "SELECT v::VARCHAR AS t FROM s.o WHERE v LIKE '1%' AND length(v) > 1 AND (v->>'a') > 'a' ORDER BY t, upper(v)",
+        "SELECT v::DOUBLE AS a, a + 1, ts::VARCHAR AS t, TRY_CAST(ts AS DATE) AS d FROM s.o WHERE a > 1 AND t > d::TEXT",
         "SELECT max(items[1].q), max(list_transform(l, lambda x: x::INT)) FROM s.o",
         "SELECT id FROM s.o a WHERE EXISTS (FROM s.o b WHERE b.id = a.id AND length(a.v) > 1)",
         "SELECT lag(name) OVER (PARTITION BY v ORDER BY id) AS n FROM s.o, json_each(ts) ORDER BY n",
@@ -40,6 +41,8 @@ struct ColumnCheckTests {
     private static let wrong: [(String, String)] = [
         ("SELECT id FROM s.o WHERE v > '10'", "compare 'v' as text (line 1, column 26)"),
         ("SELECT id FROM s.o WHERE v > 10", "Cannot compare values of type VARCHAR"),
+        ("SELECT w::DOUBLE AS w FROM (SELECT v AS w FROM s.o) WHERE w > '10'", "compare 'v'"),
+        ("SELECT id::TEXT AS v FROM s.o WHERE v > '10'", "compare 'v'"),
         ("SELECT id FROM s.o WHERE v = 12", "convert 'v'"),
         ("SELECT id FROM s.o WHERE ts = '2027-01-05 12:00'", "compare 'ts'"),
         ("SELECT id FROM s.o WHERE ts BETWEEN '2027' AND '2028'", "compare 'ts'"),
