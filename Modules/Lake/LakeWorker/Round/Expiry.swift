@@ -91,8 +91,8 @@ struct Expiry {
         let staying = table.files.filter { !removed.contains($0.path) } + change.added
         var change = change
         change.summary[Self.keptDayKey] = "\(max(days.upperBound, Self.expiredDays(of: table).upperBound))"
+        if round.entry.table.current != true { change.note(lackOfRecordsBefore: round.wallClock) }
         try await round.commit(change, warrant: .retention) { head in
-            if round.entry.table.current != true { head.lacksRecordsBefore = round.wallClock }
             head.errorCount = max(0, head.errorCount - lostErrorCount)
             if !ColumnCoverage.hasRawValues(staying, schema) { head.hasRawValues = nil }
         }

@@ -58,11 +58,11 @@ struct Intake {
             return try await conclude(at: committed, isCut: false, obstacle, by: nil)
         }
         gaps += compactedGaps(in: slice, after: positions)
-        let change = try await change(adding: slice, by: writer)
-        try await conclude(at: slice.positions, isCut: slice.isCut, obstacle) { [slice, gaps] progress in
+        var change = try await self.change(adding: slice, by: writer)
+        if startsLate { change.note(lackOfRecordsBefore: round.wallClock) }
+        try await conclude(at: slice.positions, isCut: slice.isCut, obstacle) { [slice, gaps, change] progress in
             try await round.commit(change, positions: slice.positions, readByteCount: slice.readByteCount) { head in
                 if !gaps.isEmpty { head.note(gaps) }
-                if startsLate { head.lacksRecordsBefore = round.wallClock }
                 head.errorCount += Int64(slice.errorCount)
                 head.outcomes = RecentOutcomes.adding(
                     Int64(slice.recordCount), failed: Int64(slice.errorCount - slice.misfitCount), to: head.outcomes)

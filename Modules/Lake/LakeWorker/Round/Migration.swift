@@ -16,11 +16,15 @@ struct Migration {
 
     /// - Returns: The table's version afterwards.
     func prepare(_ table: IcebergTable) async throws -> IcebergTable {
+        // A worker of version 0.6.0 drops this from the head.
+        try await round.write { $0.noteBeginning(of: table) }
+        guard !table.isWidened else { return table }
         if round.head.lacksRecordsBefore == nil, let time = try await timeOfLostBeginning(table) {
-            try await round.write { $0.lacksRecordsBefore = time }
+            var change = TableChange()
+            change.note(lackOfRecordsBefore: time)
+            try await round.commit(change)
         }
-        guard OwnColumn.hasFirstRules(table.metadata.schema) else { return table }
-        _ = try await TableIdentity(round).completeKeyHashes()
+        if OwnColumn.hasFirstRules(table.metadata.schema) { _ = try await TableIdentity(round).completeKeyHashes() }
         return try await round.table() ?? table
     }
 

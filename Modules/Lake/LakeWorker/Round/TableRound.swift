@@ -194,6 +194,7 @@ final class TableRound {
         (next.metadataFile, next.snapshotID, next.committedAt) = (file, table.metadata.currentSnapshot?.id, wallClock)
         (next.recordCount, next.byteCount) = (Int64(table.recordCount), Int64(table.byteCount))
         next.fileCount = table.fileCount
+        next.noteBeginning(of: table)
         if let state = head.current, state.historyFile == head.metadataFile, state.completeUntil != nil {
             // Until this commit, the state was as complete as its history.
             next.current?.completeUntil = [state.completeUntil, head.completeUntil, memory.quiet?.checkedAt]
@@ -264,7 +265,19 @@ final class TableRound {
     }
 }
 
+extension TableChange {
+    fileprivate static let beginningKey = "myelin.lacks-records-before"
+
+    /// The commit also sets `LakeHead.lacksRecordsBefore`.
+    mutating func note(lackOfRecordsBefore time: Timestamp) { summary[Self.beginningKey] = "\(time.rawValue)" }
+}
+
 extension LakeHead {
+    mutating func noteBeginning(of table: IcebergTable) {
+        guard let time = table.summary[TableChange.beginningKey].flatMap({ Int64($0) }) else { return }
+        lacksRecordsBefore = Timestamp(rawValue: time)
+    }
+
     mutating func noteCoverage(of table: IcebergTable) {
         let schema = table.metadata.schema
         note(splits: ColumnCoverage.splits(in: schema), hasRawValues: ColumnCoverage.hasRawValues(table.files, schema))

@@ -81,7 +81,7 @@ struct Widening {
         guard var table = try await round.table() else { return }
         let known = round.memory.widening.pass
         if known?.metadataPath != table.metadataPath || known?.wish != wish {
-            if !table.isWidened { table = try await Migration(round).prepare(table) }
+            table = try await Migration(round).prepare(table)
             let due = try await duePass(on: table, intake)
             round.memory.widening.pass = due
         }
