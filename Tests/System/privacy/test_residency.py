@@ -112,7 +112,9 @@ def test_fetches_from_elsewhere_are_refused_and_audited(home):
     for topic, settings in [("bound", {RESIDENCY: "eu-*"}), ("free", {})]:
         links.create(home, topic, settings=settings)
         links.produce(home, topic, [b"record"])
-    for region, error in [("eu-north", None), ("us-east", KafkaError.POLICY_VIOLATION), ("", KafkaError.POLICY_VIOLATION)]:
+    # The link in Europe may have the topic, but has yet to announce a mirror with the same residency.
+    abroad = KafkaError.POLICY_VIOLATION
+    for region, error in [("eu-north", KafkaError.INVALID_CONFIG), ("us-east", abroad), ("", abroad)]:
         client = {"client.id": f"myelin-link:x@{region}"}
         assert (fetch_error(home, "bound", **client), fetch_error(home, "free", **client)) == (error, None)
     assert "link 'x' is in region us-east" in " ".join(audited(home, "bound", "Fetch", "denied"))

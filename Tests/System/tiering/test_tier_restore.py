@@ -118,7 +118,7 @@ def test_another_cluster_reads_a_topic_and_takes_it_over_only_once_its_owner_has
 
     restored = ask(other, "topic", "restore", topic, "--yes")
     assert [part["endOffset"] for part in restored["partitions"]] == [20, 0, 0] and restored["configs"]["retention.ms"] == "-1"
-    assert "can only read" in restored["warnings"][0] and "is damaged" in restored["warnings"][-1]
+    assert "can only read" in restored["warnings"][0] and "is damaged" in str(restored["verdict"])
     write(other, topic, words("new"))
     other.myelin("tier", "flush", topic)
     assert ask(other, "topic", "describe", topic)["topics"][0]["partitions"][0]["leaderEpoch"] > 7
@@ -140,7 +140,7 @@ def test_only_its_id_purges_the_topic_of_a_lost_cluster(rivals, tmp_path, topic)
     lost = ask(other, "tier", "list", topic)["topics"][0]
     # The receipt of a commit whose manifest is gone.
     (objects(tmp_path, topic, ".manifest")[0].parent / "0000000000-000000000099-1.receipt").write_bytes(b"made up")
-    assert "000000000099-1.manifest" in str(ask(other, "topic", "restore", topic, "--dry-run")["warnings"])
+    assert "000000000099-1.manifest" in str(ask(other, "topic", "restore", topic, "--dry-run")["verdict"])
     other.myelin("tier", "claim", "--yes")
     assert "--id" in refusal(other, "tier", "purge", topic, "--yes") and objects(tmp_path, topic)
     other.myelin("tier", "purge", topic, "--id", lost["id"], "--yes")
