@@ -157,10 +157,10 @@ private struct ListFinder: FieldVisitor {
     let pagedRow: Any.Type?
     var names: [String] = []
 
-    mutating func field<Value: FieldValue>(_: UInt32, _: StaticString, _: inout Value, since: FeatureLevel) {}
-    mutating func field<Value: FieldValue>(_: UInt32, _: StaticString, _: inout Value?, since: FeatureLevel) {}
+    mutating func field<Value: FieldValue>(_: UInt32, _: StaticString, _: inout Value, since: Since) {}
+    mutating func field<Value: FieldValue>(_: UInt32, _: StaticString, _: inout Value?, since: Since) {}
 
-    mutating func field<Value: FieldValue>(_: UInt32, _ name: StaticString, _: inout [Value], since: FeatureLevel) {
+    mutating func field<Value: FieldValue>(_: UInt32, _ name: StaticString, _: inout [Value], since: Since) {
         if Value.self != pagedRow { names.append("\(name)") }
     }
 }
