@@ -23,7 +23,7 @@ package struct ErasureService: SubjectService {
 
     /// Orders the erasure of people's records from a topic, its dead letters, its tier and its mirrors.
     ///
-    /// - Parameter key: Makes a repeated call return the first order.
+    /// - Parameter key: Makes a repeated call return the first order. After a day, such a call is refused.
     package func erase(
         _ wish: ErasureWish, in environment: String?, key: String? = nil, by account: Account
     ) async throws -> ErasureItem {
@@ -31,9 +31,8 @@ package struct ErasureService: SubjectService {
         let seed = key.map { "\(account.email) \(wish.topic) \($0)" } ?? Secret.random(count: 24)
         let id = String(Secret.hash(seed).filter { $0.isLetter || $0.isNumber }.prefix(16))
         let order = try await place(wish, id: id, in: environment, validateOnly: false, by: account)
-        // A cluster of an earlier release counts a repeated subject once.
-        let counts = [wish.subjects.count, Set(wish.subjects.map { Array($0.utf8) }).count]
-        guard key == nil || counts.contains(Int(order.subjectCount)) else { throw RetryRefusal.reusedKey }
+        let isForgotten = KeyedRequest.isForgotten(order.orderedAt, at: context.clock.now)
+        if key != nil, isForgotten || order.subjectCount != wish.subjects.count { throw RetryRefusal.reusedKey }
         memory.orders(in: environment) { $0[order.id] = order }
         var seen = Erasure(order, in: environment.name)
         seen.createdBy = account.email

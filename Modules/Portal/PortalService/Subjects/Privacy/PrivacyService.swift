@@ -22,12 +22,13 @@ package struct PrivacyService: SubjectService {
     package func open(_ wish: PrivacyWish, key: String? = nil, by account: Account) async throws -> PrivacyItem {
         let seed = key.map { "\(account.email) \($0)" } ?? Secret.random(count: 24)
         let new = try request(String(Secret.hash(seed).prefix(12)), wish, by: account)
-        let hashKey = UInt128.random(in: 0...UInt128.max)
+        let (hashKey, now) = (UInt128.random(in: 0...UInt128.max), context.clock.now)
         let stored = try await store.change { draft in
             let request = try draft.privacy.open(new, subjects: wish.subjects, key: hashKey, by: account)
             let kept = try draft.find(PrivacySubjects.self, request.id)
-            let isSame = try kept?.stands(for: wish.subjects)
-            guard isSame != false, request.action == new.action, request.subjectCount == new.subjectCount else {
+            let isForgotten = KeyedRequest.isForgotten(request.createdAt, at: now)
+            let isSame = try kept?.stands(for: wish.subjects) ?? !isForgotten
+            guard isSame, request.action == new.action, request.subjectCount == new.subjectCount else {
                 throw RetryRefusal.reusedKey
             }
             return request

@@ -60,6 +60,31 @@ struct PrivacyJobTests {
             try await portal.run(.privacyDesk)
             #expect(try await portal.rows(PrivacySubjects.self).isEmpty)
             #expect(try await portal.rows(PrivacyFinds.self).isEmpty)
+            await #expect(throws: RetryRefusal.reusedKey) {
+                try await portal.service.privacy.open(
+                    PrivacyWish(kind: .export, subjects: ["a", "b"]), key: "once", by: root)
+            }
+        }
+    }
+
+    @Test("a key that comes with other people after a day is refused, and does not return the earlier order")
+    func reusedKey() async throws {
+        try await TestPortal.with { portal, root in
+            try await portal.store.change { _ = try $0.tenants.create("pay", by: root) }
+            try await portal.store.change { draft in
+                var plan = TopicPlan(name: "orders")
+                plan.settings = ["myelin.erasure.subject": "key"]
+                _ = try draft.topics.create(plan, of: "pay", in: "production", by: root)
+            }
+            try await portal.provision()
+            func erase(_ person: String) async throws -> String {
+                let wish = ErasureWish(topic: "pay.orders", subjects: [person], reference: nil)
+                return try await portal.service.erasure.erase(wish, in: nil, key: "once", by: root).id
+            }
+            let id = try await erase("ann")
+            #expect(try await erase("ann") == id)
+            portal.pass(seconds: 2 * 86_400)
+            await #expect(throws: RetryRefusal.reusedKey) { try await erase("bob") }
         }
     }
 
