@@ -274,7 +274,8 @@ struct InheritanceTests {
         var world = try Deciding(topics: [:])
         let names = ["t", "dead", "dead.unmirrored", "_archive.1"]
         _ = try world.run(CreateTopics(names.map { Deciding.topic($0, [:]) })).map { try $0.get() }
-        // Below level 12, the setting was stored without an edge.
+        // Below level 12, no edge was recorded.
+        try world.image.replay(.configRemoved(.topic("dead.unmirrored"), name: edges))
         try world.image.replay(.configSet(.topic("t"), name: letters, value: "dead"))
         let found = CopyGraph(of: world.image).edges(below: ["t"], downTo: .possible)
         #expect(found.map(\.copy) == ["_archive.1", "dead", "dead.unmirrored"])
