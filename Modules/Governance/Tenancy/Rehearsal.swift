@@ -33,6 +33,7 @@ public struct Rehearsal {
 
     public func createTenant(_ name: String) throws {
         var draft = Draft(NoRows(), at: now)
+        draft.put(account)
         _ = try draft.tenants.create(name, by: account)
     }
 

@@ -367,3 +367,13 @@ struct PersonTests {
         }
     }
 }
+
+@Suite("a rehearsal without stored accounts")
+struct RehearsalTests {
+    @Test("judges a new tenant only by its name")
+    func tenant() throws {
+        let rehearsal = Rehearsal(at: Timestamp(1_000))
+        try rehearsal.createTenant("pay")
+        #expect(throws: TenancyRefusal.self) { try rehearsal.createTenant("Pay!") }
+    }
+}
