@@ -65,11 +65,15 @@ package struct ApplicationRulesView: APIBody {
         (self.extra, self.lastRepair) = (extra, lastRepair)
     }
 
-    package static let example = ApplicationRulesView(
-        application: "web.shop", missing: ["allow read on topic payments.orders to web.shop"],
-        surplus: ["allow read on topic payments.refunds to web.shop"],
-        extra: ["allow read on group legacy to web.shop"],
-        lastRepair: .example)
+    package static let example: ApplicationRulesView = {
+        var view = ApplicationRulesView(
+            application: "web.shop", missing: ["allow read on topic payments.orders to web.shop"],
+            surplus: ["allow read on topic payments.refunds to web.shop"],
+            extra: ["allow read on group legacy to web.shop"], lastRepair: .example)
+        // The OpenAPI document takes the type of a list from an entry.
+        view.unsupported = [""]
+        return view
+    }()
     package static let schemaName = "ApplicationRules"
 }
 
