@@ -10,7 +10,7 @@ public import Primitives
 public protocol OutsideCatalog: Sendable {
     /// Returns when the catalog has this version of the table, whose metadata file has the URL `file`.
     func publish(_ table: TableMetadata, storedAt file: String, to place: CatalogPlace, at now: Timestamp) async throws
-    /// Returns when the catalog names no file of the table, and reading it fails. The table stays there, and so do its grants.
+    /// Returns when the catalog names no file of the table, and reading it fails. The table and its grants stay.
     func withhold(_ place: CatalogPlace, at now: Timestamp) async throws
     /// Drops the table without its files, unless its successor has taken the name.
     func drop(_ place: CatalogPlace, at now: Timestamp) async throws

@@ -113,12 +113,13 @@ public struct LakeLease: Row, Hashable {
     public var checkedAt: Timestamp?
     /// Differs with each start of the worker.
     public var run: Int64?
-    /// Version 0.6.0 infers columns only if all workers have this number.
-    private var columnRules: Int? = 3
+    /// Version 0.6.0 infers columns only if this is 3 for all workers.
+    private var columnRules: Int?
 
     public init(id: String, host: String, seenAt: Timestamp, leaseMilliseconds: Int64, checkedAt: Timestamp? = nil) {
         (self.id, self.host, self.seenAt) = (id, host, seenAt)
         (self.leaseMilliseconds, self.checkedAt) = (leaseMilliseconds, checkedAt)
+        columnRules = 3
     }
 
     public func isLive(at now: Timestamp) -> Bool { now <= seenAt.advanced(byMilliseconds: leaseMilliseconds) }

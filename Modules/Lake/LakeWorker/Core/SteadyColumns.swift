@@ -3,7 +3,7 @@
 package import Iceberg
 internal import LakeRows
 
-/// The columns that the rows of all events of a change stream have had. No change of the source's columns concerns them.
+/// The columns that the rows of all events of a change stream have had. No added or dropped column is among them.
 package struct SteadyColumns: Equatable, Sendable {
     static let summaryKey = "myelin.steady-columns"
 

@@ -79,7 +79,7 @@ package struct LakeService: SubjectService {
     ///
     /// - Parameters:
     ///   - fullName: `namespace.name`, in any letter case.
-    ///   - mayRead: Whether the caller may read a top-level column. A flaw of other columns does not withhold the table.
+    ///   - mayRead: Whether the caller may read a top-level column. A flaw of other columns withholds nothing.
     /// - Throws: `.notFound`; `.forbidden` without access; `.conflict` if it is withheld or has no commit yet.
     package func served(
         _ fullName: String, in environment: String?, to account: Account,
