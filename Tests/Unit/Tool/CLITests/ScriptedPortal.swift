@@ -19,7 +19,9 @@ final class ScriptedPortal: Sendable {
         """
 
     private static let answers = [
-        "environments": #"{"items": [{"name": "production"}, {"name": "test"}]}"#,
+        "environments": """
+        {"items": [{"name": "production", "hasObjectStore": true}, {"name": "test", "hasObjectStore": true}]}
+        """,
         "me": """
         {"email": "ann@example.com", "name": "Ann", "isPlatformAdmin": false,
          "tenants": [{"tenant": "pay", "role": "developer"}]}
