@@ -60,6 +60,7 @@ extension IcebergField {
         mixedKinds.map { kinds in
             "'\(path)' is text, because no other type holds all its \(kinds). To declare its type, run "
                 + "'myelin table create \(topic) --column \(path):\(kinds.likelyType)'"
+                + (kinds.likelyType == "string" ? "" : ", or declare it as string if it is meant as text")
         }
     }
 }

@@ -102,7 +102,12 @@ struct ColumnInference {
             } else if Self.hasRoom(room, isNested: isNested), Self.mayHaveColumn(field.name, isNested: isNested),
                 !isAllMasked(field.shape, at: inner)
             {
-                let new = declared[inner.path].map { Column(type: $0) } ?? column(for: field.shape, at: inner)
+                let roomBefore = room
+                var new = column(for: field.shape, at: inner)
+                if let type = declared[inner.path] {
+                    new = Column(type: new.type.withInnermost(type))
+                    room = roomBefore - IcebergSchema(fields: new.type.children).allFields.count
+                }
                 fields.append(newField(Self.columnName(for: field.name, among: &taken), new.type, doc: new.note))
                 // The column of another spelling may have this field's earlier values, so it is written again.
                 if let shared = unsplit.removeValue(forKey: InferredShape.folded(field.name)), shared.count == 1 {

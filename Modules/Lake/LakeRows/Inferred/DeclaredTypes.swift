@@ -2,7 +2,8 @@
 
 internal import Iceberg
 
-/// The types that a team has given to inferred columns. Such a column never widens.
+/// The types that a team has given to inferred columns. Such a column never widens. In a list or a map, the type
+/// is that of the elements.
 ///
 /// - SeeAlso: docs/reference/tables.md
 package struct DeclaredTypes: Equatable, Sendable {
@@ -36,9 +37,9 @@ package struct DeclaredTypes: Equatable, Sendable {
             guard seen.insert(ColumnName.stem(of: field.name)).inserted else { continue }
             if let type = self[inner] {
                 if field.mixedKinds != nil { fields[index].mixedKinds = nil }
-                guard type != field.type || field.isProvisional || field.isJSONText else { continue }
-                lastID += 1
-                fields[index] = IcebergField(id: lastID, name: field.name, type: type)
+                guard type != field.type.innermost || field.isProvisional || field.isJSONText else { continue }
+                fields[index] = IcebergField(id: field.id, name: field.name, type: field.type.withInnermost(type))
+                fields[index].renumber(after: &lastID)
             } else {
                 fields[index].type.editStruct { apply(to: &$0, below: inner, lastID: &lastID) }
             }

@@ -41,7 +41,7 @@ struct InferredRow {
     private let lack: Lack
     private var cursor: JSONCursor
     private var names = JSONNames()
-    /// Whether the column at hand has a declared type, which is never a struct, list or map.
+    /// Whether the column at hand has a declared type. Such a column has no struct, also in its lists and maps.
     private var isDeclared = false
     /// The `Member.kinds` of the column at hand.
     private var kinds = ValueKinds.strings

@@ -30,7 +30,7 @@ extension [IcebergField] {
         self = compactMap { original -> IcebergField? in
             var field = original
             field.type.editStruct { $0.forgetStringsAndSpellings() }
-            if field.type.holdsStrings, !field.isJSONText, !field.isProvisional, !field.isEncrypted {
+            if field.type.innermost == .string, !field.isJSONText, !field.isProvisional, !field.isEncrypted {
                 field.doc = IcebergField.onlyNullNote
             }
             let (folded, name) = (ColumnInference.foldedMember(of: field.name), ColumnInference.member(of: field.name))
@@ -58,34 +58,14 @@ extension [IcebergField] {
                 }
                 continue
             }
-            guard let converted = self[index].type.replacingStoredForm(with: type) else { continue }
+            let stored = self[index].type.innermost
+            // A decimal that Avro itself declares has had its column already.
+            if case .decimal = stored { continue }
+            guard stored != type else { continue }
+            let converted = self[index].type.withInnermost(type)
             types[self[index].id] = logical
             self[index].type = converted
             self[index].renumber(after: &lastID)
-        }
-    }
-}
-
-extension IcebergType {
-    /// Whether it is `string`, or has that within its lists and maps.
-    fileprivate var holdsStrings: Bool {
-        switch self {
-        case .list(let part), .map(_, let part): part.type.holdsStrings
-        default: self == .string
-        }
-    }
-
-    /// The type with another one within its lists and maps; nil if it has that, or a decimal already.
-    fileprivate func replacingStoredForm(with type: IcebergType) -> IcebergType? {
-        switch self {
-        case .list(let part), .map(_, let part):
-            guard let inner = part.type.replacingStoredForm(with: type) else { return nil }
-            var replaced = part
-            replaced.type = inner
-            if case .map(let key, _) = self { return .map(key: key, value: replaced) }
-            return .list(replaced)
-        case .decimal, type: return nil
-        default: return type
         }
     }
 }

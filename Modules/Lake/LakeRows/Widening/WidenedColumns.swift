@@ -55,6 +55,27 @@ extension IcebergType {
         }
     }
 
+    /// The type within its lists and maps, or else itself.
+    var innermost: IcebergType {
+        switch self {
+        case .list(let part), .map(_, let part): part.type.innermost
+        default: self
+        }
+    }
+
+    /// The same lists and maps around another type.
+    func withInnermost(_ type: IcebergType) -> IcebergType {
+        switch self {
+        case .list(var element):
+            element.type = element.type.withInnermost(type)
+            return .list(element)
+        case .map(let key, var value):
+            value.type = value.type.withInnermost(type)
+            return .map(key: key, value: value)
+        default: return type
+        }
+    }
+
     /// Changes the fields of the struct that it is, or that its lists and maps have.
     mutating func editStruct(_ edit: (inout [IcebergField]) -> Void) {
         switch self {

@@ -257,6 +257,17 @@ struct WideningTests {
         #expect(try stored.rows[1] == #"{"Total":"n/a"}"#)
     }
 
+    @Test("the declared type of a list or a map is that of its elements, also before it has a column")
+    func declaredElements() throws {
+        try stored.add(#"{"l":[9,"n/a"],"m":{"2026":9,"2027":"10"}}"#)
+        try stored.declare(["l": "long", "m": "long", "later": "long"])
+        try stored.add(#"{"l":[1],"later":[["2"]]}"#)
+        #expect(stored.table.columns == "l [long], m [string: long], later [[long]]" && stored.marks.isEmpty)
+        let error = "'l.1' does not fit the type that is declared for its column."
+        let first = #"{"l":[9,null],"m":{"2026":9,"2027":10},"_error":"\#(error)"}"#
+        #expect(try stored.rows == [first, #"{"l":[1],"later":[[2]]}"#])
+    }
+
     @Test("a schema's change from long to double keeps one column, and _rest has what that rounds")
     func schemas() throws {
         let stored = StoredTable(inferring: false)
