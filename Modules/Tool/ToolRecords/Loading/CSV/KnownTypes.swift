@@ -30,7 +30,10 @@ package struct KnownTypes: Sendable {
             let kind: ColumnPlan.Kind
             switch member.value {
             case .null, RecordSchemas.Decoded.maskedValue: continue
-            case .string: kind = .text
+            case .string(let text):
+                // A file whose column had only "n/a" has stored that word, which tells nothing about later cells.
+                if case .missing? = CellWord(0..<text.utf8.count, in: SharedBytes(text)) { continue }
+                kind = .text
             case .boolean: kind = .boolean
             case .array, .object: kind = .json
             case .number(let text):
