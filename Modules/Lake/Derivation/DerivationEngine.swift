@@ -104,7 +104,8 @@ package actor DerivationEngine {
         let outcome = lines.isEmpty ? .printed([]) : try await process.run(on: lines, isVerdict: isSingle)
         if case .printed(var text) = outcome {
             let unmatched = UnmatchedRecords(takingFrom: &text, of: plan.query.analysis)
-            if output.maybeAdd(try encode(text, of: numbers), of: numbers, unmatched) {
+            let rows = try encode(text, of: numbers, among: output.input.records)
+            if output.maybeAdd(rows, of: numbers, unmatched) {
                 if !lines.isEmpty { costlyCount = 0 }
                 return search.notePassed(numbers.count)
             }
@@ -119,8 +120,11 @@ package actor DerivationEngine {
         output.failNext(error: failure.error, reason: failure.reason)
     }
 
-    private func encode(_ text: [UInt8], of numbers: Range<Int>) throws(DerivationFault) -> EncodedRows {
-        do { return try RowEncoder.encode(text, of: plan, numbers: numbers, schemaID: schemaID) } catch {
+    private func encode(_ text: [UInt8], of numbers: Range<Int>, among records: [InputRecord]) throws(DerivationFault)
+        -> EncodedRows
+    {
+        do { return try RowEncoder.encode(text, of: plan, numbers: numbers, among: records, schemaID: schemaID) } catch
+        {
             throw .duckDB(.failed("its rows do not have the query's columns"))
         }
     }

@@ -24,6 +24,8 @@ indirect enum JSONForm: Sendable {
     case timestamp(isLocal: Bool)
     /// A string that holds JSON, which takes its place.
     case document
+    /// A copy of a column of text of the input. In plain JSON, that may stand for a number or a boolean of the record.
+    case inputText
     case array(JSONForm)
     case map(JSONForm)
     case object([Member])
@@ -36,15 +38,18 @@ indirect enum JSONForm: Sendable {
         }
         return zip(query.fields.indices, names(of: query.fields, copying: sources)).map { index, name in
             let field = query.fields[index]
-            let form = JSONForm(field.type, copying: sources[index])
+            let isKey = field.name == query.key?.name
+            let isOfInput = query.analysis.columns[index].copyOf?.table == query.analysis.stream
+            let isField = sources[index].map { OwnColumn($0) == nil } == true
+            let form = JSONForm(field.type, copying: sources[index], isInputField: isOfInput && isField && !isKey)
             // A broker hides a key that repeats a masked value, so the field has to have the key's text.
-            if case .document = form, field.name == query.key?.name { return Member(name, .string) }
+            if case .document = form, isKey { return Member(name, .string) }
             return Member(name, form)
         }
     }
 
     /// - Parameter isText: Whether the strings are documents, because the list or map around them is marked so.
-    private init(_ type: OutputType, copying source: IcebergField?, isText: Bool = false) {
+    private init(_ type: OutputType, copying source: IcebergField?, isInputField: Bool, isText: Bool = false) {
         let isText = isText || source?.isJSONText == true
         let inner = source?.type.children ?? []
         switch type {
@@ -53,20 +58,23 @@ indirect enum JSONForm: Sendable {
         case .float: self = .float
         case .double: self = .double
         case .decimal: self = .decimal
-        case .string: self = isText ? .document : .string
+        case .string where isText: self = .document
+        case .string: self = isInputField && source?.type == IcebergType.string ? .inputText : .string
         case .uuid, .bytes: self = .string
         case .json: self = .document
         case .date: self = .date
         case .time: self = .time
         case .localTimestamp: self = .timestamp(isLocal: true)
         case .timestamp: self = .timestamp(isLocal: false)
-        case .list(let element): self = .array(JSONForm(element, copying: inner.last, isText: isText))
-        case .map(let element): self = .map(JSONForm(element, copying: inner.last, isText: isText))
+        case .list(let element):
+            self = .array(JSONForm(element, copying: inner.last, isInputField: isInputField, isText: isText))
+        case .map(let element):
+            self = .map(JSONForm(element, copying: inner.last, isInputField: isInputField, isText: isText))
         case .record(let fields):
             let sources = fields.map { field in inner.first { $0.name == field.name } }
             self = .object(
                 zip(fields.indices, Self.names(of: fields, copying: sources)).map {
-                    Member($1, JSONForm(fields[$0].type, copying: sources[$0]))
+                    Member($1, JSONForm(fields[$0].type, copying: sources[$0], isInputField: isInputField))
                 })
         }
     }

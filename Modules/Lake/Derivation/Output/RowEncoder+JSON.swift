@@ -33,6 +33,10 @@ extension RowEncoder {
         case .string:
             try cursor.readQuoted(into: &text)
             writer.writeBytes(text)
+        case .inputText:
+            try cursor.readQuoted(into: &text)
+            if isBareInInput { text = Array(text.dropFirst().dropLast()) }
+            writer.writeBytes(text)
         case .document:
             try cursor.readString(into: &text)
             let document = (try? JSONValue(parsing: text)) ?? .string(String(decoding: text, as: UTF8.self))
@@ -67,6 +71,24 @@ extension RowEncoder {
             if hasKeys { try cursor.skip("]") }
         }
         writer.writeUTF8(hasKeys ? "}" : "]")
+    }
+
+    /// Whether the string in `text` is a number or a boolean in the input record, and only its column is text.
+    ///
+    /// If the record also has it in quotes anywhere, it stays a string. So no string ever becomes a number.
+    private var isBareInInput: Bool {
+        guard let input = plainInput, input.count > 0, input[0] == UInt8(ascii: "{") else { return false }
+        let bare = text.dropFirst().dropLast()
+        let isWord = bare.elementsEqual("true".utf8) || bare.elementsEqual("false".utf8)
+        guard isWord || !bare.isEmpty && bare.allSatisfy({ "0123456789+-.eE".utf8.contains($0) }) else { return false }
+        func has(_ part: ArraySlice<UInt8>) -> Bool {
+            guard part.count <= input.count else { return false }
+            return (0...input.count - part.count).contains { start in
+                part.indices.allSatisfy { input[start + $0 - part.startIndex] == part[$0] }
+            }
+        }
+        guard !has(text[...]), has(bare) else { return false }
+        return (try? JSONValue(parsing: Array(bare))) != nil
     }
 
     private mutating func pass(_ printed: Unicode.Scalar, as written: Unicode.Scalar) throws(Malformed) {

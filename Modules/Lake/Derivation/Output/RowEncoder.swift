@@ -2,6 +2,7 @@
 
 internal import DuckDBProcess
 internal import Primitives
+internal import RecordBatch
 internal import Text
 
 /// The rows of one run of a query, as keys and values.
@@ -36,16 +37,20 @@ struct RowEncoder {
     var text: [UInt8] = []
     /// Whether the JSON of the present row has a string in the place of a number.
     var hasNonFinite = false
+    /// The value of the present row's input record; nil if the output has a schema, whose types are fixed.
+    var plainInput: SharedBytes?
 
-    /// - Parameter numbers: Those of the records that the query was given.
-    static func encode(_ lines: [UInt8], of plan: DerivationPlan, numbers: Range<Int>, schemaID: Int32)
+    /// - Parameter numbers: Those of the `records` that the query was given.
+    static func encode(
+        _ lines: [UInt8], of plan: DerivationPlan, numbers: Range<Int>, among records: [InputRecord], schemaID: Int32
+    )
         throws(Malformed) -> EncodedRows
     {
         var encoder = RowEncoder(lines)
         var rows: [EncodedRows.Row] = []
         let keyIndex = plan.query.fields.firstIndex { $0.name == plan.query.key?.name }
         while !encoder.cursor.isAtEnd {
-            let row = try encoder.writeRow(of: plan, keyIndex: keyIndex, schemaID: schemaID)
+            let row = try encoder.writeRow(of: plan, among: records, keyIndex: keyIndex, schemaID: schemaID)
             guard numbers.contains(row.number) else { throw Malformed() }
             rows.append(row)
         }
@@ -58,7 +63,9 @@ struct RowEncoder {
         writer = ByteWriter(capacity: lines.count)
     }
 
-    private mutating func writeRow(of plan: DerivationPlan, keyIndex: Int?, schemaID: Int32)
+    private mutating func writeRow(
+        of plan: DerivationPlan, among records: [InputRecord], keyIndex: Int?, schemaID: Int32
+    )
         throws(Malformed) -> EncodedRows.Row
     {
         let keyType = plan.query.key?.type
@@ -74,6 +81,7 @@ struct RowEncoder {
         try cursor.skip(",")
         let start = writer.count
         hasNonFinite = false
+        plainInput = !plan.hasSchema && records.indices.contains(number) ? records[number].record.value : nil
         if plan.hasSchema {
             writer.writeUInt8(0)
             writer.writeInt32(schemaID)

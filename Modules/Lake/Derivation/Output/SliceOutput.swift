@@ -7,7 +7,7 @@ internal import RecordBatch
 
 /// Collects the output and the failures of a slice, record by record.
 struct SliceOutput {
-    private let input: SliceInput
+    let input: SliceInput
     private let limits: DerivationLimits
     private let keepsKeys: Bool
     private var slice = DerivedSlice()

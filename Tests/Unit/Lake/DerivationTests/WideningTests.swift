@@ -86,6 +86,14 @@ import Text
         #expect(rows.map { $0["total"]?.text } == totals)
     }
 
+    @Test("a copied field keeps its JSON type although its column is text", arguments: ["9", #""n/a""#])
+    func kinds(first: String) async throws {
+        let values = [first, #""n/a""#, "100", #""100""#, "-2.5", "true", #""true""#, #""2027-01-05""#]
+        let records = values.map { #"{"v":\#($0),"o":{"l":[\#($0)]}}"# }
+        let rows = try await output(of: "SELECT v, o FROM shop.orders", on: records)
+        #expect(rows.map(\.text) == records)
+    }
+
     @Test("a column that the query does not read keeps its type", arguments: ["a", "* EXCLUDE (b)"])
     func unread(columns: String) async throws {
         let shop = try Shop(fields: nil)
