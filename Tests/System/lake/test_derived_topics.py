@@ -336,6 +336,15 @@ def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team
     assert "Write E__2 for the field 'E'" in refusal["detail"]
 
 
+def test_the_advice_for_mixed_values_in_a_list_names_a_cast_that_keeps_them(shop: Team) -> None:
+    topic = shop.topic("nested")
+    assert not shop.application("writer").write(topic, [{"key": "a", "value": '{"l":[9,100,"n/a"],"items":[{"p":9},{"p":"n/a"}]}'}])
+    for column, cast in (("list_max(l)", "TRY_CAST(l AS DOUBLE[])"), ("items[1].p > '1'", "TRY_CAST(VALUE AS DOUBLE)")):
+        refusal = shop.account.post(f"tenants/{shop.name}/derived/preview", {"query": f"SELECT {column} AS x FROM {topic}"})
+        assert cast in answered(refusal, 422)["detail"]
+    assert preview(shop, f"SELECT list_max(TRY_CAST(l AS DOUBLE[])) AS x FROM {topic}")["rows"] == [[100]]
+
+
 def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
 
@@ -348,8 +357,8 @@ def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team)
     assert "offset 3" in cause and "TRY_CAST(total AS DOUBLE)" in cause
     assert [row["total"] for row in derived.rows(3)] == [12, 19.5, 1.1 * 3]
     # Only the record that has stopped it, and none of the latest ones, makes the column text.
-    derived.edit(f"SELECT total FROM {topic} WHERE total LIKE 'n/%' OR total = '40'")
-    assert [row["total"] for row in derived.rows(5)][3:] == ["n/a", "40"]
+    derived.edit(f"SELECT total FROM {topic} WHERE total LIKE 'n/%' OR total::VARCHAR = '40'")
+    assert [row["total"] for row in derived.rows(5)][3:] == ["n/a", 40]
     assert not committed(derived.reader, derived.dead_letter_topic)
 
 

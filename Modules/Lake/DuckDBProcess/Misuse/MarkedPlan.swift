@@ -148,6 +148,13 @@ struct MarkedPlan {
                     + "decimal with its first fraction. Write trunc(a / b), or / to keep the fraction",
                 column: nil, offset: call.integer("query_location"))
         }
+        // 10 and 10.0 would count twice. The groups of GROUP BY at least show their spellings.
+        if call["aggregate_type"] == "DISTINCT" || call["distinct"] == true {
+            let spelled = values.compactMap(\.self).first { value in
+                columns[value.index].kinds?.isDisjoint(with: [.numbers, .times]) == false
+            }
+            if let spelled { throw finding("compare", spelled) }
+        }
         let words = Set(name.split(separator: "_"))
         if type.hasPrefix("COMPARE_") {
             try compare(arguments, values, by: type)
@@ -194,7 +201,7 @@ struct MarkedPlan {
         }
     }
 
-    /// Whether it is null, or a constant in quotes such as `'n/a'`. SQL writes a time in quotes too.
+    /// Whether it is null, or a constant in quotes such as `'n/a'`. A number or a time has several spellings.
     private static func isMeantAsText(_ node: JSONValue, beside column: MarkedColumn) -> Bool {
         if SyntaxTree.function(of: node) == castName, let inner = node.list("children").first {
             return isMeantAsText(inner, beside: column)
@@ -203,6 +210,7 @@ struct MarkedPlan {
         if node["value"]?["is_null"] == true { return true }
         guard let kinds = column.kinds, SQLType(of: node).isText, let text = node["value"]?["value"]?.stringValue
         else { return false }
+        if kinds.contains(.numbers), text.contains(where: \.isNumber), Double(text) != nil { return false }
         return !kinds.contains(.times) || text.prefixMatch(of: #/\s*\d{4}-\d\d?-\d/#) == nil
     }
 

@@ -25,8 +25,8 @@ struct ColumnCheckTests {
 
     private static let exact = [
         "SELECT *, coalesce(v, 'none'), {a: v}, 'nan'::DOUBLE FROM s.o WHERE name > 'a' ORDER BY id LIMIT 5",
-        "SELECT v, count(*), count(DISTINCT ts), arg_max(ts, id), string_agg(ts) FROM s.o GROUP BY v ORDER BY 2",
-        "SELECT id FROM s.o WHERE v = 'n/a' OR v IN ('', '10115') OR ts <> '' OR v IS NULL OR 'x' IN l",
+        "SELECT v, count(*), count(ts), arg_max(ts, id), string_agg(ts) FROM s.o GROUP BY v ORDER BY 2",
+        "SELECT id FROM s.o WHERE v = 'n/a' OR v IN ('', 'NaN') OR ts <> '' OR v IS NULL OR 'x' IN l",
         "SELECT max(TRY_CAST(v AS DOUBLE)), sum(nullif(v, 'n/a')::DOUBLE), min(CAST(ts AS TIMESTAMPTZ)) FROM s.o",
         "SELECT v::VARCHAR AS t FROM s.o WHERE v LIKE '1%' AND length(v) > 1 AND (v->>'a') > 'a' ORDER BY t, upper(v)",
         "SELECT v::DOUBLE AS a, a + 1, ts::VARCHAR AS t, TRY_CAST(ts AS DATE) AS d FROM s.o WHERE a > 1 AND t > d::TEXT",
@@ -43,6 +43,8 @@ struct ColumnCheckTests {
         ("SELECT id FROM s.o WHERE v > 10", "Cannot compare values of type VARCHAR"),
         ("SELECT w::DOUBLE AS w FROM (SELECT v AS w FROM s.o) WHERE w > '10'", "compare 'v'"),
         ("SELECT id::TEXT AS v FROM s.o WHERE v > '10'", "compare 'v'"),
+        ("SELECT id FROM s.o WHERE v IN ('9', '10')", "compare 'v'"),
+        ("SELECT count(DISTINCT v) FROM s.o", "compare 'v'"),
         ("SELECT id FROM s.o WHERE v = 12", "convert 'v'"),
         ("SELECT id FROM s.o WHERE ts = '2027-01-05 12:00'", "compare 'ts'"),
         ("SELECT id FROM s.o WHERE ts BETWEEN '2027' AND '2028'", "compare 'ts'"),

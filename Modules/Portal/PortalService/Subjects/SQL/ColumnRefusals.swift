@@ -47,9 +47,31 @@ struct ColumnRefusals {
         }
         let field = table.schema.mixedColumns.first { $0.path == column.path }?.field
         let type = kinds.contains(.numbers) ? "DOUBLE" : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
-        let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : "TRY_CAST(\(path) AS \(type)), or "
-        return (field?.mixedKindsAdvice(at: path, topic: table.topic) ?? "")
-            + ". Or cast it in the query: \(casts)\(path)::VARCHAR if you mean its text"
+        // A query cannot write a path that leads through a list or a map.
+        var shape: IcebergType? = .structure(table.schema.fields)
+        for name in column.path {
+            if case .structure(let members)? = shape {
+                shape = members.first { $0.name == name }?.type
+            } else {
+                shape = nil
+            }
+        }
+        let value = shape == nil ? "VALUE" : path
+        let cast = "TRY_CAST(\(value) AS \(Self.name(of: shape, holding: type))), or "
+        let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : cast
+        let subject = shape == nil ? "each of its values" : "it"
+        let text = "\(value)::\(Self.name(of: shape, holding: "VARCHAR")) if you mean its text"
+        let declaration = field?.mixedKindsAdvice(at: path, topic: table.topic) ?? ""
+        return "\(declaration). Or cast \(subject) in the query: \(casts)\(text)"
+    }
+
+    /// The SQL type that has the lists and maps of `shape`, with `element` innermost.
+    private static func name(of shape: IcebergType?, holding element: String) -> String {
+        switch shape {
+        case .list(let inner)?: return name(of: inner.type, holding: element) + "[]"
+        case .map(_, let inner)?: return "MAP(VARCHAR, \(name(of: inner.type, holding: element)))"
+        default: return element
+        }
     }
 
     /// SQL ignores letter case, so `E` would find the column of the field `e`.
