@@ -37,6 +37,10 @@ extension SchemaDefinition {
                 keywords[index].value = withoutKeys(inner, at: paths)
             case ("anyOf", .array(let parts)), ("allOf", .array(let parts)):
                 keywords[index].value = .array(parts.map { withoutKeys($0, at: paths) })
+            case ("oneOf", .array(let parts)):
+                // Without their keys, several of the alternatives can match one value.
+                let opened = parts.map { withoutKeys($0, at: paths) }
+                if opened != parts { keywords[index].value = .array([.object([JSONMember("anyOf", .array(opened))])]) }
             case ("properties", .object(let properties)):
                 keywords[index].value = .object(
                     properties.map { property in

@@ -23,6 +23,15 @@ struct MaskedKeysTests {
         #expect(try JSONValue(parsing: shown.text) == JSONValue(parsing: expected))
     }
 
+    @Test("an optional object loses them too, in the form that Confluent's serializers write")
+    func optional() throws {
+        let schema = SchemaDefinition(
+            .json, #"{"properties": {"diagnoses": {"oneOf": [{"type": "null"}, {"properties": {"flu": {}}}]}}}"#)
+        let expected = #"{"properties": {"diagnoses": {"oneOf": [{"anyOf": [{"type": "null"}, {}]}]}}}"#
+        let shown = schema.withoutKeys(maskedBy: ["diagnoses"], WorkBudget())
+        #expect(try JSONValue(parsing: shown.text) == JSONValue(parsing: expected))
+    }
+
     @Test("a schema without a masked object keeps its text")
     func unchanged() {
         #expect(Self.visits.withoutKeys(maskedBy: ["id", "flu"], WorkBudget()) == Self.visits)
