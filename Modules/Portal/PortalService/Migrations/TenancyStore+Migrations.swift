@@ -2,9 +2,8 @@
 
 internal import Logging
 internal import OrderedCollections
-internal import RowStore
 internal import Synchronization
-package import Tenancy
+internal import Tenancy
 
 /// The migrations have not finished in the time that a call may take.
 package struct StillMigrating: Error, CustomStringConvertible {
@@ -25,28 +24,29 @@ final class Migrator: Sendable {
     func check(_ rows: StoredRows) throws { if try migrations.areDue(in: rows) { throw Due() } }
 
     /// Repeats `step` until it returns false. If another task is doing that, it only waits for that task.
-    fileprivate func run(until deadline: ContinuousClock.Instant, _ step: () async throws -> Bool) async throws {
+    fileprivate func run(until deadline: Duration, by clock: PortalClock, _ step: () async throws -> Bool) async throws
+    {
         guard !isBusy.exchange(true, ordering: .acquiring) else {
-            while isBusy.load(ordering: .acquiring), ContinuousClock.now < deadline {
-                try await Task.sleep(for: .milliseconds(50))
+            while isBusy.load(ordering: .acquiring), clock.uptime < deadline {
+                try await clock.sleep(for: .milliseconds(50))
             }
             return
         }
         defer { isBusy.store(false, ordering: .releasing) }
-        while ContinuousClock.now < deadline, try await step() {}
+        while clock.uptime < deadline, try await step() {}
     }
 }
 
 extension TenancyStore {
     /// Takes steps of the migrations until `attempt` passes `Migrator.check`.
     ///
-    /// The steps outlast a caller whose time is up, and the next caller goes on from there.
+    /// The steps outlast a caller whose time is up, and the next caller continues from there.
     func onceMigrated<Value>(_ attempt: () async throws -> Value) async throws -> Value {
-        let deadline = ContinuousClock.now + .milliseconds(clock.milliseconds(of: .call))
+        let deadline = clock.end(of: .call)
         while true {
             do { return try await attempt() } catch is Migrator.Due {}
-            guard ContinuousClock.now < deadline else { throw StillMigrating() }
-            try await migrator.run(until: deadline, step)
+            guard clock.uptime < deadline else { throw StillMigrating() }
+            try await migrator.run(until: deadline, by: clock, step)
         }
     }
 
@@ -58,13 +58,5 @@ extension TenancyStore {
         }
         if let changing { logger.info("migration \(changing.number) has changed rows: \(changing.summary)") }
         return wasDue
-    }
-}
-
-extension StoredRows: WalkableRows {
-    package func ids(
-        of kind: String, where filter: RowMigration.Filter?, after id: String, atMost count: Int
-    ) throws -> [String] {
-        try rows.ids(kind, where: filter, after: id, atMost: count)
     }
 }

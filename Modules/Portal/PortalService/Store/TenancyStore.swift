@@ -172,7 +172,7 @@ extension Job {
 }
 
 /// Rows of a table as values.
-package struct StoredRows: Rows {
+package struct StoredRows: WalkableRows {
     package let rows: TableRows
     /// When they were read.
     package let now: Timestamp
@@ -191,6 +191,12 @@ package struct StoredRows: Rows {
         _ type: R.Type, matching values: KeyValuePairs<String, String>, atMost count: Int
     ) throws -> [R] {
         try rows.documents(R.kind, matching: values, atMost: count).map { try Self.decode(type, $0) }
+    }
+
+    package func ids(
+        of kind: String, where filter: RowMigration.Filter?, after id: String, atMost count: Int
+    ) throws -> [String] {
+        try rows.ids(kind, where: filter, after: id, atMost: count)
     }
 
     /// Rows of a type whose member has a number up to `limit`, the smallest first.
