@@ -59,7 +59,8 @@ def test_the_portal_serves_the_manual_without_a_sign_in(installed: Installed) ->
 
 
 def test_folders_and_sources_lead_to_their_pages(installed: Installed) -> None:
-    for path, page in {"": "index", "/": "index", "/lake/README.md": "lake/index", "/guides/sql.md": "guides/sql"}.items():
+    decisions = {"/contributing/decisions/README.md": "contributing/decisions/index"}
+    for path, page in {"": "index", "/": "index", "/guides/sql.md": "guides/sql", **decisions}.items():
         assert installed.get(f"/docs{path}")[1]["location"] == f"/docs/{page}.html"
 
 
@@ -68,7 +69,7 @@ def test_no_file_outside_the_manual_is_served(installed: Installed) -> None:
     outside.write_text("private")
     (installed.manual / "link.txt").symlink_to(outside)
     (installed.manual / "above").symlink_to(outside.parent)
-    for path in ("../manual.txt", "%2e%2e/manual.txt", "lake/..%2f../manual.txt", outside, "link.txt", "above/manual.txt", "index.html%00", "assets"):
+    for path in ("../manual.txt", "%2e%2e/manual.txt", "guides/..%2f../manual.txt", outside, "link.txt", "above/manual.txt", "index.html%00", "assets"):
         status, _, body = installed.get(f"/docs/{path}")
         assert status == 404 and b"no such page" in body, path
 

@@ -280,7 +280,7 @@ def test_finance_sees_the_value_and_no_data(company, browser):
     outlook = answered(company.finance.get("outlook"))
     assert [outlook["value"][name] for name in ("links", "objectives", "objectivesMet")] == [1, 1, 1]
     assert outlook["observed"]["isTooEarly"] and outlook["forecast"] == sum(each["spent"] for each in outlook["tenants"])
-    browser.visit("costs/value")
+    browser.visit("adoption")
     assert browser.text("h1") == "Adoption"
     browser.visit("costs")
     browser.click(f"={company.shop.name}")
