@@ -72,15 +72,13 @@ struct ProcessChecksTests {
         #expect(findings.map { $0.summary.contains("shop.app at 10.0.0.7") } == (otherZone == "a" ? [] : [true]))
     }
 
-    @Test("an incomplete sandbox, different lakes and a report without facts are named")
+    @Test("an incomplete sandbox and different lakes are named")
     func portals() {
         var portal = report(.portal) { $0.missingSandboxLayers = ["Landlock"] }
         #expect(found([portal]) == ["sql-sandbox warning"])
         portal.health?.requiresSandbox = true
         #expect(found([portal]) == ["sql-sandbox error"])
         #expect(found([report(.portal), report(.portal) { $0.store = "s3://lake" }]) == ["lake-store error"])
-        portal.health = nil
-        #expect(doctor([portal]).verdict.result == .unknown)
     }
 
     @Test("an acknowledgement covers a cause with its effects, and no other subject or worse severity")

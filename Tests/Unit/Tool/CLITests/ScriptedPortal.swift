@@ -33,7 +33,8 @@ final class ScriptedPortal: Sendable {
         """,
         "tenants/pay/applications": """
         {"items": [{"name": "pay.drifted", "principal": "User:pay.drifted", "tenant": "pay", "environment": "production",
-         "state": "ready", "createdBy": "bob@example.com", "createdAt": "2026-03-01T12:00:00Z"}]}
+         "state": "ready", "createdBy": "bob@example.com", "createdAt": "2026-03-01T12:00:00Z",
+         "program": "client", "keys": [], "names": []}]}
         """,
         "tenants/pay/access-rules": """
         {"applications": [{"application": "pay.drifted", "missing": ["allow read on topic a.b"], "surplus": [],
