@@ -41,6 +41,10 @@ final class ScriptedPortal: Sendable {
          "extra": [], "unsupported": []}]}
         """,
         "POST tenants/pay/access-rules/repair": "{}",
+        "POST tenant-names/check": #"{"violations": []}"#,
+        "tenants/pay/derived-topics": #"{"items": []}"#,
+        "products": #"{"items": []}"#,
+        "use-cases": #"{"items": []}"#,
         "topics": #"{"items": []}"#,
         "topics/pay.orders": """
         {"name": "pay.orders", "tenant": "pay", "description": "Orders", "classification": "internal", "maskedFields": [],
