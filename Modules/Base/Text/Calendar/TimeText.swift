@@ -87,10 +87,13 @@ package enum TimeText {
         }
 
         mutating func digits(_ count: Int) -> Int64? {
-            let digits = rest.prefix(count)
-            guard digits.count == count, digits.allSatisfy({ (0x30...0x39).contains($0) }) else { return nil }
-            rest.removeFirst(count)
-            return digits.reduce(0) { $0 * 10 + Int64($1 - 0x30) }
+            var (value, end) = (Int64(0), rest.startIndex)
+            for _ in 0..<count {
+                guard end < rest.endIndex, case let digit = rest[end] &- 0x30, digit < 10 else { return nil }
+                (value, end) = (value * 10 + Int64(digit), rest.index(after: end))
+            }
+            rest = rest[end..<rest.endIndex]
+            return value
         }
 
         /// Nanoseconds from one or more digits; what is finer is dropped.

@@ -162,7 +162,8 @@ struct InferredRow {
 
     /// The column's comment has to name each kind of value that it has as text.
     private mutating func note(_ kind: ValueKinds) {
-        if !kinds.contains(kind), lack == .report, !isDeclared { lacksColumns = true }
+        // The methods of an option set from an unoptimized module would take a tenth of a row's time.
+        if kinds.rawValue & kind.rawValue != kind.rawValue, lack == .report, !isDeclared { lacksColumns = true }
     }
 
     /// It parses only what looks like a date, and nothing once the column is known to have times.
@@ -170,7 +171,7 @@ struct InferredRow {
         let start = string.content.lowerBound
         guard string.content.count >= 10, text[start + 4] == UInt8(ascii: "-"), text[start + 7] == UInt8(ascii: "-")
         else { return false }
-        return kinds.contains(.times) || ISOTime(string.text(in: text)) != nil
+        return kinds.rawValue & ValueKinds.times.rawValue != 0 || ISOTime(string.text(in: text)) != nil
     }
 
     private mutating func misfit(_ reason: String) {
