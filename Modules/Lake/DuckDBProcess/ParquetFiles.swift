@@ -76,11 +76,26 @@ public struct ParquetFiles: Sendable {
             guard case .structure = field.type else { return field }
             return IcebergField(id: field.id, name: field.name, type: .structure(inner))
         }
-        let fields = schema.fields.compactMap(chosen)
+        // These names cannot hide DuckDB's column `file_row_number`.
+        let fields = schema.fields.compactMap(chosen).map { IcebergField(id: $0.id, name: "c\($0.id)", type: $0.type) }
         guard !fields.isEmpty else { throw .failed("the table has none of the columns \(columns.sorted())") }
-        let query = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: files.map(\.path), as: fields))"
+        // DuckDB's shell holds the whole result of a statement in memory, so each row group gets a statement.
+        var script = self.script("", reading: files, of: schema)
+        script.statements = []
+        for file in files {
+            let sizes =
+                "SELECT any_value(row_group_num_rows) FROM parquet_metadata(\(SQL.literal(file.path))) "
+                + "GROUP BY row_group_id ORDER BY row_group_id"
+            let rows = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: [file.path], as: fields))"
+            var start = 0
+            for size in try await values(of: [sizes], reading: [file]) {
+                guard let count = Int(size.text) else { throw .failed("a row group has the size \(size.text)") }
+                script.statements.append("\(rows) WHERE file_row_number BETWEEN \(start) AND \(start + count - 1)")
+                start += count
+            }
+        }
         do {
-            try await script(query, reading: files, of: schema).run(by: duckDB) { line in
+            try await script.run(by: duckDB) { line in
                 read(try JSONValue(parsing: line, depthMax: 200))
                 return true
             }

@@ -64,6 +64,16 @@ struct ParquetFilesTests {
         #expect(try FileManager.default.contentsOfDirectory(atPath: fixture.folder).isEmpty, "a kill would leave these")
     }
 
+    @Test("a scan gives each row of several row groups once, whatever its columns are called")
+    func rowGroups() async throws {
+        let schema = IcebergSchema(fields: [field(1, "file_row_number", .int)])
+        let lines = (0..<130_000).map { #"{"1":\#(-$0)}"# }
+        let fixture = try Fixture()
+        let written = try await fixture.write(schema, lines.joined(separator: "\n"))
+        let isSame = try await fixture.scan(written, schema) == lines
+        #expect(isSame)
+    }
+
     @Test("a file is read after its struct has gained a struct")
     func addedStruct() async throws {
         let old = [field(2, "n", .int)]
