@@ -23,7 +23,7 @@ public struct Backoff: Hashable, Sendable {
         return milliseconds(afterPauses: pauseCount)
     }
 
-    /// The next pause with a jitter of up to 20% either way, so that callers who failed together do not retry together.
+    /// Varies the next pause by up to 20% either way, so that clients which failed together do not retry together.
     ///
     /// - Parameter chance: A random number from 0 to 1.
     public mutating func nextMilliseconds(chance: Double) -> Int64 {

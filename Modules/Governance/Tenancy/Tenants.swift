@@ -104,7 +104,7 @@ extension Tenants<Draft> {
     ) throws -> Tenant {
         try Draft.check(name: name, "name", example: "payments")
         guard try find(Tenant.self, name) == nil else { throw TenancyRefusal.alreadyExists("tenant", name: name) }
-        // The role of an account that was just deleted would go to whoever registers its address next.
+        // If the founder's account was just deleted, the next person to register that address would get the role.
         guard try find(Account.self, account.email) != nil else {
             throw TenancyRefusal.notFound("account", name: account.email)
         }
