@@ -13,7 +13,8 @@ TABS = ["/cluster", "/cluster/partitions", "/cluster/reassignments", "/cluster/l
 
 
 def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Callable[..., Cluster]) -> None:
-    cluster = own_cluster(brokers=3, portals=1, settings={"myelin.portal.password.cost": 4})
+    settings = {"myelin.portal.password.cost": 4, "myelin.balance.interval.ms": 1000, "myelin.balance.enable": "false"}
+    cluster = own_cluster(brokers=3, portals=1, settings=settings)
     address = cluster.node("portal", 1)["portal"]
     admin, member = Account(address, "root@example.com"), Account(address, "ann@example.com")
     operator, stranger = Pages(address, admin), Pages(address, member)
@@ -32,6 +33,9 @@ def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Ca
             assert stranger.session.get(address + tab, headers=headers).status_code == 403, tab
     assert member.get("cluster/history").status_code == 403
 
+    # The first two brokers can create an internal topic before the third has joined.
+    for topic in ("__audit", "__usage", "_portal", "_portal_usage"):
+        cluster.until_in_sync(topic)
     cluster.stop("broker", 3)
     until(lambda: "Broker 3 Down" in operator.words("/cluster") and "Broker 3 is fenced" in operator.words("/cluster"))
     assert "2 of 3 up" in operator.words("/cluster")
