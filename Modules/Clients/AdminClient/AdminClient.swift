@@ -127,7 +127,7 @@ public final class AdminClient: Sendable {
         try await send(method, request)
     }
 
-    /// Sends one request, and tries the other nodes as long as it has certainly had no effect.
+    /// Sends one request, and tries the other nodes or a new connection as long as it has certainly had no effect.
     func send<Request: Message, Response: Message>(
         _ method: UnaryMethod<Request, Response>, _ request: Request
     ) async throws(RPCError) -> Response {
@@ -142,7 +142,8 @@ public final class AdminClient: Sendable {
             } catch {
                 guard error.code.isAboutNode else { throw error }
                 _ = self.turn.compareExchange(expected: turn, desired: turn + 1, ordering: .relaxed)
-                guard error.code.provesNothingDone, attemptCount < clients.count else { throw error }
+                let attemptCountMax = clients.count + (error.reason == RPCError.goawayReason ? 1 : 0)
+                guard error.code.provesNothingDone, attemptCount < attemptCountMax else { throw error }
             }
         }
     }

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension RPCError {
+    /// The `reason` of a call that crossed the peer's goaway. The peer has not begun it, and may serve it on a new
+    /// connection, as after the end of a login.
+    package static let goawayReason = "NETWORK_EXCEPTION"
+
     /// An error in one expression.
     ///
     /// - Parameter isRetryable: nil takes what is usual for the code.

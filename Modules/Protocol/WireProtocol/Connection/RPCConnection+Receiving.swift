@@ -162,7 +162,9 @@ extension RPCConnection {
         events.append(.peerIsLeaving(reason: goaway.reason))
         guard side == .client else { return }
         for id in streams.keys.sorted() where id.rawValue > goaway.lastStreamID {
-            let error = RPCError(.unavailable, "the \(peer?.peerName ?? "peer") is leaving: \(goaway.reason)")
+            let error = RPCError(
+                .unavailable, "the \(peer?.peerName ?? "peer") is leaving: \(goaway.reason)",
+                reason: RPCError.goawayReason)
             events.append(.streamFailed(id, error))
             remove(id)
         }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import Primitives
+import Synchronization
 import TestNode
 import Testing
 import Transport
@@ -85,6 +86,20 @@ struct AdminClientTests {
             #expect(several.rpc.address == client.rpc.address)
             await several.close()
         }
+    }
+
+    @Test("only a call that crosses a goaway goes to the same node again", arguments: [RPCError.goawayReason, ""])
+    func goaway(_ reason: String) async throws {
+        let callCount = Mutex(0)
+        var service = RPCService()
+        service.on(Admin.clusterInfo) { _, _ in
+            callCount.withLock { $0 += 1 }
+            throw RPCError(.unavailable, "the broker is leaving", reason: reason)
+        }
+        try await Node.with(service) { client in
+            _ = await #expect(throws: RPCError.self) { try await client.clusterInfo() }
+        }
+        #expect(callCount.withLock { $0 } == (reason.isEmpty ? 1 : 2))
     }
 
     @Test("resources are named as Kafka names them")

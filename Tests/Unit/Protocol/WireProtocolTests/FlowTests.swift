@@ -219,6 +219,7 @@ struct FlowTests {
         #expect(events.first == .peerIsLeaving(reason: "the node is stopping"))
         #expect(events.dropFirst().first?.code == .unavailable)
         #expect(events.dropFirst().first?.error?.isRetryable == true)
+        #expect(events.dropFirst().first?.error?.reason == RPCError.goawayReason)
         #expect(late == StreamID(2))
         #expect(throws: RPCError.self) { try pair.client.open(Pair.unary.descriptor, .text(""), at: pair.now) }
         #expect(!pair.server.isClosed)
