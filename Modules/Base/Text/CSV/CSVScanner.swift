@@ -9,6 +9,13 @@ public struct CSVCell {
     public let isQuoted: Bool
     /// Written as `="007"`, which keeps a spreadsheet from reading a number.
     public let isMarkedAsText: Bool
+    /// The same as `range`, but with the spaces around a cell that has no quotes.
+    public let paddedRange: Range<Int>
+
+    init(range: Range<Int>, isQuoted: Bool, isMarkedAsText: Bool, paddedRange: Range<Int>? = nil) {
+        (self.range, self.isQuoted, self.isMarkedAsText) = (range, isQuoted, isMarkedAsText)
+        self.paddedRange = paddedRange ?? range
+    }
 
     @inlinable public var isEmpty: Bool { range.isEmpty }
 
@@ -29,6 +36,9 @@ public struct CSVCell {
         guard bytes[range.lowerBound] == .apostrophe else { return self }
         return CSVCell(range: range.dropFirst(), isQuoted: isQuoted, isMarkedAsText: true)
     }
+
+    /// With the spaces around it, unless it has quotes.
+    package var padded: CSVCell { CSVCell(range: paddedRange, isQuoted: isQuoted, isMarkedAsText: isMarkedAsText) }
 
     /// Without the spaces inside its quotes either.
     package func trimmed(in bytes: SharedBytes) -> Range<Int> {
@@ -95,6 +105,7 @@ package struct CSVScanner {
     private mutating func readCell(in bytes: SharedBytes, at position: inout Int, isComplete: Bool) throws(Fault)
         -> CSVCell
     {
+        let paddingStart = position
         skipPadding(in: bytes, at: &position)
         let start = position
         if allowsQuotes, start < bytes.count {
@@ -109,7 +120,7 @@ package struct CSVScanner {
         while end < bytes.count, !endsCell(bytes[end]) { end += 1 }
         position = end
         while end > start, isPadding(bytes[end - 1]) { end -= 1 }
-        return CSVCell(range: start..<end, isQuoted: false, isMarkedAsText: false)
+        return CSVCell(range: start..<end, isQuoted: false, isMarkedAsText: false, paddedRange: paddingStart..<position)
     }
 
     private mutating func readQuoted(in bytes: SharedBytes, at position: inout Int, isComplete: Bool) throws(Fault)
