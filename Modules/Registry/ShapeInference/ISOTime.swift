@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
+package import Primitives
 internal import Text
 
 /// A date or a time that a JSON string has in ISO 8601.
@@ -23,16 +23,19 @@ package struct ISOTime {
     /// False if the text has finer digits.
     package let isExact: Bool
 
-    package init?(_ text: String) {
-        guard let parts = TimeText.parts(of: text), let date = parts.date else { return nil }
+    package init?(_ text: String) { self.init(bytes: SharedBytes(text)) }
+
+    package init?(bytes: SharedBytes) {
+        guard let parts = TimeText.parts(of: bytes), let date = parts.date else { return nil }
         let clock = (parts.clockNanoseconds ?? 0) / 1_000 - (parts.zoneSeconds ?? 0) * 1_000_000
         microseconds = Int64(date.dayNumber) * Self.dayMicroseconds + clock
         guard Self.range.contains(microseconds) else { return nil }
         kind = parts.clockNanoseconds == nil ? .date : parts.zoneSeconds == nil ? .local : .zoned
         let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
         isExact =
-            text.utf8.count <= Self.nanosecondsStart
-            || !text.utf8.dropFirst(20).prefix(while: digits.contains).dropFirst(6).contains { $0 != digits.lowerBound }
+            bytes.count <= Self.nanosecondsStart
+            || (20..<bytes.count).prefix { digits.contains(bytes[$0]) }.dropFirst(6)
+                .allSatisfy { bytes[$0] == digits.lowerBound }
     }
 
     /// Since 1970.

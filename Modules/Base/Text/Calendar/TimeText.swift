@@ -25,8 +25,14 @@ package enum TimeText {
 
     /// Reads what `parse` reads, and also a time of day alone. Digits finer than nanoseconds are dropped.
     package static func parts(of text: String) -> Parts? {
-        var (scanner, parts) = (Scanner(text), Parts())
-        if text.utf8.dropFirst(2).first != UInt8(ascii: ":") {
+        var text = text
+        // Proof: the bytes without an owner do not leave this closure.
+        return text.withUTF8 { parts(of: unsafe SharedBytes(base: $0.baseAddress, count: $0.count, owner: nil)) }
+    }
+
+    package static func parts(of bytes: SharedBytes) -> Parts? {
+        var (scanner, parts) = (Scanner(bytes), Parts())
+        if bytes.count < 3 || bytes[2] != UInt8(ascii: ":") {
             guard let year = scanner.digits(4), scanner.skip("-"), let month = scanner.digits(2), scanner.skip("-"),
                 let day = scanner.digits(2), let date = CivilDate(year: Int(year), month: Int(month), day: Int(day))
             else { return nil }
@@ -72,27 +78,31 @@ package enum TimeText {
         return sign * (hour * 60 + minute) * 60
     }
 
-    /// Scans a string from left to right.
+    /// Scans a text from left to right.
     private struct Scanner {
-        private var rest: Substring.UTF8View
+        private let bytes: SharedBytes
+        private var position = 0
 
-        init(_ text: String) { rest = Substring(text).utf8 }
+        init(_ bytes: SharedBytes) { self.bytes = bytes }
 
-        var isAtEnd: Bool { rest.isEmpty }
+        var isAtEnd: Bool { position == bytes.count }
 
+        @inline(__always)
         mutating func skip(_ character: Unicode.Scalar) -> Bool {
-            guard rest.first == UInt8(ascii: character) else { return false }
-            rest.removeFirst()
+            guard position < bytes.count, bytes[position] == UInt8(ascii: character) else { return false }
+            position += 1
             return true
         }
 
+        @inline(__always)
         mutating func digits(_ count: Int) -> Int64? {
-            var (value, end) = (Int64(0), rest.startIndex)
-            for _ in 0..<count {
-                guard end < rest.endIndex, case let digit = rest[end] &- 0x30, digit < 10 else { return nil }
-                (value, end) = (value * 10 + Int64(digit), rest.index(after: end))
+            guard count <= bytes.count - position else { return nil }
+            var value: Int64 = 0
+            for index in position..<position + count {
+                guard case let digit = bytes[index] &- 0x30, digit < 10 else { return nil }
+                value = value * 10 + Int64(digit)
             }
-            rest = rest[end..<rest.endIndex]
+            position += count
             return value
         }
 

@@ -28,8 +28,8 @@ package struct JSONNames {
 
     package init() {}
 
-    /// Call this after the token that opens an object.
-    package func open() -> Object { Object(start: count) }
+    /// Call this after the token that opens an object. It is `mutating` for the same reason as `has`.
+    package mutating func open() -> Object { Object(start: count) }
 
     mutating func close(_ object: borrowing Object) { count = object.start }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package import Iceberg
+package import Text
 
 /// A column whose text does not compare as its values do, such as numbers among strings, or ciphertext.
 package struct MarkedColumn: Sendable {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Iceberg
 import Text
 
 /// Goes through a plan in which each `MarkedColumn` is an enum, and throws at the first operation that would give a

@@ -3,6 +3,7 @@
 internal import Iceberg
 internal import RecordPrivacy
 internal import ShapeInference
+internal import Text
 
 /// Adds and widens the columns of a table until they hold the values of an inferred shape.
 ///

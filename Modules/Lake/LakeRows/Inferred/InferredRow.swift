@@ -40,7 +40,6 @@ struct InferredRow {
     private let line: LineBuffer
     private let lack: Lack
     private var cursor: JSONCursor
-    private var names = JSONNames()
     /// Whether the column at hand has a declared type. Such a column has no struct, also in its lists and maps.
     private var isDeclared = false
     /// The `Member.kinds` of the column at hand.
@@ -67,18 +66,21 @@ struct InferredRow {
         defer { withExtendedLifetime(document) {} }
         guard case .object = try cursor.readToken() else { throw cursor.expected("an object") }
         row.paths = plan.paths
-        try writeMembers(of: plan.root)
+        do { try writeMembers(of: plan.root) } catch {
+            row.names = JSONNames()
+            throw error
+        }
         try cursor.finish()
     }
 
     private mutating func writeMembers(of index: Int) throws {
         let node = plan.nodes[index]
-        var object = names.open()
+        var object = row.names.open()
         var expected = node.members.lowerBound
         let start = cursor.position - 1
         var twins: Set<[UInt8]>?
-        while let string = try cursor.readName(of: &object, among: &names) {
-            let name = string.hasEscapes ? SharedBytes(string.text(in: text)) : text.slice(string.content)
+        while let string = try cursor.readName(of: &object, among: &row.names) {
+            let name = string.bytes(in: text)
             // Most writers keep their order, and comparing a name costs less than hashing it.
             let isInOrder = expected < node.members.upperBound && plan.isNamed(expected, name)
             var found = isInOrder ? expected : plan.positions[index][name]
@@ -154,7 +156,7 @@ struct InferredRow {
         case (.list, .array): try writeElements(as: plan.members[node.members.lowerBound].node)
         case (.map, .object): try writeEntries(of: node)
         default:
-            if case .string(let string) = token, maybeWrite(string: string.text(in: text), as: node.kind) { return }
+            if case .string(let string) = token, maybeWrite(string: string.bytes(in: text), as: node.kind) { return }
             misfit("has another type than its column")
             try skip(token)
         }
@@ -162,8 +164,7 @@ struct InferredRow {
 
     /// The column's comment has to name each kind of value that it has as text.
     private mutating func note(_ kind: ValueKinds) {
-        // The methods of an option set from an unoptimized module would take a tenth of a row's time.
-        if kinds.rawValue & kind.rawValue != kind.rawValue, lack == .report, !isDeclared { lacksColumns = true }
+        if !kinds.contains(kind), lack == .report, !isDeclared { lacksColumns = true }
     }
 
     /// It parses only what looks like a date, and nothing once the column is known to have times.
@@ -171,7 +172,7 @@ struct InferredRow {
         let start = string.content.lowerBound
         guard string.content.count >= 10, text[start + 4] == UInt8(ascii: "-"), text[start + 7] == UInt8(ascii: "-")
         else { return false }
-        return kinds.rawValue & ValueKinds.times.rawValue != 0 || ISOTime(string.text(in: text)) != nil
+        return kinds.contains(.times) || ISOTime(bytes: string.bytes(in: text)) != nil
     }
 
     private mutating func misfit(_ reason: String) {
@@ -193,9 +194,9 @@ struct InferredRow {
     /// The cursor refuses a repeated name, so the keys are distinct.
     private mutating func writeEntries(of map: RowPlan.Node) throws {
         let type = plan.members[map.members.lowerBound].node
-        var object = names.open()
+        var object = row.names.open()
         row.beginList()
-        while let key = try cursor.readName(of: &object, among: &names) {
+        while let key = try cursor.readName(of: &object, among: &row.names) {
             _ = try row.beginElement(plan.nodes[type])
             line.append(literal: "{\"k\":")
             line.append(text.slice(key.content.lowerBound - 1..<key.content.upperBound + 1))
@@ -239,17 +240,18 @@ struct InferredRow {
         return true
     }
 
-    private mutating func maybeWrite(string: String, as kind: RowPlan.Kind) -> Bool {
+    private mutating func maybeWrite(string: SharedBytes, as kind: RowPlan.Kind) -> Bool {
         let isLenient = converts || isDeclared
         switch kind {
         case .long, .decimal, .double:
-            return isLenient && JSONNumber(validating: string) != nil
-                && maybeWrite(number: SharedBytes(string), as: kind)
+            return isLenient && JSONNumber(validating: string.text(in: 0..<string.count)) != nil
+                && maybeWrite(number: string, as: kind)
         case .date:
-            guard let time = ISOTime(string), time.kind == .date else { return false }
+            guard let time = ISOTime(bytes: string), time.kind == .date else { return false }
             line.append(integer: time.day)
         case .timestamp(_, let isLocal):
-            guard let time = ISOTime(string), isLenient || time.isExact && time.kind == (isLocal ? .local : .zoned)
+            guard let time = ISOTime(bytes: string),
+                isLenient || time.isExact && time.kind == (isLocal ? .local : .zoned)
             else { return false }
             if !time.isExact { hasRounded = true }
             line.append(integer: time.microseconds)
@@ -297,8 +299,8 @@ struct InferredRow {
                 found = max(found ?? inner, inner)
             }
         case .object:
-            var object = names.open()
-            while let name = try cursor.readName(of: &object, among: &names) {
+            var object = row.names.open()
+            while let name = try cursor.readName(of: &object, among: &row.names) {
                 let outer = found == .values ? nil : place
                 let below = outer.flatMap { plan.masks.place(below: [name.text(in: text)], from: $0) }
                 let inner = try content(of: cursor.readToken(), at: below)
@@ -306,6 +308,13 @@ struct InferredRow {
             }
         }
         return place == nil ? .nothing : found ?? .blanks
+    }
+}
+
+extension JSONString {
+    /// Its UTF-8, which is only copied if it has escapes.
+    fileprivate func bytes(in document: SharedBytes) -> SharedBytes {
+        hasEscapes ? SharedBytes(text(in: document)) : document.slice(content)
     }
 }
 

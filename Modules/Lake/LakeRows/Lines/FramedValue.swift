@@ -39,15 +39,15 @@ extension TablePlans {
 
     /// Finds a schema for a value without a schema id; nil if there is none.
     func frame(untagged value: SharedBytes) -> FramedValue? {
-        let latest = latest
-        let isMaskable = latest?.format == .json || masksUntaggedProtobuf
-        let candidate = isMaskable || !masks.hasMasks ? latest?.schema?.parsed : nil
-        switch (RecordFraming(of: value, header: nil, cache: &connectSchemas, latest: candidate), latest) {
-        case (.connect(let schema, let place), _):
-            return source(embedded: schema, byteCount: value.count - place.count).map {
-                FramedValue(source: $0, payload: value.slice(from: place.lowerBound, count: place.count))
-            }
-        case (.untagged(let schema), let latest?):
+        guard let latest else {
+            guard let (schema, place) = connectSchemas.split(value) else { return frame(event: value) }
+            return frame(value, embedding: schema, payload: place)
+        }
+        let isMaskable = latest.format == .json || masksUntaggedProtobuf
+        let candidate = isMaskable || !masks.hasMasks ? latest.schema?.parsed : nil
+        switch RecordFraming(of: value, header: nil, cache: &connectSchemas, latest: candidate) {
+        case .connect(let schema, let place): return frame(value, embedding: schema, payload: place)
+        case .untagged(let schema):
             var framed = FramedValue(
                 source: latest, payload: value, isAssumed: latest.format != .json, isMaskable: isMaskable)
             if case .protobuf(let protobuf) = schema { framed.variant = (try? protobuf.message([0])) ?? 0 }
@@ -57,15 +57,25 @@ extension TablePlans {
             framed.variant = branch
             framed.payload = value.slice(from: cursor.position, count: value.count - cursor.position)
             return framed
-        case (.plain, let latest?) where latest.format == .json && !latest.plan.nodes[latest.root].kind.isRecord:
+        case .plain where latest.format == .json && !latest.plan.nodes[latest.root].kind.isRecord:
             return (try? JSONRow.document(in: value)).map { FramedValue(source: latest, payload: value, document: $0) }
-        default:
-            let start = Self.envelopeStart
-            guard value.count > start.count, value.slice(from: 0, count: start.count) == start,
-                let document = (try? JSONRow.document(in: value)) ?? PlainJSON.document(in: value),
-                ChangeEvent(document) != nil
-            else { return nil }
-            return FramedValue(source: schemalessEnvelope, payload: value, document: document)
+        default: return frame(event: value)
         }
+    }
+
+    private func frame(_ value: SharedBytes, embedding schema: ConnectSchema, payload: Range<Int>) -> FramedValue? {
+        source(embedded: schema, byteCount: value.count - payload.count).map {
+            FramedValue(source: $0, payload: value.slice(payload))
+        }
+    }
+
+    /// Nil unless the value is a change event of Debezium without a schema.
+    private func frame(event value: SharedBytes) -> FramedValue? {
+        let start = Self.envelopeStart
+        guard value.count > start.count, (0..<start.count).allSatisfy({ value[$0] == start[$0] }),
+            let document = (try? JSONRow.document(in: value)) ?? PlainJSON.document(in: value),
+            ChangeEvent(document) != nil
+        else { return nil }
+        return FramedValue(source: schemalessEnvelope, payload: value, document: document)
     }
 }

@@ -158,17 +158,16 @@ internal import Primitives
         }
         put(0x22)
         while position < bytes.count {
-            // Eight bytes at once, if none is a control character, a quote or a backslash.
+            // Eight bytes at once, of which those before a control character, a quote or a backslash count.
             if position + 8 <= bytes.count {
-                let word = unsafe bytes.loadUnaligned(fromByteOffset: position, as: UInt64.self)
+                let word = unsafe bytes.loadUnaligned(fromByteOffset: position, as: UInt64.self).littleEndian
                 let special =
                     (word &- ones * 0x20) | ((word ^ (ones * 0x22)) &- ones) | ((word ^ (ones * 0x5c)) &- ones)
-                if special & ~word & (ones * 0x80) == 0 {
-                    unsafe target.storeBytes(of: word, as: UInt64.self)
-                    unsafe target += 8
-                    (position, seen) = (position + 8, seen | word)
-                    continue
-                }
+                let plainCount = (special & ~word & (ones * 0x80)).trailingZeroBitCount / 8
+                unsafe target.storeBytes(of: word.littleEndian, as: UInt64.self)
+                unsafe target += plainCount
+                (position, seen) = (position + plainCount, seen | word)
+                if plainCount == 8 { continue }
             }
             let byte = unsafe bytes[position]
             (position, seen) = (position + 1, seen | UInt64(byte))

@@ -29,6 +29,8 @@ final class Row {
     private(set) var isText = false
     /// For each list and map around the value, its position in it.
     var positions: [Int] = []
+    /// For walks of JSON. They take 2 KiB, which a walk of its own would clear for each row and copy for many calls.
+    var names = JSONNames()
     /// For the entries of the open maps: where each begins, and where its key ends.
     private var entries: [Range<Int>] = []
 

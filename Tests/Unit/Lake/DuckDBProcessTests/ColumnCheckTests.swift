@@ -4,6 +4,7 @@ import DuckDBProcess
 import Iceberg
 import TestDuckDB
 import Testing
+import Text
 
 /// Each case starts DuckDB, so they take turns.
 @Suite(.serialized, .needsDuckDB)

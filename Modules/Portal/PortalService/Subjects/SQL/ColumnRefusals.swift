@@ -3,6 +3,7 @@
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
+internal import Text
 
 /// Refuses a query, for SQL or for a derived topic, that would silently misread a column of its tables.
 struct ColumnRefusals {

@@ -1,45 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The kinds of JSON values that an inferred column of text has had.
+package import Text
+
+/// The comment of an inferred column of text names the kinds of values that it has had.
 ///
 /// - SeeAlso: docs/reference/tables.md
-package struct ValueKinds: OptionSet, Hashable, Sendable, CustomStringConvertible {
-    package static let numbers = ValueKinds(rawValue: 1)
-    /// Strings that are dates or times in ISO 8601.
-    package static let times = ValueKinds(rawValue: 2)
-    package static let booleans = ValueKinds(rawValue: 4)
-    package static let objects = ValueKinds(rawValue: 8)
-    package static let lists = ValueKinds(rawValue: 16)
-    /// All other strings.
-    package static let strings = ValueKinds(rawValue: 32)
-
-    /// Tables store these words.
-    private static let names: [(kind: ValueKinds, name: String)] = [
-        (.numbers, "numbers"), (.times, "times"), (.booleans, "booleans"), (.objects, "objects"), (.lists, "lists"),
-        (.strings, "strings"),
-    ]
+extension ValueKinds {
     private static let notePrefix = "Text, because no other type holds all its "
-
-    package let rawValue: UInt8
-
-    package init(rawValue: UInt8) { self.rawValue = rawValue }
 
     /// Reads the first sentence of a column's comment.
     package init?(note: String) {
         guard note.utf8.starts(with: Self.notePrefix.utf8) else { return nil }
-        let words = note.dropFirst(Self.notePrefix.count).prefix { $0 != "." }.split { !$0.isLetter }
-        self = ValueKinds(Self.names.filter { words.contains($0.name[...]) }.map(\.kind))
+        self.init(describedBy: note.dropFirst(Self.notePrefix.count).prefix { $0 != "." })
     }
 
     /// The sentence with which the comment of such a column begins; nil if it has only strings.
     package var note: String? { isSubset(of: .strings) ? nil : "\(Self.notePrefix)\(self)." }
-
-    /// Such as "numbers, times and strings".
-    package var description: String {
-        let names = Self.names.filter { contains($0.kind) }.map(\.name)
-        return [names.dropLast().joined(separator: ", "), names.last ?? ""].filter { !$0.isEmpty }
-            .joined(separator: " and ")
-    }
 
     /// The type that a team most probably wants to declare.
     fileprivate var likelyType: String {
