@@ -28,7 +28,8 @@ extension Draft {
         guard !isValid else { return }
         throw TenancyRefusal.invalid(
             field: field,
-            "has to have 2 to 60 small letters, digits\(allowsDots ? ", hyphens and dots" : " and hyphens"), and to begin with a letter",
+            "has to have 2 to 60 small letters, digits\(allowsDots ? ", hyphens and dots" : " and hyphens"), "
+                + "to begin with a letter, and to end with a letter or digit",
             validValue: NameSuggestion.from(name, keeping: allowsDots ? "-." : "-") ?? example)
     }
 

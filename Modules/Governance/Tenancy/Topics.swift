@@ -187,7 +187,8 @@ extension Topics<Draft> {
             let suggestion = NameSuggestion.from(String(name.lowercased().trimmingPrefix("\(tenant).")), keeping: "-._")
             throw .invalid(
                 field: "name",
-                "has to have 2 to 60 small letters, digits, hyphens, dots and underscores, and to begin with a letter",
+                "has to have 2 to 60 small letters, digits, hyphens, dots and underscores, to begin with a letter, "
+                    + "and to end with a letter or digit",
                 validValue: suggestion ?? "")
         }
         return "\(tenant).\(name)"
