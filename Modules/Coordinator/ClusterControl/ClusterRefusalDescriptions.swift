@@ -82,9 +82,8 @@ extension UpdateFeatureRefusal: CustomStringConvertible {
         case .unsupportedByController(let id):
             "controller \(id) does not support the level, or is unreachable: upgrade, start or remove it first"
         case .downgrade(let current): "the level is \(current), and the request does not allow a downgrade"
-        case .factsInUse(let current):
-            "the metadata holds data that needs level \(current): an open erasure order, a topic with an origin of the "
-                + "kind 'headers', myelin.erasure.stamp.secret, or a pattern of client metrics with groups or counts"
+        case .factsInUse(let current, let cause):
+            "the metadata holds data that needs level \(current)" + (cause.map { ", because \($0)" } ?? "")
         case .unsafeDowngrade: "unsafe downgrades are not supported: ask for a safe downgrade"
         case .duplicate: "the request names the feature more than once"
         case .required: "the feature cannot be turned off"

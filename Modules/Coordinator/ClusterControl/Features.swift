@@ -98,8 +98,8 @@ public enum UpdateFeatureRefusal: Error, Hashable, Sendable, Codable {
     case unsupportedByController(NodeID)
     /// The request does not allow a downgrade.
     case downgrade(current: Int16)
-    /// The metadata holds something that the lower level cannot represent.
-    case factsInUse(current: Int16)
+    /// The metadata holds something that the lower level cannot represent. A controller of 0.6.0 names no cause.
+    case factsInUse(current: Int16, cause: String?)
     /// No feature supports an unsafe downgrade.
     case unsafeDowngrade
     /// The request names the feature more than once.
@@ -182,7 +182,10 @@ public struct UpdateFeatures: ControllerCommand {
         case .upgrade: return .downgrade(current: current)
         case .safeDowngrade:
             let isMetadata = update.name == Features.metadata.name
-            return isMetadata && image.blocksDowngrade ? .factsInUse(current: current) : nil
+            let obstacles = isMetadata ? image.downgradeObstacles : []
+            guard let first = obstacles.first else { return nil }
+            let others = obstacles.count > 1 ? " (the first of \(obstacles.count) causes)" : ""
+            return .factsInUse(current: current, cause: first + others)
         case .unsafeDowngrade: return .unsafeDowngrade
         }
     }

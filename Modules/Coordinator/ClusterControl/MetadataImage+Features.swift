@@ -25,15 +25,22 @@ extension MetadataImage {
         throw .levelTooLow(name: setting.name, level: metadataLevel, needed: needed)
     }
 
-    /// Whether the image holds something that the previous release cannot read, and that a downgrade must not drop.
-    var blocksDowngrade: Bool {
-        let tables = [SettingsTable.topic, .broker, .clientMetrics]
-        return hasErasedKeysOrSecrets
-            || tables.flatMap(\.definitions).contains { setting in
-                setting.gates.contains { gate in
-                    configs.values.contains { entries in entries[setting.name].map(gate.applies) == true }
-                }
+    /// What the image holds that the previous release cannot read, and that a downgrade must not drop. Each entry
+    /// includes its remedy.
+    var downgradeObstacles: [String] {
+        let orders = openErasures().map(\.order).filter(\.hasErasedKeysOrSecrets).map {
+            "erasure order '\($0.id)' is open: wait until it is certified"
+        }
+        let gated = [SettingsTable.topic, .broker, .clientMetrics].flatMap(\.definitions).filter { !$0.gates.isEmpty }
+        let settings = configs.keys.sorted().flatMap { resource in
+            gated.filter { setting in
+                configValue(setting.name, of: resource).map { value in setting.gates.contains { $0.applies(value) } }
+                    ?? false
+            }.map {
+                "\(resource.holder) has a value of \($0.name) that the previous release cannot read: change or unset it"
             }
+        }
+        return orders + settings
     }
 
     /// The records that remove what the previous release cannot read, and what the cluster can do without.
@@ -42,5 +49,17 @@ extension MetadataImage {
         let expiries: [MetadataRecord] = security.hasEndingEntries ? [.security(.entryExpiriesCleared)] : []
         let marks: [MetadataRecord] = history.isEmpty ? [] : [.historySet(MetadataHistory())]
         return expiries + AgreedSettings.fixedInSyncMin(in: self) + marks
+    }
+}
+
+extension ConfigResource {
+    fileprivate var holder: String {
+        switch self {
+        case .topic(let name), .declarations(let name): "topic '\(name)'"
+        case .broker(let id), .brokerProposals(let id): "broker \(id)"
+        case .clientMetrics(let name): "the subscription to client metrics '\(name)'"
+        case .group(let name): "group '\(name)'"
+        default: "the cluster"
+        }
     }
 }

@@ -58,11 +58,11 @@ extension MetadataImage {
             configValue("cleanup.policy", of: .topic(topic)) ?? configValue("log.cleanup.policy", of: .brokerDefaults)
         return policy?.contains("compact") == true
     }
+}
 
-    /// Whether an order has something that needs metadata level 15. Only one that is not certified can.
+extension ErasureOrder {
+    /// Whether the order has something that needs metadata level 15. Only one that is not certified can.
     public var hasErasedKeysOrSecrets: Bool {
-        openErasures().map(\.order).contains {
-            $0.erasedKeyCount > 0 || $0.stampSecrets != nil || $0.subjects?.lowercaseHashes != nil
-        }
+        erasedKeyCount > 0 || stampSecrets != nil || subjects?.lowercaseHashes != nil
     }
 }

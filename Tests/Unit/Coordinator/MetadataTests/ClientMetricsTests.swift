@@ -91,7 +91,11 @@ struct ClientMetricsTests {
         #expect(try old.run(command)[0].refusal == (isNew ? tooLow : nil))
         #expect(try new.run(command)[0].refusal == nil)
         let lowering = FeatureUpdate(name: Features.metadata.name, level: 14, direction: .safeDowngrade)
-        #expect(try new.run(UpdateFeatures([lowering]))[0].refusal == (isNew ? .factsInUse(current: 15) : nil))
+        let cause =
+            "the subscription to client metrics 's' has a value of match that the previous release cannot read: "
+            + "change or unset it"
+        let refusal = try new.run(UpdateFeatures([lowering]))[0].refusal
+        #expect(refusal == (isNew ? .factsInUse(current: 15, cause: cause) : nil))
     }
 
     @Test("a pattern has a longest length")

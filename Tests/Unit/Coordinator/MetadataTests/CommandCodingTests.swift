@@ -176,7 +176,7 @@ private let refusals: [any Error & Codable & Hashable & Sendable] =
         UpdateFeatureRefusal.unknownFeature("f"), UpdateFeatureRefusal.unsupportedLevel(3, supported: range),
         UpdateFeatureRefusal.unsupportedByBroker(one), UpdateFeatureRefusal.unsupportedByController(one),
         UpdateFeatureRefusal.downgrade(current: 2), RegisterBrokerRefusal.lacksSafeguards([.login]),
-        SecurityRefusal.invalidCertificate, UpdateFeatureRefusal.factsInUse(current: 2),
+        SecurityRefusal.invalidCertificate, UpdateFeatureRefusal.factsInUse(current: 2, cause: "c"),
         UpdateFeatureRefusal.unsafeDowngrade,
         UpdateFeatureRefusal.duplicate, UpdateFeatureRefusal.required,
     ] + nameProblems.map { CreateTopicRefusal.illegalName($0) } + settingErrors.map { CreateTopicRefusal.config($0) }
