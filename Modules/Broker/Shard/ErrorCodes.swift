@@ -53,6 +53,9 @@ extension ProduceFailure {
         case .refused(.endOffsetChanged(let end)): "the partition ends at offset \(end)"
         case .refused(.tooManyProducers):
             "the broker has no room for another idempotent producer: reuse producers, or raise myelin.producer.states.max"
+        case .refused(.mayRepeatEvictedBatch):
+            "the partition has forgotten idle producers for lack of room, and cannot tell whether it has stored records "
+                + "with such old timestamps already: look for them, and make applications reuse their producers"
         case .notEnoughReplicas(let inSync, let min):
             "\(inSync) replicas are in sync, and min.insync.replicas asks for \(min): retry when more brokers are back"
         case .directory(.full): "the disk of the broker is full: retry when space has been freed"
@@ -134,6 +137,8 @@ extension AppendRefusal {
         case .unknownProducer: .unknownProducerID
         // Every client retries this code with the same sequence, and knows that nothing was written.
         case .tooManyProducers: .notEnoughReplicas
+        // No client retries this code, and the producer stays usable.
+        case .mayRepeatEvictedBatch: .invalidTimestamp
         case .invalidProducerEpoch: .invalidProducerEpoch
         case .transactionIsOpen: .invalidTxnState
         case .transactionCoordinatorFenced: .transactionCoordinatorFenced

@@ -282,7 +282,8 @@ extension QuorumStore {
             case .closed: throw .closed
             case .batchTooLarge(let byteCount, let limit): throw .tooLarge(byteCount: byteCount, limit: limit)
             case .outOfOrderSequence, .unknownProducer, .invalidProducerEpoch, .transactionIsOpen,
-                .transactionCoordinatorFenced, .tooManyProducers, .endOffsetChanged, .staleLeaderEpoch:
+                .transactionCoordinatorFenced, .tooManyProducers, .mayRepeatEvictedBatch, .endOffsetChanged,
+                .staleLeaderEpoch:
                 preconditionFailure("the only writer of the metadata log was refused: \(error)")
             }
         }

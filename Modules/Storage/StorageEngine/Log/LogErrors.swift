@@ -14,6 +14,8 @@ public enum AppendRefusal: Error, Hashable, Sendable {
     case unknownProducer(ProducerID, received: Int32, logStart: Offset)
     /// The log does not know the producer, and the broker has no room for its state. The producer may retry.
     case tooManyProducers
+    /// The log does not know the producer, and has evicted one that may have written this very batch.
+    case mayRepeatEvictedBatch
     /// A newer incarnation of the producer has written. Kafka: INVALID_PRODUCER_EPOCH.
     case invalidProducerEpoch(ProducerID, current: ProducerEpoch, received: ProducerEpoch)
     /// The producer has an open transaction here, but the batch is not transactional. Kafka: INVALID_TXN_STATE.

@@ -76,7 +76,7 @@ extension ProducerStates {
     /// log that appends the later ones learns of it again.
     fileprivate func before(_ offset: Offset, open: [OpenTransaction]) -> ProducerStates {
         var kept = ProducerStates()
-        kept.hasForgotten = true
+        (kept.hasForgotten, kept.evicted) = (true, evicted)
         for state in inOrder {
             var earlier = state
             earlier.begin(state.epoch)

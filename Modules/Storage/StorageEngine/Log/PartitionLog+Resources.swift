@@ -45,7 +45,7 @@ extension PartitionLog {
     /// Forgets a mirror's producers. They write to its source, and a takeover forgets them anyway.
     ///
     /// - Returns: Their number.
-    package mutating func evictMirroredProducers() -> Int { producers.evict(downTo: 0) }
+    package mutating func evictMirroredProducers() -> Int { producers.forget() }
 
     /// Decides whether `append` takes the batches of producers that the log does not know.
     package mutating func admitNewProducers(_ admits: Bool) {

@@ -5,8 +5,7 @@ internal import RecordBatch
 
 /// Makes the producers that a log does not know wait, while the broker has no room for their states.
 ///
-/// Evicting an active producer instead would store its retry twice. Refusing that retry would not help either, because
-/// clients answer an error of the sequence by sending their batches again under a new epoch.
+/// After evicting an active producer instead, the log could not tell its new batches from its retries.
 struct ProducerGate: Sendable {
     /// The batches that a client has sent behind a refused one arrive within this time.
     private static let pipelineMilliseconds: Int64 = 30_000

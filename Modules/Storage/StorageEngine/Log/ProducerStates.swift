@@ -39,6 +39,8 @@ struct ProducerState: Sendable {
     var transactionStart: Offset?
     /// When the last batch or marker was written.
     var lastWrite = Timestamp.none
+    /// The largest timestamp in its batches, which the client has chosen.
+    var timestampMax = Timestamp.none
     private(set) var entryCount = 0
     private var ring: InlineArray<5, Entry>
 
@@ -112,6 +114,9 @@ struct ProducerStates: Sendable {
     /// Whether the log may have forgotten a producer. Only then may an unknown producer start with a sequence above 0.
     var hasForgotten = false
 
+    /// Nil unless a producer that has not expired was forgotten for lack of room.
+    var evicted: EvictedProducers?
+
     /// Transactions whose outcome readers may not know yet.
     var transactions = UndecidedTransactions()
 
@@ -143,6 +148,7 @@ struct ProducerStates: Sendable {
     /// - Returns: The entry of the same batch if it is in the log already.
     func check(_ header: BatchHeader, logStart: Offset) throws(AppendRefusal) -> ProducerState.Entry? {
         guard let state = state(of: header.producerID) else {
+            guard evicted?.mayHaveWritten(header) != true else { throw .mayRepeatEvictedBatch }
             guard header.baseSequence == 0 || hasForgotten || !header.hasSequence else {
                 throw header.isTransactional
                     ? .unknownProducer(header.producerID, received: header.baseSequence, logStart: logStart)
@@ -216,6 +222,7 @@ struct ProducerStates: Sendable {
             // An emptied marker still ends a transaction, which may be open in a snapshot from before the compaction.
             if marker != nil || header.isEmpty { end(&state, at: baseOffset) }
         } else {
+            state.timestampMax = max(state.timestampMax, header.producerTimestampMax)
             if header.hasSequence { state.add(ProducerState.Entry(header, at: baseOffset, wroteAt: time)) }
             // A batch emptied by compaction only carries the sequence; its transaction ended long ago.
             if header.isTransactional, !header.isCompactedAway, state.transactionStart == nil {
@@ -286,15 +293,34 @@ struct ProducerStates: Sendable {
     /// Evicts the least recently active producers until at most `countMax` are left. Producers with an open transaction
     /// are never evicted.
     ///
-    /// - Parameter time: Producers that have written since then stay too.
+    /// - Parameter time: Producers that have written since then stay too. So do those with a later timestamp, so that
+    ///   `evicted` never refuses a batch of the present.
     /// - Returns: The number of evicted producers.
     @discardableResult
-    mutating func evict(downTo countMax: Int, before time: Timestamp? = nil) -> Int {
+    mutating func evict(downTo countMax: Int, before time: Timestamp) -> Int {
+        var bounds = evicted
+        defer { evicted = bounds }
+        return forget(downTo: countMax) { state in
+            guard state.lastWrite < time, state.timestampMax < time else { return false }
+            if state.transactionStart == nil { bounds = EvictedProducers(state, after: bounds) }
+            return true
+        }
+    }
+
+    /// Forgets the least recently active producers that have no open transaction, until `allows` refuses one.
+    ///
+    /// - Returns: Their number.
+    @discardableResult
+    mutating func forget(downTo countMax: Int = 0, while allows: (ProducerState) -> Bool = { _ in true }) -> Int {
         let countBefore = count
         var slot = oldest
         while count > countMax, slot != Self.nowhere {
-            if let time, slots[slot].state.lastWrite >= time { break }
-            slot = forgetUnlessOpen(slot)
+            let (state, newer) = (slots[slot].state, slots[slot].newer)
+            slot = newer
+            guard allows(state) else { break }
+            guard state.transactionStart == nil else { continue }
+            remove(state.producerID)
+            hasForgotten = true
         }
         if freeSlots.count > count / 2 { shrink() }
         return countBefore - count
@@ -319,26 +345,20 @@ struct ProducerStates: Sendable {
             end(&open, at: header.baseOffset)
             put(open)
         }
-        evict(downTo: 0)
-        hasForgotten = false
+        forget()
+        (hasForgotten, evicted) = (false, nil)
     }
 
     /// Forgets producers that have written nothing since `time`, except those with an open transaction.
-    mutating func expire(before time: Timestamp) { evict(downTo: 0, before: time) }
+    mutating func expire(before time: Timestamp) {
+        forget { $0.lastWrite < time }
+        if let evicted, evicted.lastWrite < time { self.evicted = nil }
+    }
 
     /// Recovery dates a producer by its batch. A date in the future would keep all later producers from expiring.
     mutating func limitDates(to now: Timestamp) {
         guard oldest != Self.nowhere, slots[oldest].state.lastWrite > now else { return }
         for slot in slots.indices { slots[slot].state.lastWrite = min(slots[slot].state.lastWrite, now) }
-    }
-
-    /// - Returns: The slot of the next newer producer.
-    private mutating func forgetUnlessOpen(_ slot: Int) -> Int {
-        let newer = slots[slot].newer
-        guard slots[slot].state.transactionStart == nil else { return newer }
-        remove(slots[slot].state.producerID)
-        hasForgotten = true
-        return newer
     }
 
     /// Each producer's last write, which compaction must keep.

@@ -154,7 +154,11 @@ struct LogFormatTests {
         #expect(try reader.readInteger(as: UInt32.self) == 0x4d59_5053)
         #expect(try reader.readUInt8() == 0)
         #expect(try reader.readUInt8() == 4)
-        #expect(reader.remaining == 4 * 24)
+        for _ in 0..<4 * 3 { _ = try reader.readInt64() }
+        #expect(try reader.readInteger(as: UInt32.self) == 0x4d59_5054)
+        #expect(try reader.readInt64() == fixture.now.rawValue + 1)
+        #expect(try reader.readUInt8() == 0)
+        #expect(reader.remaining == 0)
     }
 
     @Test("a checkpoint that lost bytes or a bit at any place counts as absent, and nothing is lost")
