@@ -40,6 +40,7 @@
   - guides/configuration.md
   - guides/portal.md
   - guides/sso.md
+  - guides/sso-providers.md
   - guides/lake-workers.md
   - guides/capacity-planning.md
 - Operate:
