@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: Apache-2.0
 """The shapes of what real identity providers send, from Tests/Vectors/providers. All values in them are made up."""
 
 import json

@@ -44,6 +44,9 @@ class Provider:
     def token(self, user, seconds=2 * PATIENCE, key_name=None, **claims):
         header = {"alg": "RS256", "typ": "JWT", "kid": key_name or self.name}
         claims = {"sub": user, "iss": "https://id.example", "aud": "kafka", "exp": time.time() + seconds} | claims
+        return self.sign(header, claims)
+
+    def sign(self, header, claims):
         signed = ".".join(base64url(json.dumps(part).encode()) for part in (header, claims))
         signature = openssl("dgst", "-sha256", "-sign", str(self.key), input=signed.encode())
         return f"{signed}.{base64url(signature)}"

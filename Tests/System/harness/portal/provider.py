@@ -6,10 +6,11 @@ import hashlib
 import itertools
 import json
 from http.server import BaseHTTPRequestHandler
-from urllib.parse import parse_qs, urlsplit
+from urllib.parse import parse_qs, quote, urlsplit
 
 import requests
 
+from harness.node import Node
 from harness.tokens import HTTPSServer, Provider, base64url
 
 CLIENT, SECRET = "portal", "the portal's secret"
@@ -18,6 +19,8 @@ numbers = itertools.count()
 
 class SignInProvider(HTTPSServer):
     """An OpenID Connect provider: `confirm` plays the page on which somebody signs in there."""
+
+    client, secret = CLIENT, SECRET
 
     def __init__(self, folder):
         self.keys = Provider(folder, "sign-in")
@@ -28,16 +31,15 @@ class SignInProvider(HTTPSServer):
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self):
+                discovery = provider.discovery
                 pages = {
-                    "/.well-known/openid-configuration": {
-                        "issuer": provider.url, "authorization_endpoint": f"{provider.url}/authorize",
-                        "token_endpoint": f"{provider.url}/token", "jwks_uri": f"{provider.url}/keys",
-                        "userinfo_endpoint": f"{provider.url}/userinfo", "scopes_supported": ["openid", "email", "offline_access"]},
-                    "/userinfo": provider.user_info.get(self.headers.get("authorization")),
-                    "/keys": json.loads(provider.keys.key_set.read_text())}
-                self.answer(200, pages[self.path])
+                    f"{discovery['issuer'].removesuffix('/')}/.well-known/openid-configuration": discovery,
+                    discovery["userinfo_endpoint"]: provider.user_info.get(self.headers.get("authorization")),
+                    discovery["jwks_uri"]: provider.key_set}
+                self.answer(200, pages[provider.url + self.path])
 
             def do_POST(self):
+                assert provider.url + self.path == provider.discovery["token_endpoint"]
                 form = parse_qs(self.rfile.read(int(self.headers["content-length"])).decode())
                 self.answer(*provider.token(self.headers, {name: values[0] for name, values in form.items()}))
 
@@ -52,6 +54,17 @@ class SignInProvider(HTTPSServer):
         super().__init__(Handler, folder, "provider")
 
     @property
+    def discovery(self):
+        return {
+            "issuer": self.url, "authorization_endpoint": f"{self.url}/authorize", "token_endpoint": f"{self.url}/token",
+            "jwks_uri": f"{self.url}/keys", "userinfo_endpoint": f"{self.url}/userinfo",
+            "scopes_supported": ["openid", "email", "offline_access"]}
+
+    @property
+    def key_set(self):
+        return json.loads(self.keys.key_set.read_text())
+
+    @property
     def settings(self) -> dict[str, object]:
         """What a portal needs to use this provider."""
         return {
@@ -64,14 +77,14 @@ class SignInProvider(HTTPSServer):
         browser.trust_env = False
         url = browser.get(f"{address}/sign-in/provider", allow_redirects=False).headers["location"]
         answer = browser.get(self.confirm(url, email=email, **claims), allow_redirects=False)
-        assert answer.status_code == 303, answer.text
+        assert answer.status_code == 303, answer.text.rpartition("<main")[2]
         return browser
 
     def confirm(self, url, user_info=None, **claims):
         """Where the browser goes on after the sign-in. Unless the test names a `sub`, each address has its own."""
         asked = {name: values[0] for name, values in parse_qs(urlsplit(url).query).items()}
-        assert url.startswith(f"{self.url}/authorize?") and asked["response_type"] == "code"
-        assert asked["client_id"] == CLIENT and asked["code_challenge_method"] == "S256"
+        assert url.startswith(f"{self.discovery['authorization_endpoint']}?") and asked["response_type"] == "code"
+        assert asked["client_id"] == self.client and asked["code_challenge_method"] == "S256"
         assert {"openid", "email"} <= set(asked["scope"].split())
         code = f"code-{next(numbers)}"
         claims = {"sub": str(claims.get("email")).lower(), **claims}
@@ -82,7 +95,7 @@ class SignInProvider(HTTPSServer):
     def token(self, headers, form):
         """A code is good for one token, and only for the browser that began. A refresh token is replaced at each use."""
         login = base64.b64decode(headers["authorization"].removeprefix("Basic ")).decode()
-        assert login == f"{CLIENT}:the%20portal%27s%20secret"
+        assert login == f"{quote(self.client)}:{quote(self.secret)}"
         if form["grant_type"] == "refresh_token":
             claims = self.refresh_tokens.pop(form["refresh_token"], None)
             return (200, self.tokens(claims, is_offline=True)) if claims else (400, {"error": "invalid_grant"})
@@ -93,11 +106,23 @@ class SignInProvider(HTTPSServer):
         challenge = base64url(hashlib.sha256(form["code_verifier"].encode()).digest())
         if challenge != asked["code_challenge"] or form["redirect_uri"] != asked["redirect_uri"]:
             return 400, {"error": "invalid_grant"}
-        return 200, self.tokens(claims, is_offline="offline_access" in asked["scope"].split()) | {"access_token": form["code"]}
+        return 200, {"access_token": form["code"]} | self.tokens(claims, is_offline="offline_access" in asked["scope"].split())
 
     def tokens(self, claims: dict[str, object], is_offline: bool) -> dict[str, str]:
-        answer = {"id_token": self.keys.token("", **claims), "token_type": "Bearer"}
+        answer = self.signed(claims) | {"token_type": "Bearer"}
         if is_offline:
             answer["refresh_token"] = f"refresh-{next(numbers)}"
             self.refresh_tokens[answer["refresh_token"]] = claims
         return answer
+
+    def signed(self, claims: dict[str, object]) -> dict[str, str]:
+        """The tokens that tell who has signed in."""
+        return {"id_token": self.keys.token("", **claims)}
+
+
+def make_renewal_due(node: Node, email: str) -> None:
+    """Stores the portal's row with a person's refresh token as the portal would find it half an hour later."""
+    key = f"provider-session/{email}"
+    rows = node.kcat("-C", "-t", "_portal", "-e", "-f", "%k %s\n").stdout.splitlines()
+    row = json.loads([line for line in rows if line.startswith(key)][-1].removeprefix(key))
+    node.kcat("-P", "-t", "_portal", "-k", key, input=json.dumps(row | {"renewsAt": 0}))
