@@ -58,6 +58,8 @@ public struct MetadataFeature: Sendable {
     public static let acceptedSkips = Self(level: 15)
     /// A KEK answers to both spellings of its name, and a DEK can be rewrapped.
     public static let keyChanges = Self(level: 15)
+    /// Topics have the settings that Kafka 4.4 has added.
+    public static let kafka44Settings = Self(level: 15)
     /// Each active controller marks the metadata's history.
     public static let historyMarks = Self(level: 15)
     /// The patterns that select clients for metrics have groups, counts, anchors and classes such as `\d`.

@@ -4,10 +4,11 @@
 public class TopicSetting: SettingDefinition, @unchecked Sendable {
     /// A setting that Kafka's clients send, and that Myelin checks and stores but never reads.
     static func unused(
-        _ name: String, _ kind: SettingKind, _ defaultValue: String, _ allowed: AllowedValues, _ meaning: String
+        _ name: String, _ kind: SettingKind, _ defaultValue: String, _ allowed: AllowedValues, _ meaning: String,
+        needs gates: [SettingGate] = []
     ) -> TopicSetting {
         TopicSetting(
-            name, kind, default: defaultValue, allowed, effect: .none, link: .local,
+            name, kind, default: defaultValue, allowed, effect: .none, link: .local, needs: gates,
             meaning: "\(meaning) \(acceptedOnly)")
     }
 }

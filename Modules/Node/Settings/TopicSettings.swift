@@ -128,6 +128,18 @@ private let topicUnusedSettings: [TopicSetting] = [
     .unused(
         "flush.ms", .long, "9223372036854775807", .atLeast(0),
         "Time after which the log is synchronized; every acknowledged record is anyway."),
+    .unused(
+        "max.decompressed.message.bytes", .int, "2147483639", .between(2_147_483_639, 2_147_483_639),
+        "Largest record in a compressed batch; only Kafka's default, which sets no limit, is allowed.",
+        needs: [SettingGate(.kafka44Settings)]),
     .unused("preallocate", .boolean, "false", .any, "Whether segments are preallocated; they always are."),
+    .unused(
+        "remote.copy.lag.bytes", .long, "-1", .atLeast(-1),
+        "Newer bytes after which a segment is uploaded; myelin.tier.piece.bytes decides that.",
+        needs: [SettingGate(.kafka44Settings)]),
+    .unused(
+        "remote.copy.lag.ms", .long, "0", .atLeast(-1),
+        "Age at which a segment is uploaded; myelin.tier.upload.interval.ms decides that.",
+        needs: [SettingGate(.kafka44Settings)]),
     .unused("segment.jitter.ms", .long, "0", .atLeast(0), "Random time taken off the age at which segments close."),
 ]

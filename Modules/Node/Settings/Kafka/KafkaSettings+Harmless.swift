@@ -114,6 +114,7 @@ extension KafkaSettings {
             remote.log.manager.task.retry.* remote.log.manager.copy.quota.window.*
             remote.log.manager.fetch.quota.window.* remote.log.reader.threads remote.log.reader.max.pending.tasks
             remote.fetch.max.wait.ms remote.list.offsets.request.timeout.ms rlmm.config.*
+            log.remote.copy.lag.ms log.remote.copy.lag.bytes
             """,
             because: "Tiered storage is built in, and is tuned by the settings that begin with myelin.tier."),
         KafkaSettingGroup(

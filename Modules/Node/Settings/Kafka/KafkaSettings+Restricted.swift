@@ -74,6 +74,10 @@ extension KafkaSettings {
             because: "Myelin does not replace placeholders in values.",
             advice: "Pass each secret in the MYELIN_ variable of its setting."),
         KafkaSettingGroup(
+            "max.decompressed.message.bytes", only: .words(["2147483639"]),
+            because: "Myelin limits the size of a batch, and not that of each record in it.",
+            advice: "Set message.max.bytes."),
+        KafkaSettingGroup(
             "remote.log.storage.system.enable", only: .words(["true"]),
             because: "Topics can be tiered whenever there is an object store.",
             advice: "To rule that out, leave myelin.store.url unset."),

@@ -45,7 +45,7 @@ struct SettingsTableTests {
     func kafkaTopicSettings() {
         let names = """
             cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level
-            errors.deadletterqueue.group.enable
+            errors.deadletterqueue.group.enable max.decompressed.message.bytes remote.copy.lag.bytes remote.copy.lag.ms
             delete.retention.ms file.delete.delay.ms flush.messages flush.ms follower.replication.throttled.replicas
             index.interval.bytes leader.replication.throttled.replicas local.retention.bytes local.retention.ms
             max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms
