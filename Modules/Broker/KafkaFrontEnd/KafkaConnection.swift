@@ -168,6 +168,7 @@ package final class KafkaConnection: FrameHandler {
         unansweredByteCount += frame.count
         stream?.hold(frame.count)
         let slot = firstSlot + UInt64(slots.count - 1)
+        if !login.isProved { LoginHandler(shard: shard).maybeSkipHandshake(before: frame, on: self) }
         if login.isBare {
             LoginHandler(shard: shard).saslAuthenticate(bare: frame, on: self, slot: slot)
         } else {
