@@ -555,6 +555,7 @@ let sso: [Target] = [
         [
             "Primitives", "Text", "Cryptography", "ClusterSecurity", "Settings", "ServiceSettings", "Transport",
             "HTTPCalls", "TokenCheck", "Tenancy", "PortalAPI", "PortalService", "PortalWeb", "RowStore", "Logging",
+            "Telemetry",
         ])
 ]
 

@@ -282,10 +282,17 @@ public struct SecurityImage: Equatable, Sendable {
     public func hasEnded(loginOf client: ClientIdentity) -> Bool {
         if let login = client.external {
             return identities.first(among: login.candidates)?.user != login.binding
-                || login.binding == nil && !login.candidates.isEmpty && isPortalApplication(client.principal)
+                || login.binding == nil && refusal(ofUnbound: login, as: client.principal) != nil
         }
         guard let id = client.credential else { return false }
         return credentials[client.principal]?.values.joined().contains { $0.id == id } != true
+    }
+
+    /// Why an identity without a binding may not log in under its own name; nil if it may.
+    func refusal(ofUnbound login: ExternalLogin, as user: Principal) -> SaslRefusal? {
+        // Certificates that are told apart by their URI names often share one subject.
+        if identities.hasURI(among: login.candidates) { return .boundToOtherCA }
+        return !login.candidates.isEmpty && isPortalApplication(user) ? .reservedName : nil
     }
 
     /// The roles of a user, sorted.

@@ -2,18 +2,17 @@
 
 public import ClusterSecurity
 internal import KafkaFrontEnd
-internal import NodeRuntime
+public import NodeRuntime
 internal import Settings
 internal import Shard
 public import Transport
 
 extension BrokerNode {
-    /// Authenticates an HTTP request by its password, token or certificate. Returns nil if that is invalid, or cannot
-    /// be checked now.
-    public func authenticate(_ request: HTTPRequest) async -> ClientIdentity? {
+    /// Authenticates an HTTP request by its password, token or certificate. Returns nil if that is wrong.
+    public func authenticate(_ request: HTTPRequest) async throws(LoginFault) -> ClientIdentity? {
         var request = request
         if !identity.settings.hasLogins { request.headers["authorization"] = nil }
-        return try? await request.client(mapping: identity.settings.principalMapping, resolver: resolver, verify: user)
+        return try await request.client(mapping: identity.settings.principalMapping, resolver: resolver, verify: user)
     }
 
     private func resolver() async throws(LoginFault) -> IdentityResolver {

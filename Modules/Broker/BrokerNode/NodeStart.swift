@@ -160,7 +160,8 @@ struct NodeStart: Sendable {
     /// Gives each shard its Kafka front end.
     func serveKafka(on shards: ShardSet) async throws -> KafkaService.Shared {
         let shared = KafkaService.Shared(
-            logins: LoginWorker(shards: shards, settings: settings, log: log), kerberos: kerberos)
+            logins: LoginWorker(shards: shards, settings: settings, dataDirectory: identity.dataDirectory, log: log),
+            kerberos: kerberos)
         for index in shards.loops.indices {
             try await shards.run(on: index) { KafkaService.serve(on: $0, shared: shared) }
         }

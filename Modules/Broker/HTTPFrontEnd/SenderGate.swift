@@ -33,6 +33,8 @@ final class SenderGate: Sendable {
         case refused(EventRefusal)
 
         fileprivate init(_ status: Int, _ message: String) { self = .refused(EventRefusal(status: status, message)) }
+
+        fileprivate init(_ fault: LoginFault) { self.init(503, "The login cannot be checked: \(fault).") }
     }
 
     private typealias Reply = @Sendable (Verdict) -> Void
@@ -69,10 +71,10 @@ final class SenderGate: Sendable {
             return await judge(request, route, of: client, header: header, on: home)
         }
         if SignedSender.isClaimed(in: route.query) {
-            guard let signer = await signer(of: request, route, on: home) else {
-                return Verdict(401, "The signature is missing, wrong or too old.")
+            do { client = try await signer(of: request, route, on: home) } catch {
+                return LoginFault(error).map(Verdict.init)
+                    ?? Verdict(401, "The signature is missing, wrong or too old.")
             }
-            client = signer
         } else if let certificate = request.certificate, request.page == nil {
             // A browser shows its user's certificate for any page, so that proves nothing about the page.
             return await shards.ask(home) { [client] shard, reply in
@@ -106,7 +108,7 @@ final class SenderGate: Sendable {
                 switch outcome {
                 case .success(let client?): reply(admit(request, route, of: client, on: shards[home]))
                 case .success(nil): reply(Verdict(401, "The user, the password or the token is wrong."))
-                case .failure(let fault): reply(Verdict(503, "The login cannot be checked: \(fault)."))
+                case .failure(let fault): reply(Verdict(fault))
                 }
             }
         }
@@ -119,24 +121,30 @@ final class SenderGate: Sendable {
         var client = stranger
         do {
             try shard.identityResolver.identify(&client, by: certificate, mapping: mapping)
-        } catch .reservedName {
-            return Verdict(401, "The certificate has the name of an application, and is not bound to it.")
         } catch {
-            return Verdict(401, "The certificate names no user.")
+            if let fault = LoginFault(error) { return Verdict(fault) }
+            let (cause, remedy) = error.explanationForCertificate
+            return Verdict(401, "The certificate \(cause). \(remedy)")
         }
         return admit(request, route, of: client, on: shard)
     }
 
     /// Hashes the body away from the shard. A wrong signature is audited and delayed like a wrong password.
-    private func signer(of request: HTTPRequest, _ route: EventRoute, on home: Int) async -> ClientIdentity? {
-        let (image, now): (MetadataImage, Timestamp) = await shards.ask(home) { $1(($0.image, $0.wallClock)) }
+    private func signer(of request: HTTPRequest, _ route: EventRoute, on home: Int) async throws(SaslRefusal)
+        -> ClientIdentity
+    {
+        let (image, isCurrent, now): (MetadataImage, Bool, Timestamp) = await shards.ask(home) {
+            $1(($0.image, $0.knowsAllLogins, $0.wallClock))
+        }
         if let client = SignedSender.client(of: request, query: route.query, in: image, at: now) {
             return client
         }
         let claimed = ClientIdentity(.user(route.query["sender"] ?? ""), host: request.host, listener: "HTTP")
-        return await shards.ask(home) { shard, reply in
+        throw await shards.ask(home) { (shard, reply: @escaping @Sendable (SaslRefusal) -> Void) in
             shard.audit(AuditEvent(AuditEvent.login, by: claimed, at: now, .failed, detail: "wrong_signature"))
-            shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) { reply(nil) }
+            shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) {
+                reply(isCurrent ? .wrongSignature : .metadataUnavailable)
+            }
         }
     }
 

@@ -18,6 +18,8 @@ package enum RejectReason: String, CaseIterable, Sendable {
     case loginFailed = "login_failed"
     /// The queue of logins waiting to be checked is full.
     case tooManyLogins = "too_many_logins"
+    /// The login cannot be checked now. Clients try again after a closed connection, but not after an error code.
+    case loginUnchecked = "login_unchecked"
     /// The credential that the client logged in with is no longer valid.
     case revoked
     /// `myelin cluster restore` has not finished.

@@ -89,6 +89,7 @@ extension RejectReason {
         case .revoked: 7
         case .restoring: 8
         case .isolated: 9
+        case .loginUnchecked: 10
         }
     }
 }

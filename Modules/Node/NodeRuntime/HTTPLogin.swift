@@ -64,7 +64,10 @@ extension HTTPRequest {
             return try await verify(login, client)
         } else if let certificate {
             let resolver = try await resolver()
-            do { try resolver.identify(&client, by: certificate, mapping: mapping) } catch { return nil }
+            do { try resolver.identify(&client, by: certificate, mapping: mapping) } catch {
+                if let fault = LoginFault(error) { throw fault }
+                return nil
+            }
         }
         return client
     }

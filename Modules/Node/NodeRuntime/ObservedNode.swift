@@ -49,4 +49,10 @@ public struct LoginFault: Error, Hashable, CustomStringConvertible {
     public let description: String
 
     public init(_ description: String) { self.description = description }
+
+    /// Nil for a login that is wrong.
+    public init?(_ refusal: SaslRefusal) {
+        guard let obstacle = refusal.obstacle else { return nil }
+        self.init(obstacle)
+    }
 }

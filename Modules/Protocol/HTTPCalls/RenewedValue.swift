@@ -24,7 +24,7 @@ public actor RenewedValue<Value: Sendable> {
     private let pauseMilliseconds: Int64
     private let report: @Sendable (any Error) -> Void
     private var held: Lease?
-    private var periodMilliseconds: Int64 = 0
+    private var periodMilliseconds: Int64
     /// The latest renewal, which may have ended.
     private var renewal: Task<Value, any Error>?
     private var isRenewing = false
@@ -34,9 +34,15 @@ public actor RenewedValue<Value: Sendable> {
 
     /// - Parameters:
     ///   - pauseMilliseconds: The least time from the start of one renewal to the start of the next.
+    ///   - former: A value of an earlier process, and its time between renewals. It serves only if renewals fail.
     ///   - report: Gets the error of each failed renewal, which no caller sees while the old value holds.
-    public init(pauseMilliseconds: Int64, report: @escaping @Sendable (any Error) -> Void) {
+    public init(
+        pauseMilliseconds: Int64, former: (value: Value, periodMilliseconds: Int64)? = nil,
+        report: @escaping @Sendable (any Error) -> Void
+    ) {
         (self.pauseMilliseconds, self.report) = (pauseMilliseconds, report)
+        held = former.map { Lease($0.value, renewAt: Timestamp(.min)) }
+        periodMilliseconds = former?.periodMilliseconds ?? 0
     }
 
     /// Waits for the service only if there is no value, or it has expired, or it was unused for a whole period after

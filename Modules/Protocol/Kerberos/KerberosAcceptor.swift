@@ -7,6 +7,7 @@ public final class KerberosAcceptor: @unchecked Sendable {
     // Proof of @unchecked: after the initializer, only `lane` uses the credentials and the rules.
 
     private let credentials: GSSCredentials
+    private let keytabPath: String
     private let rules: KerberosNameRules
     private let defaultRealm = KerberosLibrary.defaultRealm
     private let lane = BlockingLane(name: "myelin.kerberos")
@@ -19,6 +20,7 @@ public final class KerberosAcceptor: @unchecked Sendable {
     public init(
         keytabPath: String, principal: String?, service: String, rules: [String], replayCachePath: String
     ) throws(KerberosFault) {
+        self.keytabPath = keytabPath
         self.rules = try KerberosNameRules(rules)
         let name = try GSSName(principal ?? service, isService: principal == nil)
         credentials = try GSSCredentials(accepting: name, keytabPath: keytabPath, replayCachePath: replayCachePath)
@@ -34,6 +36,8 @@ public final class KerberosAcceptor: @unchecked Sendable {
     }
 
     private func accept(_ token: [UInt8]) throws(KerberosFault) -> AcceptedTicket {
+        // The library takes a keytab that it cannot read for one without the ticket's key.
+        try GSSCredentials.keytabName(keytabPath)
         let context = GSSContext()
         let (client, server, reply, lifetimeSeconds) = try context.accept(token, with: credentials)
         // A KDC may give such a ticket to anybody (RFC 8062).

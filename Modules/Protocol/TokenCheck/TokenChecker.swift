@@ -9,26 +9,50 @@ public struct TokenChecker: Sendable {
     /// Fetches the current JSON Web Key Set (RFC 7517).
     public typealias KeySource = @Sendable () async throws -> [UInt8]
 
+    private struct Reading {
+        let keys: [TokenKey]
+        /// When the request began. The kept keys of an earlier process have the earliest time.
+        let startedAt: Timestamp
+
+        func hasKey(of token: SignedToken) -> Bool { keys.contains { $0.isKey(of: token) } }
+    }
+
     private let rules: TokenRules
     private let source: KeySource
-    private let refreshMilliseconds: Int64
-    private let keys: RenewedValue<[TokenKey]>
-
-    /// The minimum interval between key reloads triggered by an unknown key id. The key may be new, but any client can
-    /// name one.
-    private static let earlyReadMilliseconds: Int64 = 5_000
+    private let kept: KeptKeys?
+    /// Old keys serve for a second period while they are renewed, and a withdrawn one must not outlast both.
+    private let periodMilliseconds: Int64
+    /// The least time between two reads. A token's unknown key may be new, but any client can name one.
+    private let pauseMilliseconds: Int64
+    private let readings: RenewedValue<Reading>
 
     /// - Parameters:
     ///   - refreshMilliseconds: Keys older than this are reloaded in the background.
+    ///   - kept: The file for the last keys, which this call reads, and the time.
     ///   - report: Receives any error from reading the keys. The previous keys stay in use.
     public init(
         _ rules: TokenRules, refreshMilliseconds: Int64, keys source: @escaping KeySource,
-        report: @escaping @Sendable (_ fault: any Error) -> Void
+        kept: (file: KeptKeys, now: Timestamp)? = nil, report: @escaping @Sendable (_ fault: any Error) -> Void
     ) {
         self.rules = rules
         self.source = source
-        self.refreshMilliseconds = refreshMilliseconds
-        keys = RenewedValue(pauseMilliseconds: min(Self.earlyReadMilliseconds, refreshMilliseconds), report: report)
+        self.kept = kept?.file
+        (periodMilliseconds, pauseMilliseconds) = (refreshMilliseconds / 2, min(1_000, refreshMilliseconds))
+        let former = kept.flatMap { $0.file.keys(at: $0.now) }.map { Reading(keys: $0, startedAt: Timestamp(.min)) }
+        readings = RenewedValue(
+            pauseMilliseconds: pauseMilliseconds, former: former.map { ($0, refreshMilliseconds / 2) }, report: report)
+    }
+
+    /// Reads the keys now and whenever they are due, so that they are at hand before an outage, even without logins.
+    ///
+    /// - Returns: The task that does so until it is cancelled.
+    public func keepCurrent(by clock: @escaping @Sendable () -> Timestamp) -> Task<Void, Never> {
+        Task {
+            repeat {
+                let now = clock()
+                _ = try? await readings.value(at: now, fetch: read(at: now))
+            } while (try? await Task.sleep(for: .seconds(60))) != nil
+        }
     }
 
     /// - Returns: The user that the token authenticates.
@@ -41,21 +65,38 @@ public struct TokenChecker: Sendable {
 
     /// Whether `check` needs no answer from the provider for this token.
     public func hasKey(for token: SignedToken, at now: Timestamp) async -> Bool {
-        await keys.trustedValue(at: now)?.contains { $0.isNamed(by: token) } == true
+        await readings.trustedValue(at: now)?.hasKey(of: token) == true
     }
 
+    /// - Throws: `.keysUnavailable` if the token may be valid, but the provider cannot be asked for its key.
     public func check(_ token: SignedToken, at now: Timestamp) async throws(SaslRefusal) -> TokenUser {
-        let read: RenewedValue<[TokenKey]>.Fetch = { _ in
-            // Old keys serve for a second period while they are renewed, and a withdrawn one must not outlast both.
-            .init(try await TokenKey.all(in: source()), renewAt: now.advanced(byMilliseconds: refreshMilliseconds / 2))
-        }
-        // `report` has got the error of a failed read.
-        var candidates = (try? await keys.value(at: now, fetch: read))?.filter { $0.isNamed(by: token) } ?? []
-        if candidates.isEmpty {
-            candidates = (try? await keys.newestValue(at: now, fetch: read))?.filter { $0.isNamed(by: token) } ?? []
-        }
+        guard let reading = await reading(for: token, at: now) else { throw .keysUnavailable }
+        let candidates = reading.keys.filter { $0.isNamed(by: token) }
         guard !candidates.isEmpty else { throw .unknownKey }
         guard candidates.contains(where: { $0.signed(token) }) else { throw .wrongSignature }
         return try rules.user(in: token.claims, at: now)
+    }
+
+    /// Keys that have the token's key, or that were read after it arrived. Older ones could lack a key that is new.
+    private func reading(for token: SignedToken, at now: Timestamp) async -> Reading? {
+        func decides(_ reading: Reading) -> Bool { now <= reading.startedAt || reading.hasKey(of: token) }
+        // `report` has got the error of a failed read.
+        if let held = try? await readings.value(at: now, fetch: read(at: now)), decides(held) { return held }
+        guard let newest = try? await readings.newestValue(at: now, fetch: read(at: now)) else { return nil }
+        if decides(newest) { return newest }
+        // Either the read has failed, or the pause has prevented it.
+        let resumeAt = newest.startedAt.advanced(byMilliseconds: pauseMilliseconds)
+        guard now < resumeAt else { return nil }
+        try? await Task.sleep(for: .milliseconds(resumeAt.rawValue - now.rawValue))
+        guard let next = try? await readings.newestValue(at: resumeAt, fetch: read(at: resumeAt)) else { return nil }
+        return decides(next) ? next : nil
+    }
+
+    private func read(at now: Timestamp) -> RenewedValue<Reading>.Fetch {
+        { _ in
+            let keys = try await TokenKey.all(in: source())
+            kept?.save(keys, readAt: now)
+            return .init(Reading(keys: keys, startedAt: now), renewAt: now.advanced(byMilliseconds: periodMilliseconds))
+        }
     }
 }

@@ -7,25 +7,39 @@ internal import Text
 
 /// A public key that verifies tokens.
 struct TokenKey: Sendable {
-    let id: String?
+    private let fields: WebKey
     /// By algorithm. The key says which there are, so that a token cannot choose one of another kind, or `none`.
     private let verifiers: [String: PublicKey]
 
     /// Parses a key set (RFC 7517), skipping keys that are weak, are not for signing or use an unsupported algorithm.
     static func all(in set: [UInt8]) throws -> [TokenKey] {
         try JSONDecoder().decode(KeySet.self, from: Data(set)).keys.prefix(countMax).compactMap { entry in
-            guard let fields = entry.key, fields.use == nil || fields.use == "sig" else { return nil }
+            guard let fields = entry.key, signingUses.contains(fields.use) else { return nil }
             var verifiers: [String: PublicKey] = [:]
             for algorithm in fields.algorithms { verifiers[algorithm] = fields.publicKey(for: algorithm) }
-            return verifiers.isEmpty ? nil : TokenKey(id: fields.kid, verifiers: verifiers)
+            return verifiers.isEmpty ? nil : TokenKey(fields: fields, verifiers: verifiers)
         }
     }
 
+    /// A key set with only the public fields of `keys`, which `all(in:)` reads.
+    static func set(of keys: [TokenKey]) throws -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        return String(decoding: try encoder.encode(["keys": keys.map(\.fields)]), as: UTF8.self)
+    }
+
+    /// A SPIFFE bundle marks the keys of its tokens with `jwt-svid`, and those of its CAs with `x509-svid`.
+    private static let signingUses: [String?] = [nil, "sig", "jwt-svid"]
     /// A generous bound: providers usually publish two or three keys.
     private static let countMax = 64
 
     /// Whether the token's key id allows this key. A missing id on either side matches.
-    func isNamed(by token: SignedToken) -> Bool { token.keyID == nil || id == nil || token.keyID == id }
+    func isNamed(by token: SignedToken) -> Bool { token.keyID == nil || fields.kid == nil || token.keyID == fields.kid }
+
+    /// Whether this is certainly the token's key, so that a newer key set would not change the verdict.
+    func isKey(of token: SignedToken) -> Bool {
+        isNamed(by: token) && (token.keyID != nil && fields.kid != nil || signed(token))
+    }
 
     func signed(_ token: SignedToken) -> Bool {
         verifiers[token.algorithm]?.verifies(token.signature, of: token.signed) ?? false
@@ -44,7 +58,7 @@ private struct KeySet: Decodable {
 }
 
 /// The public fields of a JSON Web Key (RFC 7517, section 4; RFC 7518, section 6; RFC 8037, section 2).
-private struct WebKey: Decodable {
+private struct WebKey: Codable {
     let kty: String
     let use, alg, kid, crv, n, e, x, y: String?
 

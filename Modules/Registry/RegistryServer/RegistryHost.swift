@@ -35,7 +35,9 @@ public protocol RegistryHost: Sendable {
     func failoverLink(of topic: String?) async throws -> String?
 
     /// The client of a request, by its password, token or certificate; nil where the proof is wrong.
-    func authenticate(_ request: HTTPRequest) async -> ClientIdentity?
+    ///
+    /// - Throws: If the proof cannot be checked now. The error's description is for the client.
+    func authenticate(_ request: HTTPRequest) async throws -> ClientIdentity?
 
     /// Writes to the audit. For a change it returns when the record is stored.
     func audit(

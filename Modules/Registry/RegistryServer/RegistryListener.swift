@@ -53,7 +53,11 @@ public struct RegistryListener: Sendable {
             throw RegistryRefusal(
                 code: 401, "Passwords and tokens are taken over TLS only, unless myelin.sasl.plaintext.secrets is set.")
         }
-        guard let client = await host.authenticate(request) else {
+        let client: ClientIdentity?
+        do { client = try await host.authenticate(request) } catch {
+            throw RegistryRefusal(code: 503, "The login cannot be checked: \(error).")
+        }
+        guard let client else {
             throw RegistryRefusal(code: 401, "The user, the password or the token is wrong.")
         }
         guard client.proof != .none || !terms.demandsLogin else {

@@ -15,7 +15,7 @@ extension ExternalIdentity {
         public var description: String {
             switch self {
             case .noSubject: "an identity needs a subject"
-            case .noIssuer(.certificate): "a certificate needs the name of its issuing CA, such as CN=Shop CA,O=Shop"
+            case .noIssuer(.certificate): "a certificate needs the name of a CA in its chain, such as CN=Shop CA,O=Shop"
             case .noIssuer: "a token needs its issuer, which is the value of its iss claim"
             case .tooLong: "an issuer and a subject can have at most \(ExternalIdentity.byteCountMax) bytes each"
             case .controlCharacter: "an identity cannot contain control characters or invisible characters"
@@ -45,7 +45,7 @@ extension ExternalIdentity {
         case .token: break
         case .certificate:
             guard !self.subject.hasPrefix("myelin://") else { throw .nodeCertificate }
-            self.issuer = try Self.distinguishedName(self.issuer)
+            if !Self.isTrustDomain(self.issuer) { self.issuer = try Self.distinguishedName(self.issuer) }
             if !hasURI { self.subject = try Self.distinguishedName(self.subject) }
         case .kerberos:
             guard self.issuer.isEmpty else { throw .kerberosIssuer }
@@ -55,6 +55,14 @@ extension ExternalIdentity {
 
     /// Whether the subject is a certificate's URI name, such as a SPIFFE id.
     public var hasURI: Bool { kind == .certificate && subject.first { $0 == ":" || $0 == "=" } == ":" }
+
+    /// Whether `uri` is the id of a SPIFFE trust domain, such as `spiffe://example.com`.
+    public static func isTrustDomain(_ uri: String) -> Bool {
+        let scheme = "spiffe://"
+        let domain = uri.utf8.dropFirst(scheme.utf8.count)
+        return uri.hasPrefix(scheme) && !domain.isEmpty
+            && domain.allSatisfy("abcdefghijklmnopqrstuvwxyz0123456789.-_".utf8.contains)
+    }
 
     private static func isVisible(_ scalar: Unicode.Scalar) -> Bool {
         scalar.properties.generalCategory != .control && !scalar.properties.isDefaultIgnorableCodePoint

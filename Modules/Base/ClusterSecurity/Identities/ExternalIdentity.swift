@@ -10,7 +10,7 @@ public struct ExternalIdentity: Hashable, Comparable, Sendable, Codable {
     }
 
     public var kind: Kind
-    /// A token's `iss` claim, or the name of a certificate's issuing CA. It is empty for Kerberos.
+    /// A token's `iss` claim, or a name of any CA in a certificate's chain. It is empty for Kerberos.
     public var issuer: String
     /// A token's user claim, a certificate's subject or URI name, or a Kerberos principal with its realm.
     public var subject: String

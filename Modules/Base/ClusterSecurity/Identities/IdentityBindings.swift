@@ -13,6 +13,8 @@ public struct IdentityBindings: Equatable, Sendable {
     private var users: PersistentDictionary<ExternalIdentity, Principal> = [:]
     /// Each list is sorted, and none is empty.
     private var identities: PersistentDictionary<Principal, [ExternalIdentity]> = [:]
+    /// The number of bindings of each URI name, by its identity without an issuer.
+    private var uriCounts: PersistentDictionary<ExternalIdentity, Int> = [:]
 
     public var count: Int { users.count }
     public var isEmpty: Bool { users.isEmpty }
@@ -36,8 +38,21 @@ public struct IdentityBindings: Equatable, Sendable {
         return nil
     }
 
+    /// Whether a URI name among `candidates` is bound, for whichever CA.
+    func hasURI(among candidates: [ExternalIdentity]) -> Bool {
+        !uriCounts.isEmpty
+            && candidates.contains {
+                $0.hasURI && uriCounts[ExternalIdentity(.certificate, subject: $0.subject)] != nil
+            }
+    }
+
     /// Binds an identity to a user, or with nil to none.
     mutating func set(_ identity: ExternalIdentity, to user: Principal?) {
+        if identity.hasURI {
+            let uri = ExternalIdentity(.certificate, subject: identity.subject)
+            let count = uriCounts[uri, default: 0] + (user == nil ? 0 : 1) - (users[identity] == nil ? 0 : 1)
+            uriCounts[uri] = count == 0 ? nil : count
+        }
         if let former = users[identity] {
             let left = identities(of: former).filter { $0 != identity }
             identities[former] = left.isEmpty ? nil : left

@@ -5,10 +5,14 @@
 /// `SecurityImage.hasEnded(loginOf:)` tells when its decision no longer holds.
 public struct IdentityResolver: Sendable {
     private let authorizer: Authorizer
+    private let isCurrent: Bool
 
-    /// - Parameter policy: Nil if the cluster allows everything. Bindings still apply, for quotas and bills.
-    public init(_ policy: AccessPolicy? = nil, _ image: SecurityImage = SecurityImage()) {
+    /// - Parameters:
+    ///   - policy: Nil if the cluster allows everything. Bindings still apply, for quotas and bills.
+    ///   - isCurrent: False if `image` may lack bindings that the cluster has.
+    public init(_ policy: AccessPolicy? = nil, _ image: SecurityImage = SecurityImage(), isCurrent: Bool = true) {
         authorizer = Authorizer(policy ?? AccessPolicy(), image)
+        self.isCurrent = isCurrent
     }
 
     /// Makes `client` the user that its identity is bound to, or else leaves it the name that it has.
@@ -28,8 +32,9 @@ public struct IdentityResolver: Sendable {
             client.external = ExternalLogin(identity, binding: user, groups: proof.groups, candidates: proof.candidates)
             return
         }
-        client.external = ExternalLogin(proof.identity, groups: proof.groups, candidates: proof.candidates)
-        guard hasName else { throw .unboundIdentity }
-        guard !authorizer.image.hasEnded(loginOf: client) else { throw .reservedName }
+        let unbound = ExternalLogin(proof.identity, groups: proof.groups, candidates: proof.candidates)
+        client.external = unbound
+        let refusal = hasName ? authorizer.image.refusal(ofUnbound: unbound, as: client.principal) : .unboundIdentity
+        if let refusal { throw refusal.given(currentMetadata: isCurrent) }
     }
 }

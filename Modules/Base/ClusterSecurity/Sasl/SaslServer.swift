@@ -102,37 +102,3 @@ public struct SaslServer: Sendable {
         return .token(String(bearer.dropFirst(prefix.count)))
     }
 }
-
-/// Why a login failed; for logs, metrics and the audit, never for the client.
-public enum SaslRefusal: String, Error, Sendable, CaseIterable {
-    case malformed
-    case unknownUser = "unknown_user"
-    case wrongSecret = "wrong_secret"
-    /// The client answered a different challenge than the one it was sent (CVE-2024-56128).
-    case wrongNonce = "wrong_nonce"
-    /// A client may re-authenticate, but not as a different user.
-    case otherUser = "other_user"
-
-    // These apply to Kerberos tickets, as do `unknownKey`, `notYetValid` and `expired`.
-    case invalidTicket = "invalid_ticket"
-    case replayedTicket = "replayed_ticket"
-    case clockSkew = "clock_skew"
-    /// The broker cannot read its keytab or write its replay cache.
-    case kerberosUnavailable = "kerberos_unavailable"
-
-    // The remaining cases apply to tokens.
-    /// The token is malformed or names no user.
-    case invalidToken = "invalid_token"
-    case unknownKey = "unknown_key"
-    case wrongSignature = "wrong_signature"
-    case wrongIssuer = "wrong_issuer"
-    case wrongAudience = "wrong_audience"
-    case notYetValid = "not_yet_valid"
-    case expired
-
-    // These apply to all external identities.
-    /// The identity has no user name of its own, and is not bound to a user.
-    case unboundIdentity = "unbound_identity"
-    /// The identity is not bound, and has the name of an application of the portal.
-    case reservedName = "reserved_name"
-}

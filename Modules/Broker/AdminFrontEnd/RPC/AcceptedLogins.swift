@@ -22,7 +22,7 @@ extension Admin.AcceptedLogins {
         mechanisms = SaslMechanism.allCases.filter(offered.contains).map(\.rawValue)
         asksForCertificates = !trustPaths.isEmpty
         let authorities = TLSInventory.shared.material.filter { $0.kind == .authority && trustPaths.contains($0.file) }
-        certificateAuthorities = Set(authorities.map(\.subject)).sorted()
+        certificateAuthorities = Set(authorities.compactMap(\.rootName)).sorted()
         issuers = settings.tokenIssuers.map(Admin.AcceptedIssuer.init)
         if offered.contains(.gssapi) { kerberosServiceName = settings[.kerberosServiceName] }
         (bindsIdentities, reservesApplicationNames) = (true, true)

@@ -54,9 +54,10 @@ struct RPCLoginHandler {
         case .loggedIn(let client, let message, let milliseconds):
             call.loggedIn(as: client, forMilliseconds: milliseconds)
             call.respond(Payload(.answer(message, isComplete: true)))
-        case .refused:
-            // Every failure gets the same message, after a delay that slows down password guessing.
+        case .refused(let reason):
+            // Every wrong login gets the same message, after a delay that slows down password guessing.
             shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) {
+                if let obstacle = reason.obstacle { return call.fail(.uncheckedLogin(obstacle)) }
                 call.fail(
                     RPCError(
                         .unauthorized, "the login failed", remedy: "Check the user, the password and the mechanism."))

@@ -69,7 +69,7 @@ package enum LoginOutcome {
     case challenge([UInt8])
     /// - Parameter forMilliseconds: The lifetime of the session, or nil if it does not expire.
     case loggedIn(ClientIdentity, [UInt8], forMilliseconds: Int64?)
-    case refused
+    case refused(SaslRefusal)
 }
 
 /// Handles the SASL messages of clients, on Kafka's listeners, over RPC and over HTTP.
@@ -117,10 +117,15 @@ package struct LoginHandler {
         case .loggedIn(let client, let message, let milliseconds):
             connection.loggedIn(as: client, forMilliseconds: milliseconds)
             answer(message)
-        case .refused:
+        case .refused(let reason):
             connection.login.exchange = .none
             connection.draining()
-            shard.schedule(afterMilliseconds: Self.refusalMilliseconds) { answer(nil) }
+            // Kafka lets these two be tried again as well: the next attempt has a new authenticator, at a later time.
+            let mayPass = mechanism == .gssapi && (reason == .replayedTicket || reason == .notYetValid)
+            shard.schedule(afterMilliseconds: Self.refusalMilliseconds) {
+                guard reason.isTemporary || mayPass else { return answer(nil) }
+                connection.reject(mayPass ? .loginFailed : .loginUnchecked)
+            }
         }
     }
 
@@ -132,10 +137,11 @@ package struct LoginHandler {
     ) -> LoginOutcome {
         var client = client
         func refuse(_ user: String?, _ reason: SaslRefusal) -> LoginOutcome {
+            let reason = reason.given(currentMetadata: shard.knowsAllLogins)
             if let user { client.principal = .user(user) }
             kafka.metrics.loggedIn(by: mechanism, reason)
             shard.audit(AuditEvent(AuditEvent.login, by: client, at: shard.wallClock, .failed, detail: reason.rawValue))
-            return .refused
+            return .refused(reason)
         }
         switch checked.step {
         case .challenge(let message): return .challenge(message)

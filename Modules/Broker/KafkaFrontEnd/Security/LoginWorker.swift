@@ -44,9 +44,10 @@ package actor LoginWorker {
     private let tokens: TokenLogins
     private let waitingCount = Atomic(0)
 
-    package init(shards: ShardSet, settings: BrokerSettings, log: EventLog) {
+    /// Begins to read the keys of the issuers of tokens.
+    package init(shards: ShardSet, settings: BrokerSettings, dataDirectory: String, log: EventLog) {
         self.shards = shards
-        tokens = TokenLogins(settings, log: log)
+        tokens = TokenLogins(settings, dataDirectory: dataDirectory, log: log)
     }
 
     /// As `SaslServer.receive`, with the token checked too.

@@ -51,17 +51,18 @@ package final class RecentLogins: Sendable {
         let worker = KafkaService.of(shard).shared.logins
         let isTaken = worker?.receive(message, by: SaslServer(mechanism, nonce: ""), for: shard) { shard, checked in
             guard !checked.isBusy else { return answer(.failure(.busy)) }
-            guard
-                case .loggedIn(var proved, _, let milliseconds) = LoginHandler(shard: shard).judge(
-                    checked, by: mechanism, of: client)
-            else {
-                shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) { answer(.success(nil)) }
-                return
+            switch LoginHandler(shard: shard).judge(checked, by: mechanism, of: client) {
+            case .loggedIn(var proved, _, let milliseconds):
+                let end = shard.now.advanced(byMilliseconds: min(milliseconds ?? .max, Self.millisecondsMax))
+                shard.selectGroups(of: &proved)
+                self.remember(proved, provedBy: proof, until: end)
+                answer(.success(proved))
+            case .refused(let reason):
+                shard.schedule(afterMilliseconds: LoginHandler.refusalMilliseconds) {
+                    answer(LoginFault(reason).map { .failure($0) } ?? .success(nil))
+                }
+            case .challenge: preconditionFailure("\(mechanism) has only one message")
             }
-            let end = shard.now.advanced(byMilliseconds: min(milliseconds ?? .max, Self.millisecondsMax))
-            shard.selectGroups(of: &proved)
-            self.remember(proved, provedBy: proof, until: end)
-            answer(.success(proved))
         }
         if isTaken != true { answer(.failure(.busy)) }
     }

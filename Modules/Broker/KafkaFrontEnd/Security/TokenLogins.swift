@@ -14,8 +14,8 @@ struct TokenLogins: Sendable {
     private let issuers: [IssuerLogins]
     private let log: EventLog
 
-    init(_ settings: BrokerSettings, log: EventLog) {
-        issuers = settings.tokenIssuers.map { IssuerLogins($0, settings, log: log) }
+    init(_ settings: BrokerSettings, dataDirectory: String, log: EventLog) {
+        issuers = settings.tokenIssuers.map { IssuerLogins($0, settings, dataDirectory: dataDirectory, log: log) }
         self.log = log
     }
 
@@ -41,10 +41,11 @@ final class IssuerLogins: Sendable {
     private let issuer: TokenIssuer
     private let providers: GroupProviders
     private let checker: TokenChecker
+    private let renewal: Task<Void, Never>
     private let log: EventLog
     private let waitingCount = Atomic(0)
 
-    fileprivate init(_ issuer: TokenIssuer, _ settings: BrokerSettings, log: EventLog) {
+    fileprivate init(_ issuer: TokenIssuer, _ settings: BrokerSettings, dataDirectory: String, log: EventLog) {
         self.issuer = issuer
         self.log = log
         providers = GroupProviders(settings)
@@ -53,15 +54,24 @@ final class IssuerLogins: Sendable {
             clockSkewSeconds: settings[.tokenClockSkewSeconds])
         // Without a file of its own it trusts the system's certificate authorities, or those in SSL_CERT_FILE.
         let client = HTTPClient()
+        let file = KeptKeys(
+            in: dataDirectory, name: issuer.name, origin: [issuer.issuer, issuer.keysURL, issuer.trustPath]
+        ) {
+            log.warning(
+                "the keys of an issuer cannot be kept for the next start: \($0)", limitedBy: "kept token keys")
+        }
         checker = TokenChecker(
             rules, refreshMilliseconds: Int64(settings[.tokenKeysRefreshMilliseconds]),
-            keys: { try await Self.keys(of: issuer, by: client) },
+            keys: { try await Self.keys(of: issuer, by: client) }, kept: (file, SteadyClock.processTime),
             report: {
                 log.error(
                     "the token signing keys cannot be read from \(issuer.keysURL): \($0)",
                     limitedBy: "token keys of \(issuer.name)")
             })
+        renewal = checker.keepCurrent { SteadyClock.processTime }
     }
+
+    deinit { renewal.cancel() }
 
     /// Reads both files each time, because Kubernetes replaces them.
     private static func keys(of issuer: TokenIssuer, by client: HTTPClient) async throws -> [UInt8] {

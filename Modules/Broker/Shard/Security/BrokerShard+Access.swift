@@ -14,7 +14,12 @@ extension BrokerShard {
             "the cluster's ACLs have no effect, because authorizer.class.name is not set", limitedBy: "no authorizer")
     }
 
-    package var identityResolver: IdentityResolver { IdentityResolver(authorizer?.policy, image.security) }
+    /// Whether the metadata has all of the cluster's credentials and bindings, so that a login which it lacks is wrong.
+    package var knowsAllLogins: Bool { isRegistered && !isIsolated && !image.isRestoring }
+
+    package var identityResolver: IdentityResolver {
+        IdentityResolver(authorizer?.policy, image.security, isCurrent: knowsAllLogins)
+    }
 
     /// Narrows the groups that the client's requests carry to those that rules name. Without access control none do.
     package func selectGroups(of client: inout ClientIdentity) {

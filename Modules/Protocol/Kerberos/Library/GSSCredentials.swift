@@ -42,7 +42,8 @@ internal import Glibc
     }
 
     /// The library would wait forever for a pipe, and it reports a file that it may not read as an empty one.
-    private static func keytabName(_ path: String) throws(KerberosFault) -> String {
+    @discardableResult
+    static func keytabName(_ path: String) throws(KerberosFault) -> String {
         let file = unsafe open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC)
         guard file >= 0 else {
             let cause = unsafe String(cString: strerror(errno))

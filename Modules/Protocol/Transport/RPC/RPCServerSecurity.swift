@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ClusterSecurity
-internal import WireProtocol
+package import WireProtocol
 
 /// How the callers of an RPC port authenticate.
 public struct RPCServerSecurity: Sendable {
@@ -44,14 +44,10 @@ public struct RPCServerSecurity: Sendable {
         client.node = try tls?.role(of: peer, showing: certificate)
         do {
             try resolver(index).identify(&client, by: certificate, mapping: mapping)
-        } catch .reservedName {
-            throw RPCError(
-                .unauthorized, "the certificate of '\(certificate.name)' has the name of an application",
-                remedy: "Bind the certificate to the application. See docs/guides/identities.md.")
         } catch {
-            throw RPCError(
-                .unauthorized, "the certificate of '\(certificate.name)' names no user",
-                remedy: "ssl.principal.mapping.rules of the node says which names do.")
+            if let obstacle = error.obstacle { throw .uncheckedLogin(obstacle) }
+            let (cause, remedy) = error.explanationForCertificate
+            throw RPCError(.unauthorized, "the certificate of '\(certificate.name)' \(cause)", remedy: remedy)
         }
         return client
     }
@@ -67,6 +63,13 @@ public struct RPCServerSecurity: Sendable {
         return RPCError(
             .unauthorized, "the node serves only authenticated callers",
             remedy: "Give a user and a password, or a certificate.")
+    }
+}
+
+extension RPCError {
+    /// The answer to a login that may be right, after which a caller tries again.
+    package static func uncheckedLogin(_ obstacle: String) -> RPCError {
+        RPCError(.unavailable, "the login cannot be checked now: \(obstacle)", remedy: "Try again.")
     }
 }
 

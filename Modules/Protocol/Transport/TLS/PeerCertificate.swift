@@ -16,25 +16,28 @@ public struct PeerCertificate: Hashable, Sendable {
     public let endsAt: Timestamp
     /// Its URI names, such as a SPIFFE id.
     let uris: [String]
+    /// The names of the CAs in its verified chain, the nearest first. It is empty for this end's own certificate.
+    let authorities: [String]
 
     /// The subject as messages show it: `CN=orders,OU=shop,O=Example`.
     public var name: String { subject.openssl }
 }
 
 extension PeerCertificate {
-    init(_ certificate: Certificate) {
+    init(_ certificate: Certificate, authorities: [String] = []) {
         let name = certificate.subject
         let uris = certificate.alternativeNames.compactMap { if case .uri(let uri) = $0 { uri } else { nil } }
         self.init(
             subject: CertificateName(openssl: name.description, kafka: name.javaDescription),
             node: NodeName(certificate), serialNumber: certificate.serialNumber,
-            issuer: certificate.issuer.description, endsAt: certificate.endsAt, uris: uris)
+            issuer: certificate.issuer.description, endsAt: certificate.endsAt, uris: uris, authorities: authorities)
     }
 }
 
 extension IdentityResolver {
-    /// Makes `client` the user of a certificate: by the binding of a URI name, else by the binding of its subject, else
-    /// by the mapping rules. No binding applies to a node's certificate.
+    /// Makes `client` the user of a certificate: by a binding for a CA of its chain, else by the mapping rules.
+    ///
+    /// The nearest CA wins, and for each CA a URI name wins over the subject. No binding applies to a node.
     public func identify(
         _ client: inout ClientIdentity, by certificate: PeerCertificate, mapping: PrincipalMapping
     ) throws(SaslRefusal) {
@@ -43,15 +46,36 @@ extension IdentityResolver {
             if hasName { return } else { throw .unboundIdentity }
         }
         // A URI that looks like a subject must not use the binding of that subject.
-        let uris = certificate.uris.map { ExternalIdentity(.certificate, issuer: certificate.issuer, subject: $0) }
-            .filter(\.hasURI)
-        let all = uris + [ExternalIdentity(.certificate, issuer: certificate.issuer, subject: certificate.name)]
+        let names = certificate.uris.filter { ExternalIdentity(.certificate, subject: $0).hasURI } + [certificate.name]
+        let all = certificate.authorities.flatMap { issuer in
+            names.map { ExternalIdentity(.certificate, issuer: issuer, subject: $0) }
+        }
+        let shown = ExternalIdentity(.certificate, issuer: certificate.issuer, subject: names[0])
         do {
-            try resolve(&client, by: ExternalLogin(all[0], candidates: all), hasName: hasName)
+            try resolve(&client, by: ExternalLogin(shown, candidates: all), hasName: hasName)
             client.proof = .certificate
         } catch {
             client.proof = .none
             throw error
+        }
+    }
+}
+
+extension SaslRefusal {
+    /// Why `IdentityResolver` has refused a certificate, as the rest of a sentence about it, and what to do.
+    public var explanationForCertificate: (cause: String, remedy: String) {
+        switch self {
+        case .reservedName:
+            (
+                "has the name of an application",
+                "Bind the certificate to the application. See docs/guides/identities.md."
+            )
+        case .boundToOtherCA:
+            (
+                "has a URI name that is bound only for CAs outside its chain",
+                "Bind it for the root CA that the brokers trust. See docs/guides/identities.md."
+            )
+        default: ("names no user", "ssl.principal.mapping.rules of the node says which names do.")
         }
     }
 }

@@ -16,6 +16,7 @@ internal import Primitives
     package private(set) var chain, key, authorities: String?
     /// This end's certificate.
     private(set) var certificate: PeerCertificate?
+    private(set) var trusted = TrustedAuthorities()
     /// What was loaded, with this end's certificate first.
     private(set) var material: [TLSMaterial] = []
 
@@ -35,7 +36,8 @@ internal import Primitives
         try trust(settings)
         unsafe ClusterRevocations.enforce(in: context)
         if let path = settings.revocationPath { try revoke(path) }
-        material = unsafe TLSMaterial.all(in: context, chain: self.chain, settings)
+        trusted = unsafe TrustedAuthorities(in: context)
+        material = unsafe TLSMaterial.all(in: context, chain: self.chain, trusted: trusted, settings)
     }
 
     deinit { unsafe SSL_CTX_free(context) }

@@ -24,6 +24,8 @@ package struct TLSMaterial: Hashable, Sendable {
     package let endsAt: Timestamp
     /// Nil for a revocation list.
     package let id: CertificateID?
+    /// For an authority at which chains end, the name that bindings of certificates should use.
+    package private(set) var rootName: String?
     /// Why the process does not use what the files hold today; set on one item of a context.
     package var refusal: String?
     /// The hosts at which peers reach the process, and which this certificate does not name.
@@ -39,17 +41,17 @@ package struct TLSMaterial: Hashable, Sendable {
     /// What an `SSL_CTX` holds, with this end's certificate first. The system's authorities are left out.
     ///
     /// - Parameter chain: The PEM text of this end's certificates.
-    static func all(in context: OpaquePointer, chain: String?, _ settings: TLSSettings) -> [TLSMaterial] {
+    static func all(in context: OpaquePointer, chain: String?, trusted: TrustedAuthorities, _ settings: TLSSettings)
+        -> [TLSMaterial]
+    {
         defer { ERR_clear_error() }
         let own = chain.flatMap { try? Certificate.all(in: $0) } ?? []
-        var authorities: [Certificate] = []
+        var authorities = trusted.certificates
         var lists: [RevocationListValidity] = []
         let objects = unsafe X509_STORE_get0_objects(SSL_CTX_get_cert_store(context))
         for index in unsafe 0..<OPENSSL_sk_num(objects) {
             let object = unsafe OpaquePointer(OPENSSL_sk_value(objects, index))
-            if let x509 = unsafe X509_OBJECT_get0_X509(object) {
-                authorities.append(unsafe Certificate(sharing: x509))
-            } else if let list = unsafe X509_OBJECT_get0_X509_CRL(object),
+            if let list = unsafe X509_OBJECT_get0_X509_CRL(object),
                 let validity = unsafe RevocationListValidity(of: list)
             {
                 lists.append(validity)
@@ -62,7 +64,9 @@ package struct TLSMaterial: Hashable, Sendable {
         func items(_ kind: Kind, _ certificates: [Certificate], in file: String?) -> [TLSMaterial] {
             guard let file else { return [] }
             return certificates.map {
-                TLSMaterial(kind, in: file, $0.subject.description, endsAt: $0.endsAt, id: CertificateID($0))
+                var item = TLSMaterial(kind, in: file, $0.subject.description, endsAt: $0.endsAt, id: CertificateID($0))
+                if kind == .authority { item.rootName = trusted.rootName(of: $0) }
+                return item
             }
         }
         let ownFile = settings.inline.certificate == nil ? settings.certificatePath : inlineCertificate

@@ -174,15 +174,19 @@ internal import Primitives
     /// Known after the handshake; nil when the peer showed none.
     var peerCertificate: PeerCertificate? {
         guard let certificate = unsafe SSL_get0_peer_certificate(session) else { return nil }
-        return unsafe PeerCertificate(Certificate(sharing: certificate))
+        return unsafe PeerCertificate(
+            Certificate(sharing: certificate), authorities: files.trusted.names(in: peerChain))
     }
 
     /// When the first certificate of the peer's chain expires; nil when the peer showed none.
-    var peerChainEnd: Timestamp? {
-        guard let chain = unsafe SSL_get0_verified_chain(session) else { return nil }
+    var peerChainEnd: Timestamp? { peerChain.map(\.endsAt).min() }
+
+    /// From the peer's certificate to the trusted one; empty when the peer showed none.
+    private var peerChain: [Certificate] {
+        guard let chain = unsafe SSL_get0_verified_chain(session) else { return [] }
         return unsafe (0..<OPENSSL_sk_num(chain)).map { index in
-            unsafe Certificate(sharing: OpaquePointer(OPENSSL_sk_value(chain, index))).endsAt
-        }.min()
+            unsafe Certificate(sharing: OpaquePointer(OPENSSL_sk_value(chain, index)))
+        }
     }
 
     var isRevokedByCluster: Bool { unsafe ClusterRevocations.containAny(of: SSL_get0_verified_chain(session)) }

@@ -1,28 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPCalls
-internal import Synchronization
 internal import Text
 internal import TokenCheck
+internal import Transport
 
 /// Reads an issuer's public keys, from a given URL or by OpenID Connect Discovery.
-final class KeySet: Sendable {
+struct KeySet: Sendable {
     private enum Location {
         case given(TokenKeySource, bearerTokenPath: String?)
         case discovery(HTTPLocation)
     }
 
     let issuer: String
+    /// The settings that decide which keys are read.
+    let origin: [String?]
     private let location: Location
     private let client: HTTPClient
-    private let isFailing = Atomic(false)
-
-    /// Whether the last reading has failed.
-    var hasFailed: Bool { isFailing.load(ordering: .relaxed) }
 
     init(of issuer: String, at url: String? = nil, bearerTokenPath: String? = nil, client: HTTPClient) throws {
         self.issuer = issuer
         self.client = client
+        origin = [issuer, url, client.tls?.settings.trustPath]
         if let url {
             do {
                 location = .given(try TokenKeySource(url), bearerTokenPath: bearerTokenPath)
@@ -40,17 +39,9 @@ final class KeySet: Sendable {
     }
 
     func read() async throws -> [UInt8] {
-        do {
-            let keys =
-                switch location {
-                case .given(let source, let path): try await source.read(by: client, bearerTokenPath: path)
-                case .discovery(let page): try await client.read(discover(at: page))
-                }
-            isFailing.store(false, ordering: .relaxed)
-            return keys
-        } catch {
-            isFailing.store(true, ordering: .relaxed)
-            throw error
+        switch location {
+        case .given(let source, let path): try await source.read(by: client, bearerTokenPath: path)
+        case .discovery(let page): try await client.read(discover(at: page))
         }
     }
 

@@ -11,14 +11,15 @@ struct SSOServices: FeatureServices {
     var tokenVerifier: (any TokenVerifier)? { jwts }
 
     static func check(_ settings: BrokerSettings) throws {
-        _ = try TrustedIssuer.all(in: settings, logger: Logger(label: "check"))
+        _ = try TrustedIssuer.all(in: settings, runtime: nil, logger: Logger(label: "check"))
     }
 
     init(core: SelfService) throws {
         deviceLogins = DeviceLoginService(context: core.context, accountService: core.accounts)
         jwts = JWTService(
             context: core.context, accountService: core.accounts,
-            issuers: try TrustedIssuer.all(in: core.settings, logger: core.logger))
+            issuers: try TrustedIssuer.all(
+                in: core.settings, runtime: (core.environments[0].dataDirectory, core.clock), logger: core.logger))
     }
 }
 

@@ -7,12 +7,16 @@ internal import PortalService
 internal import Primitives
 internal import ServiceSettings
 internal import Settings
+internal import Telemetry
 internal import Tenancy
 internal import TokenCheck
 internal import Transport
 
-/// An issuer whose JWTs the portal accepts. Its keys are first read for its first token, and never check another's.
+/// An issuer whose JWTs the portal accepts. Its keys never check another's tokens.
 final class TrustedIssuer: Sendable {
+    /// What a portal that runs has, and a check of its settings lacks.
+    typealias Runtime = (dataDirectory: String, clock: PortalClock)
+
     private static let refreshMilliseconds: Int64 = 3_600_000
     private static let callMilliseconds: Int64 = 5_000
 
@@ -23,29 +27,41 @@ final class TrustedIssuer: Sendable {
     let people: (subjectClaim: String, scopes: [String])?
     private let audiences: [String]
     private let checker: TokenChecker
-    private let keys: KeySet
+    private let renewal: Task<Void, Never>?
 
     private init(
         name: String, audiences: [String], keys: KeySet, people: (subjectClaim: String, scopes: [String])?,
-        logger: Logger
+        runtime: Runtime?, logger: Logger
     ) {
         self.name = name
         self.audiences = audiences
-        self.keys = keys
         self.people = people
         url = keys.issuer
-        checker = TokenChecker(
+        let kept = runtime.map { runtime in
+            let file = KeptKeys(in: runtime.dataDirectory, name: "portal-" + name.formEncoded, origin: keys.origin) {
+                logger.warning("the keys of an issuer cannot be kept for the next start: \($0)")
+            }
+            return (file, runtime.clock.now)
+        }
+        let checker = TokenChecker(
             TokenRules(issuer: url, audiences: audiences), refreshMilliseconds: Self.refreshMilliseconds,
-            keys: { try await keys.read() },
-            report: { logger.warning("the keys of issuer \(name) cannot be read, so its tokens may be refused: \($0)") }
-        )
+            keys: { try await keys.read() }, kept: kept,
+            report: {
+                logger.warning(
+                    "the keys of issuer \(name) cannot be read, so its tokens may be refused: \($0)",
+                    metadata: [LogSink.limitKey: "token keys of \(name)"])
+            })
+        self.checker = checker
+        renewal = runtime.map { runtime in checker.keepCurrent { runtime.clock.now } }
     }
+
+    deinit { renewal?.cancel() }
 
     /// - Throws: `CredentialRefusal`, or `KeysUnavailable`.
     func check(_ token: String, at now: Timestamp) async throws -> TokenUser {
         do throws(SaslRefusal) {
             return try await checker.check(token, at: now)
-        } catch .unknownKey where keys.hasFailed {
+        } catch .keysUnavailable {
             throw KeysUnavailable(issuer: url)
         } catch {
             throw CredentialRefusal("the token \(cause(of: error))")
@@ -66,8 +82,8 @@ final class TrustedIssuer: Sendable {
 
 extension TrustedIssuer {
     /// The identity provider, if it has audiences, and the issuers of pipelines.
-    static func all(in settings: BrokerSettings, logger: Logger) throws -> [TrustedIssuer] {
-        var issuers = try provider(in: settings, logger: logger).map { [$0] } ?? []
+    static func all(in settings: BrokerSettings, runtime: Runtime?, logger: Logger) throws -> [TrustedIssuer] {
+        var issuers = try provider(in: settings, runtime: runtime, logger: logger).map { [$0] } ?? []
         let (urls, keySets) = (settings[.portalPipelineIssuers], settings[.portalPipelineKeySets])
         let tokenFiles = settings[.portalPipelineKeySetTokens]
         if let stray = keySets.names.first(where: { urls[$0].isEmpty }) {
@@ -88,14 +104,18 @@ extension TrustedIssuer {
                 of: url, at: keySets[name].last, bearerTokenPath: tokenFiles[name].last,
                 client: client(trusting: settings[.portalPipelineTrust]))
             let audience = address.hasSuffix("/") ? String(address.dropLast()) : address
-            issuers.append(TrustedIssuer(name: name, audiences: [audience], keys: keys, people: nil, logger: logger))
+            issuers.append(
+                TrustedIssuer(
+                    name: name, audiences: [audience], keys: keys, people: nil, runtime: runtime, logger: logger))
         }
         return issuers
     }
 
     private static let listName = "myelin.portal.pipeline.issuers"
 
-    private static func provider(in settings: BrokerSettings, logger: Logger) throws -> TrustedIssuer? {
+    private static func provider(in settings: BrokerSettings, runtime: Runtime?, logger: Logger) throws
+        -> TrustedIssuer?
+    {
         let audiences = settings[.portalProviderAudiences]
         guard !audiences.isEmpty else { return nil }
         guard let url = settings[.portalProviderIssuer] else {
@@ -104,7 +124,8 @@ extension TrustedIssuer {
         return TrustedIssuer(
             name: "sso", audiences: audiences,
             keys: try KeySet(of: url, client: client(trusting: settings[.portalProviderTrust])),
-            people: (settings[.portalProviderSubjectClaim], settings[.portalAgentScopes]), logger: logger)
+            people: (settings[.portalProviderSubjectClaim], settings[.portalAgentScopes]), runtime: runtime,
+            logger: logger)
     }
 
     private static func client(trusting path: String?) throws -> HTTPClient {
