@@ -214,9 +214,10 @@ extension MirrorLeader {
     private func compareKeys(within budget: KeyCheck.Budget, wake: @escaping () -> Void) throws(MirrorFault) -> Offset?
     {
         guard let isCompacted = deletes.isCompacted() else { return nil }
-        // Accepted missed deletes make the keys differ, and remain a loss of every plan.
+        // Without compaction, equal keys prove nothing. Accepted missed deletes make the keys differ, and remain a loss
+        // of every plan.
         guard isCompacted, !notes.known.acceptsMissedDeletes else {
-            matcher.take(keysAgree: true)
+            matcher.take(keysAgree: isCompacted)
             return nil
         }
         matcher.keyCheck = matcher.keyCheck ?? KeyCheck(of: partition, within: budget, on: shard)
@@ -271,7 +272,9 @@ extension MirrorLeader {
             }
             try matcher.take(bytes, fetchedAt: offset, sourceEnd: end)
             if matcher.isMatched, !matcher.isVerified { start.seeUnverified(reportedSourceStart) }
-            guard matcher.isMatched, !notes.isDoubtUnsent, mayAppend(bytes, from: offset) else { return nil }
+            guard matcher.isMatched, !matcher.awaitsKeys, !notes.isDoubtUnsent, mayAppend(bytes, from: offset) else {
+                return nil
+            }
             if start.isNewCopy { start.beginCopy(at: offset) }
             if !bytes.isEmpty || offset > logEnd && end == offset {
                 try append(withoutTrimmed(bytes, below: offset), from: offset, settled: settled)

@@ -7,10 +7,10 @@ internal import StorageEngine
 
 /// Finds out whether a mirror's log is a prefix of the log that a source's leader has now.
 ///
-/// It compares the newest batch of which both still have a record. That is the mirror's last one, unless compaction or
-/// erasure has been there. The search then goes back in windows that double, and the source's leader epochs have to
-/// vouch for the records after that batch. A source that returns from a backup can repeat an epoch, so the leader then
-/// compares the keys too.
+/// It compares the newest batch of which both still have a record, or the header that an erasure has left. That is the
+/// mirror's last one, unless compaction has been there. The search then goes back in windows that double, and the
+/// source's leader epochs have to vouch for the records after that batch. A source that returns from a backup can
+/// repeat an epoch, so the leader then compares the keys too.
 final class SourceMatcher {
     private enum State {
         case unmatched
@@ -29,7 +29,7 @@ final class SourceMatcher {
         var width: Int64 = 1
         /// Where the next fetch begins, if the window has taken more than one.
         var position: Offset?
-        /// The source's newest batch with records that the window has shown so far.
+        /// The source's newest comparable batch that the window has shown so far.
         var candidate: Batch?
 
         var windowStart: Offset { limit - width }
@@ -55,7 +55,7 @@ final class SourceMatcher {
     /// Rises when a read that is under way becomes useless.
     private var attempt = 0
     private var shortSince: Instant?
-    /// Whether only a leader epoch vouches for the mirror's last records. The leader appends nothing meanwhile.
+    /// Whether only the keys can vouch for the mirror's last records. The leader appends nothing meanwhile.
     private(set) var awaitsKeys = false
     /// The comparison that is to end that, once it has begun.
     var keyCheck: KeyCheck?
@@ -132,8 +132,10 @@ final class SourceMatcher {
         do { batches = try SourceBatches(bytes, upTo: search.limit).batches } catch { throw MirrorFault(error) }
         guard let first = batches.first?.header, let end = batches.last?.header.nextOffset, end > offset else { return }
         search.candidate =
-            batches.last { !$0.header.isEmpty && $0.header.baseOffset < search.limit && $0.header.nextOffset > offset }
-            ?? search.candidate
+            batches.last {
+                (!$0.header.isEmpty || $0.header.isDatedRemnant) && $0.header.baseOffset < search.limit
+                    && $0.header.nextOffset > offset
+            } ?? search.candidate
         if end < search.limit {
             search.position = end
             state = .searching(search)
@@ -210,9 +212,10 @@ final class SourceMatcher {
         // The `StartFollower` names records that the source's start has passed.
         guard max(end ?? sourceStart, partition.startOffset) < logEnd else { return }
         if let epoch = notes.known.sourceEpoch { return state = .askingForEpoch(epoch, isVerified: end != nil) }
-        // A failback has cut the log where the source's own records begin.
+        // After a failback, the source's epochs say nothing about the records before the cut. This cluster may have
+        // replaced those since the source copied them, which only the keys can show.
         let cut = shard.image.mirrorPartition(partition.id).cut
-        if logEnd > cut?.offset ?? .zero { giveUpVerifying() }
+        if logEnd > cut?.offset ?? .zero { giveUpVerifying() } else { awaitsKeys = true }
     }
 
     // MARK: Leader epochs

@@ -40,13 +40,29 @@ public struct SourceBatches: Sendable {
 public enum BatchAgreement: Equatable, Sendable {
     case same
     case different
-    /// Compaction or erasure has left no record that both have.
+    /// Compaction or erasure has left nothing that both have.
     case incomparable
 }
 
 extension BatchHeader {
     /// Whether the batch is as its producer wrote it, so that its checksum identifies it.
     public var isOriginal: Bool { deleteHorizon == nil && Int64(recordCount) == Int64(lastOffsetDelta) + 1 }
+
+    /// Whether an erasure has removed all its records, and has left the timestamp that its producer gave the first.
+    /// Compaction may have put a delete horizon there, which is later than the records.
+    public var isDatedRemnant: Bool {
+        isEmpty && !isControl && baseTimestamp > Timestamp(0) && baseTimestamp <= maxTimestamp
+    }
+
+    /// Compares two batches at one offset, of which at least one has no records.
+    fileprivate func agreement(ofEmptied other: BatchHeader) -> BatchAgreement {
+        guard !isFiller, !other.isFiller else { return .incomparable }
+        guard hasPlace(of: other) else { return .different }
+        guard isDatedRemnant || other.isDatedRemnant else { return .incomparable }
+        guard baseTimestamp != other.baseTimestamp else { return .same }
+        // Kafka's cleaner gives a batch the timestamp of the first record that it keeps.
+        return [self, other].allSatisfy { $0.isDatedRemnant || $0.isOriginal } ? .different : .incomparable
+    }
 
     /// Whether the two can be of one batch. Compaction and erasure change neither offsets nor producer.
     public func hasPlace(of other: BatchHeader) -> Bool {
@@ -58,9 +74,8 @@ extension BatchHeader {
 extension Batch {
     /// Compares this batch with another cluster's at the same offset, record by record if either was rewritten.
     public func agreement(with other: Batch, using decompressor: Decompressor) throws(RecordsError) -> BatchAgreement {
-        guard !header.isFiller, !other.header.isFiller else { return .incomparable }
+        guard !header.isEmpty, !other.header.isEmpty else { return header.agreement(ofEmptied: other.header) }
         guard header.hasPlace(of: other.header) else { return .different }
-        guard !header.isEmpty, !other.header.isEmpty else { return .incomparable }
         guard header.checksum != other.header.checksum else { return .same }
         guard !header.isOriginal || !other.header.isOriginal else { return .different }
         // A mirror writes its own marker in place of one that the source has emptied.

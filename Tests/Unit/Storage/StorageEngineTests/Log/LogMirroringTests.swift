@@ -129,6 +129,24 @@ struct LogMirroringTests {
         for (theirs, expected) in cases { #expect(try own.agreement(with: theirs, using: decompressor) == expected) }
     }
 
+    @Test("an erased batch is compared by its offsets, its producer and its first timestamp")
+    func erasedAgreement() throws {
+        let decompressor = Decompressor(limits: .stored)
+        let own = try clientBatch(["a", "b"])
+        var compacted = own.header
+        compacted.baseTimestamp = own.header.maxTimestamp.advanced(byMilliseconds: 86_400_000)
+        let cases: [(BatchHeader, BatchAgreement)] = [
+            (own.header, .same), (try clientBatch(["a"]).header, .different),
+            (try clientBatch(["a", "b"], time: 1_800_000_000_000).header, .different), (compacted, .incomparable),
+        ]
+        for (header, expected) in cases {
+            let erased = Batch.withoutRecords(header)
+            for (one, other) in [(own, erased), (erased, own), (.withoutRecords(own.header), erased)] {
+                #expect(try one.agreement(with: other, using: decompressor) == expected)
+            }
+        }
+    }
+
     @Test("a gap may be wider than one batch can span, but not absurd")
     func wideGap() throws {
         var fixture = try LogFixture()
