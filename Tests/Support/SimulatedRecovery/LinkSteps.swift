@@ -469,6 +469,7 @@ final class LinkSteps {
 extension Admin.LinkSwitchResponse {
     /// The topics that a failback has left as they are.
     fileprivate var recreatedTopics: [String] {
-        verdict.leftOut.filter { $0.name.hasPrefix("topic:") }.map { String($0.name.dropFirst("topic:".count)) }
+        verdict.checks.flatMap(\.flaws).filter { $0.name.hasPrefix("topic:") }
+            .map { String($0.name.dropFirst("topic:".count)) }
     }
 }

@@ -12,7 +12,7 @@ import requests
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient, OffsetSpec
 
-from harness import links
+from harness import erasure, links
 from harness.links import Site, assert_same, until_trouble
 from harness.waiting import PATIENCE, until
 
@@ -341,6 +341,53 @@ def test_a_source_that_repeats_an_epoch_is_named_if_a_key_differs(source: Site, 
     assert drill(target, "epochs")["lack"] == ["history:forked"]
 
 
+def test_a_restored_source_is_noticed_after_erasure_and_in_a_failback_after_compaction(
+    source: Site, target: Site, tmp_path: Path,
+) -> None:
+    compacted = {"cleanup.policy": "compact", "segment.ms": "50", "min.cleanable.dirty.ratio": "0.01"}
+    erasable = {"myelin.erasure.subject": "key"}
+    topics = {"erased-alike": erasable, "erased-other": erasable, "left-alike": compacted, "left-other": compacted}
+    for topic, settings in topics.items():
+        links.create(source, topic, settings=settings)
+        links.produce(source, topic, [("bob", "common")])
+    links.produce(source, "erased-alike", [("ann", "common")])
+    links.produce(source, "left-alike", [("tick", "common")])
+    source.stop()
+    shutil.copytree(source.data, tmp_path / "backup")
+    source.start()
+    for topic in ("erased-other", "left-other"):
+        links.produce(source, topic, [("tick", "undone")])
+    for name in ("erased", "left"):
+        link_records(target, source, name, f"{name}-alike,{name}-other")
+        target.myelin("link", "pause", name)
+    for name in ("erased", "left"):
+        until(lambda: links.mirror(target, name, f"{name}-other")["lagMilliseconds"] > 0, "the mirrors have stopped")  # noqa: B023
+    replace_data(source, tmp_path / "backup")
+    for topic in ("erased-other", "left-other"):
+        links.produce(source, topic, [("ann", "real")])
+
+    for topic in ("erased-alike", "erased-other"):
+        erasure.erase(source, topic, b"ann")
+        until(lambda: links.values(source, topic) == [b"common"], "the source has erased its last record")  # noqa: B023
+    target.myelin("link", "resume", "erased")
+    until_trouble(target, "erased", "erased-other", "other records than the mirror at offset 1")
+    links.produce(source, "erased-alike", [("bob", "next")])
+    until(lambda: links.values(target, "erased-alike") == [b"common", b"next"], "the other mirror continues")
+    assert set(drill(target, "erased")["lack"]) == {"records:erased-other"}
+
+    def is_compacted() -> bool:
+        for topic in ("left-alike", "left-other"):
+            links.produce(target, topic, [("tick", "rolls the segment")], settings={"enable.idempotence": False})
+        return all((0, 1) not in links.dump(target, topic) for topic in ("left-alike", "left-other"))
+
+    target.myelin("link", "failover", "left", "--yes")
+    for topic in ("left-alike", "left-other"):
+        alter(target, topic, compacted)
+    until(is_compacted, "the last mirrored records are compacted away")
+    target.myelin("link", "failback", "left", "--yes")
+    assert drill(source, "left")["lack"] == ["history:left-other"]
+
+
 def test_a_failover_names_what_retention_has_dropped_while_the_source_was_away(source: Site, target: Site) -> None:
     topics = ("brief", "brief-tiered")
     for topic in topics:
@@ -357,6 +404,23 @@ def test_a_failover_names_what_retention_has_dropped_while_the_source_was_away(s
     for topic in topics:
         alter(target, topic, LONG_AGO)
         until_failover_names(target, "brevity", topic)
+
+
+def test_a_failback_leaves_out_a_recreated_topic_only_if_that_is_accepted(source: Site, target: Site) -> None:
+    for topic in ("steady", "recreated"):
+        links.create(source, topic)
+    link_records(target, source, "twins", "steady,recreated")
+    target.myelin("link", "failover", "twins", "--yes")
+    until(lambda: "superseded" in source.myelin("topic", "describe", "recreated").stdout, "the source knows")
+    source.myelin("topic", "delete", "recreated", "--yes")
+    links.create(source, "recreated")
+    for site in (source, target):
+        refusal = site.myelin("link", "failback", "twins", "--yes", check=False)
+        assert refusal.returncode == 1 and "--accept topic:recreated" in refusal.stderr
+    done = target.myelin("link", "failback", "twins", "--yes", "--accept", "topic:recreated")
+    assert "accepts nothing" not in done.stdout + done.stderr
+    links.produce(target, "steady", ["mirrored back"])
+    assert_same(target, source, "steady")
 
 
 def test_a_failback_saves_an_old_tail_and_names_what_expires_before_it_is_copied_again(source: Site, target: Site) -> None:

@@ -35,11 +35,14 @@ package struct FailbackService: Sendable {
             try await stopWrites(for: plan, of: link, request)
             let differences = try await HandoverCheck(host: host, source: source).correct(&known, of: plan.successors)
             plan = try FailbackPlan(ends, of: link, known, localOnly: request.localOnly, in: image)
-            var response = try await rehearse(plan, of: link, known, request, source)
+            let leftOut = plan.planOfLeftOut(of: link, in: image, at: host.runtime.wallClock)
+            // The other cluster is not asked about those topics, so it would not know their names.
+            var rest = request
+            rest.accepted = leftOut?.strangers(among: request.accepted) ?? request.accepted
+            var response = try await rehearse(plan, of: link, known, rest, source)
             response.warnings += differences
             if response.topics.isEmpty { response.warnings = ["no topic of link '\(link.name)' waits for a failback"] }
-            response.warnings += plan.leftOut.map(\.problem)
-            response.verdict.leftOut += plan.leftOut
+            if let leftOut { PlannedCommand(request).state(leftOut, in: &response) }
             let command = PlannedCommand(request).fitted(to: response.verdict)
             guard !request.validateOnly else {
                 response.acceptingCommand = command.line(accepting: response.unaccepted)
@@ -48,7 +51,7 @@ package struct FailbackService: Sendable {
             try command.require(response.unaccepted, in: response.verdict)
             var done = [try await failBack(plan.successors, of: link, request, source)]
             if !plan.predecessors.isEmpty {
-                done.append(try await passOn(request, for: plan.predecessors, of: link, to: source))
+                done.append(try await passOn(rest, for: plan.predecessors, of: link, to: source))
             }
             response.topics = done.flatMap(\.topics)
             response.omittedCount = done.clampedSum(\.omittedCount)

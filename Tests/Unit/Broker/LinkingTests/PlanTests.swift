@@ -191,6 +191,8 @@ struct PlanTests {
         #expect(throws: RPCError.self) { try plan() }
         there.id = TopicID(high: 9, low: 9)
         #expect(try plan().predecessors.isEmpty && plan().leftOut.map(\.name) == ["topic:orders"])
+        let losses = try #require(try plan().planOfLeftOut(of: pair.link, in: image, at: Timestamp(1)))
+        #expect(losses.unaccepted(after: []) == ["topic:orders"] && losses.unaccepted(after: ["topic:orders"]).isEmpty)
     }
 
     @Test("a failback at either end refuses while a topic is still taking over")

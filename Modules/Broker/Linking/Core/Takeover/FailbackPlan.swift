@@ -3,7 +3,7 @@
 package import AdminProtocol
 package import ClusterControl
 package import Metadata
-internal import Primitives
+package import Primitives
 internal import Settings
 package import WireProtocol
 
@@ -58,6 +58,17 @@ package struct FailbackPlan {
                     + "Both may take writes",
                 remedy: "In the other cluster, save the records that you need, and delete the topic.")
         }
+    }
+
+    /// The topics of `leftOut` as losses that an operator has to accept; nil if there are none.
+    package func planOfLeftOut(of link: Link, in image: MetadataImage, at now: Timestamp) -> LinkPlan? {
+        guard !leftOut.isEmpty else { return nil }
+        var round = LinkRound(of: TopicsDuty.name, link, .compare, isOnDemand: true, image: image)
+        round.checkedCount = successors.count + predecessors.count + leftOut.count
+        for flaw in leftOut { round.lacks(flaw.name, flaw.problem, remedy: flaw.remedy) }
+        var inventory = LinkInventory(of: link, [round.report(at: now)])
+        inventory.coversParts = false
+        return LinkPlan(inventory)
     }
 
     /// The topics of a link, and those that it would mirror if they did not exist: an operator can create the link back
