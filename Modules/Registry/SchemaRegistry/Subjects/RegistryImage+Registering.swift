@@ -236,6 +236,11 @@ extension RegistryImage {
         against candidate: Candidate, after earlier: [SchemaVersion], in subject: SubjectName, _ budget: WorkBudget
     ) throws(RegistryRefusal) -> [String] {
         let config = config(of: subject)
+        if config.validatesFields == true {
+            let objections = ReservedFields(of: candidate.definition.metadata).objections(
+                to: candidate.schema, after: earlier.last.map { ReservedFields(of: $0.definition.metadata) })
+            guard objections.isEmpty else { return objections + ["{validateFields: 'true'}"] }
+        }
         guard let level = config.level, level != .none else { return [] }
         func group(_ definition: SchemaDefinition) -> String? {
             config.compatibilityGroup.flatMap { definition.metadata.properties[$0] }

@@ -7,7 +7,7 @@ public struct SubjectConfig: Hashable, Sendable {
     /// Another subject that requests for this one are about.
     public var alias: String?
     public var normalizes: Bool?
-    /// Whether properties named `confluent:reserved` are checked by Confluent's registry; kept, and not acted on here.
+    /// Whether a new schema has to respect its `ReservedFields`, and to keep those of the version before it.
     public var validatesFields: Bool?
     /// False: a new schema may break the rules that stored ones may break.
     public var validatesNewSchemas: Bool?
