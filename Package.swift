@@ -582,10 +582,12 @@ let encryption: [Target] = [
     module(
         "EncryptionPortal", .off,
         [
-            "Primitives", "Text", "SchemaRegistry", "Tenancy", "RegistryClient", "PortalAPI", "PortalService",
-            "PortalWeb", "EncryptionModel",
+            "Primitives", "Text", "AdminProtocol", "Settings", "SchemaRegistry", "Tenancy", "AdminClient",
+            "RegistryClient", "PortalAPI", "PortalService", "PortalWeb", "EncryptionModel",
         ]),
-    module("EncryptionCommands", .off, ["ArgumentParser", "Text", "PortalAPI", "CommandLineTool", "EncryptionModel"]),
+    module(
+        "EncryptionCommands", .off,
+        ["ArgumentParser", "Text", "SchemaRegistry", "PortalAPI", "CommandLineTool", "EncryptionModel"]),
 
     tests(
         "EncryptionModel",

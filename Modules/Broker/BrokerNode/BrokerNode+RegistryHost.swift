@@ -42,7 +42,9 @@ extension BrokerNode {
         }
         let topic = image.topic(named: InternalTopic.encryptionKeys.name)?.id ?? .zero
         return (
-            KeyStorage(registry: "\(identity.clusterID)/\(topic)", now: now, awaitsSnapshots: uploads),
+            KeyStorage(
+                registry: "\(identity.clusterID)/\(topic)", now: now, awaitsSnapshots: uploads,
+                isUpgraded: image.supports(.keyChanges)),
             { CopyGraph(of: image).recordOrigins(of: $0, $1) }
         )
     }

@@ -16,7 +16,8 @@ public struct KeyDump: Sendable {
 }
 
 extension RegistryClient {
-    private static let importKeyCount = 500
+    /// So many DEKs fit one request, however large their present and former materials are.
+    private static let importKeyCount = 200
 
     /// Reads all keys that the client may get, soft-deleted ones included.
     ///
@@ -122,7 +123,7 @@ extension RegistryClient {
 
     // MARK: Importing
 
-    /// Stores the keys that the registry lacks. It never replaces one, and goes on after a conflict.
+    /// Stores the keys that the registry lacks. It replaces only rewrapped ones, and goes on after a conflict.
     ///
     /// - Parameter keepsDeletions: Whether a DEK that the registry has created and deleted permanently is a conflict.
     public func `import`(_ keys: KeySet, validateOnly: Bool = false, keepsDeletions: Bool = false) async throws

@@ -16,7 +16,7 @@ import pytest
 import requests
 from confluent_kafka import KafkaException
 
-from harness.encryption import KEKS
+from harness.encryption import KEKS, Codec, refusal_in
 from harness.node import Node
 from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
@@ -24,6 +24,7 @@ from harness.portal.command_line import Tool, run_tool
 from harness.portal.first_steps import run
 from harness.portal.schemas import EMAIL, ID, NOTE, Team, record, registry
 from harness.portal.visitor import Visitor
+from harness.registry import Registry
 from harness.vault import Vault
 from harness.waiting import PATIENCE, until
 
@@ -64,7 +65,7 @@ def add_key(team: Team, key_id: str = KEY_ID, **query: str) -> str:
 
 
 def encrypt(team: Team, *fields: str, **more: Any) -> Any:
-    return team.account.call("PUT", f"topics/{team.topic}/encryption", {"fields": fields, "key": f"{team.name}.cards", **more})
+    return team.account.call("PUT", f"topics/{team.topic}/encryption", {"fields": fields, "key": f"{team.name}__cards", **more})
 
 
 def encrypted(team: Team, **query: str) -> list[str]:
@@ -132,7 +133,7 @@ def test_the_sample_programs_encrypt_and_decrypt(portal: Portal, vault: Vault, t
     assert done.returncode == 0 and "buyer" in done.stdout and CLEAR not in done.stdout, done.stdout + done.stderr
     login = (masked.key["name"], masked.key["clientConfig"]["sasl.password"])
     for path in ("", f"/deks/{owner.topic}-value"):
-        refused = requests.get(f"{portal.node.registry}{KEKS}/{owner.name}.cards{path}", auth=login, timeout=PATIENCE)
+        refused = requests.get(f"{portal.node.registry}{KEKS}/{owner.name}__cards{path}", auth=login, timeout=PATIENCE)
         assert refused.status_code == 403 and "a masked grant gets no key" in refused.text
 
     assert reader.account.post(f"topics/{reader.topic}/records", {"value": "a clear record"}).ok
@@ -163,11 +164,11 @@ def test_a_team_registers_a_key_and_picks_fields_in_the_pages(portal: Portal, br
     assert "Existing records keep buyer.email, seller.email in clear text" in browser.text() and encrypted(team) == []
     browser.examine("encryption-review")
     browser.click("=Save")
-    assert f"Producers encrypt buyer.email, seller.email with the key {team.name}.cards" in browser.text()
+    assert f"Producers encrypt buyer.email, seller.email with the key {team.name}__cards" in browser.text()
     browser.examine("encryption-schema")
     rule = registry(portal, "GET", f"subjects/{team.topic}-value/versions/2")["ruleSet"]["domainRules"][0]
     assert rule["params"] == {
-        "encrypt.kek.name": f"{team.name}.cards", "encrypt.dek.algorithm": "AES256_GCM", "encrypt.dek.expiry.days": "90"}
+        "encrypt.kek.name": f"{team.name}__cards", "encrypt.dek.algorithm": "AES256_GCM", "encrypt.dek.expiry.days": "90"}
     browser.visit(f"teams/{team.name}")
     browser.click("=View encryption keys")
     assert KEY_ID in browser.text()
@@ -180,7 +181,8 @@ def test_the_commands_start_and_end_the_encryption(portal: Portal, tmp_path: Pat
     team = Team(portal)
     team.register(record(ID, EMAIL))
     tool, key = Tool(portal, team.account, tmp_path), f"{team.name}.cards"
-    tool("encryption", "register-key", key, "--kms", "hcvault", "--key-id", KEY_ID)
+    for name in (key, f"{team.name}__cards"):
+        assert f"{team.name}__cards" in tool("encryption", "register-key", name, "--kms", "hcvault", "--key-id", KEY_ID)
     assert KEY_ID in tool("encryption", "keys")
     assert "--key-id has to" in tool("encryption", "register-key", key, "--kms", "hcvault", "--key-id", "cards", status=2)
     assert "Existing records keep email" in tool("encryption", "set", team.topic, "email", "--key", key, "--dry-run")
@@ -189,7 +191,31 @@ def test_the_commands_start_and_end_the_encryption(portal: Portal, tmp_path: Pat
         said = tool("encryption", "set", team.topic, *arguments, "--yes")
         assert ("Existing records keep email" if fields else "write email in clear text") in said
         assert encrypted(team) == fields
-    assert "email: encrypted" in tool("encryption", "show", team.topic)
+    shown = tool("encryption", "show", team.topic)
+    assert "email: encrypted" in shown and f"{team.name}__cards" in shown
+
+
+def test_java_reads_all_records_of_a_dotted_key_once_the_rule_is_saved_again(portal: Portal, tmp_path: Path) -> None:
+    team, url = Team(portal), portal.node.registry
+    dotted, stored = f"{team.name}.cards", Registry(url)
+    # An import keeps a name as release 0.6.0 has stored it.
+    stored.call("POST", "/dek-registry/v1/import", {"keks": [{"name": dotted, "kmsType": "local-kms", "kmsKeyId": "test"}]})
+    team.register(record({"name": "card", "type": "string"}))
+    assert encrypt(team, "card", rotationDays=1).ok
+    latest = stored.get(f"/subjects/{team.topic}-value/versions/latest")
+    latest["ruleSet"]["domainRules"][0]["params"]["encrypt.kek.name"] = dotted
+    stored.call("POST", f"/subjects/{team.topic}-value/versions", {name: latest[name] for name in ("schema", "ruleSet")})
+    old = Codec(url, takes_dots=True).encode(team.topic, "old")
+    with pytest.raises(Exception) as failure:
+        Codec(url, reads_latest=True).decode(team.topic, old)
+    assert "Java refuses" in refusal_in(failure.value)
+    assert "Java refuses the dot" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/schemas/value")
+
+    assert "The key stays the same" in Tool(portal, team.account, tmp_path)("encryption", "set", team.topic, "--yes")
+    new = Codec(url, rotates=True).encode(team.topic, "new")
+    for reader in (Codec(url, reads_latest=True), Codec(url, takes_dots=True)):
+        assert [reader.decode(team.topic, value) for value in (old, new)] == ["old", "new"]
+    assert [key["name"] for key in team.account.get(f"tenants/{team.name}/encryption-keys").json()["items"]] == [dotted]
 
 
 def test_the_brokers_refuse_clear_text_except_during_a_rollout(portal: Portal, tmp_path: Path) -> None:

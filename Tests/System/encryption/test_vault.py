@@ -13,7 +13,7 @@ from confluent_kafka import AcknowledgeType, ShareConsumer
 from confluent_kafka.schema_registry.rules.encryption.hcvault.hcvault_driver import HcVaultKmsDriver
 
 from harness import links
-from harness.encryption import ROTATING, Codec, refusal_in, register
+from harness.encryption import ROTATING, Codec, refusal_in, register, rewrap
 from harness.links import Site
 from harness.object_store import Bucket
 from harness.registry import Registry
@@ -48,17 +48,28 @@ def reject_first(site: Site, topic: str, letters: str) -> None:
     until(lambda: links.values(site, letters), "the dead letter is written")
 
 
+def wrapped_keys(site: Site) -> list[Any]:
+    return [(dek["encryptedKeyMaterial"], dek.get("formerKeyMaterials")) for dek in json.loads(site.myelin("schema", "export").stdout)["deks"]]
+
+
+def retire_first_version(site: Site, vault: Vault) -> None:
+    def wrap_again(material: bytes) -> bytes:
+        return str(vault.call("POST", "transit/rewrap/cards", {"ciphertext": material.decode()})["data"]["ciphertext"]).encode()
+    rewrap(site, "shop__cards", wrap_again)
+    vault.call("POST", "transit/keys/cards/config", {"min_decryption_version": 2})
+
+
 def clear_keys(site: Site, vault: Vault) -> list[bytes]:
     """Each DEK as Vault unwraps it, raw and in Base64."""
     keys = []
-    for dek in json.loads(site.myelin("schema", "export").stdout)["deks"]:
-        wrapped = {"ciphertext": base64.b64decode(dek["encryptedKeyMaterial"]).decode()}
+    for material, _ in wrapped_keys(site):
+        wrapped = {"ciphertext": base64.b64decode(material).decode()}
         text = vault.call("POST", "transit/decrypt/cards", wrapped)["data"]["plaintext"]
         keys += [text.encode(), base64.b64decode(text)[-32:]]
     return keys
 
 
-def test_through_a_rotation_a_dead_letter_a_failover_and_a_restore(vault: Vault, s3_server: Any, own_site: Any) -> None:
+def test_through_a_rotation_a_rewrap_a_dead_letter_a_failover_and_a_restore(vault: Vault, s3_server: Any, own_site: Any) -> None:
     login = {"token.id": vault.token, "ssl.ca.location": str(vault.ca_file)}
     key = {"encrypt.kms.type": "hcvault", "encrypt.kms.key.id": f"{vault.url}/transit/keys/cards"}
     with closing(Bucket(s3_server)) as bucket:
@@ -67,7 +78,7 @@ def test_through_a_rotation_a_dead_letter_a_failover_and_a_restore(vault: Vault,
 
         first, standby = with_store(), own_site()
         links.create(first, "payments", 1, TIERED)
-        register(first, "payments", "shop.cards", key | ROTATING)
+        register(first, "payments", "shop__cards", key | ROTATING)
         links.link(standby, first, "dr", "payments")
         until(lambda: Registry(standby.registry).get("/subjects"), "the schema is copied")
         # This shows below that the search can find a text.
@@ -86,6 +97,10 @@ def test_through_a_rotation_a_dead_letter_a_failover_and_a_restore(vault: Vault,
         cards += Codec(first.registry, login, rotates=True).write(first, "payments")
         first.myelin("tier", "flush")
         links.until_mirrored(first, standby, "payments")
+        retire_first_version(first, vault)
+        rewrapped = wrapped_keys(first)
+        assert all(former for _, former in rewrapped)
+        until(lambda: wrapped_keys(standby) == rewrapped, "the link has copied the rewraps")
         first.kill()
         standby.myelin("link", "failover", "dr", "--yes")
         later = Codec(standby.registry, login, rotates=True).write(standby, "payments", 2)
@@ -93,6 +108,7 @@ def test_through_a_rotation_a_dead_letter_a_failover_and_a_restore(vault: Vault,
 
         restored = with_store()
         restored.myelin("cluster", "restore", "--yes")
+        assert wrapped_keys(restored) == rewrapped
         last = Codec(restored.registry, login).write(restored, "payments")
         assert Codec(restored.registry, login).read(restored, "payments") == cards + last
 

@@ -3,7 +3,9 @@
 
 import base64
 import json
+import re
 import secrets
+from collections.abc import Callable
 from typing import Any
 
 from confluent_kafka.schema_registry import SchemaRegistryClient
@@ -49,22 +51,52 @@ def wrapped_key(**more: Any) -> dict[str, Any]:
     return {"encryptedKeyMaterial": base64.b64encode(secrets.token_bytes(48)).decode(), **more}
 
 
+def rewrap(site: Any, kek: str, wrap_again: Callable[[bytes], bytes]) -> None:
+    """Sends the requests of Confluent's tool RewrapDeks, which is written in Java."""
+    registry = Registry(site.registry)
+    for subject in registry.get(f"{KEKS}/{kek}/deks?deleted=true"):
+        assert not registry.get(f"{KEKS}/{kek}?deleted=true")["shared"]
+        path = f"{KEKS}/{kek}/deks/{subject}"
+        for algorithm in ("AES128_GCM", "AES256_GCM", "AES256_SIV"):
+            for version in registry.get(f"{path}/versions?algorithm={algorithm}&deleted=true"):
+                dek = registry.get(f"{path}/versions/{version}?algorithm={algorithm}&deleted=true")
+                material = base64.b64encode(wrap_again(base64.b64decode(dek["encryptedKeyMaterial"]))).decode()
+                body = {name: dek[name] for name in ("subject", "version", "algorithm", "deleted")}
+                registry.call("POST", f"{path}?rewrap=true", body | {"encryptedKeyMaterial": material})
+
+
 class _LaterClock(Clock):
     def now(self) -> int:
         return int(super().now() + 2 * MILLIS_IN_DAY)
 
 
-class Codec:
-    """One application, with caches of its own. With `rotates`, every key has expired for it, so each record makes one."""
+class _StrictExecutor(FieldEncryptionExecutor):
+    """Refuses the names that `EncryptionExecutor.getKekName` of Confluent's Java client refuses."""
 
-    def __init__(self, registry: str | dict[str, str], kms: dict[str, str] | None = None, rotates: bool = False) -> None:
+    def new_transform(self, ctx: Any) -> Any:
+        name = ctx.get_parameter("encrypt.kek.name")
+        if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_-]*", name):
+            raise ValueError(f"Java refuses the name {name}")
+        return super().new_transform(ctx)
+
+
+class Codec:
+    """One application, with caches of its own. With `rotates`, every key has expired for it, so each record makes one.
+
+    Like Java it takes no dot in the name of a KEK, unless it `takes_dots`. With `reads_latest`, it decrypts by the latest schema.
+    """
+
+    def __init__(
+        self, registry: str | dict[str, str], kms: dict[str, str] | None = None, rotates: bool = False,
+        takes_dots: bool = False, reads_latest: bool = False,
+    ) -> None:
         client = SchemaRegistryClient({"url": registry} if isinstance(registry, str) else registry)
         rules = RuleRegistry()
-        rules.register_executor(FieldEncryptionExecutor(_LaterClock() if rotates else Clock()))
+        rules.register_executor((FieldEncryptionExecutor if takes_dots else _StrictExecutor)(_LaterClock() if rotates else Clock()))
         common = {"rule_conf": dict(kms or {"secret": "of the local KMS"}), "rule_registry": rules}
         by_topic = {"subject.name.strategy.type": "TOPIC"}
         self.serializer = AvroSerializer(client, conf={"auto.register.schemas": False, "use.latest.version": True, **by_topic}, **common)
-        self.deserializer = AvroDeserializer(client, conf=by_topic, **common)
+        self.deserializer = AvroDeserializer(client, conf={"use.latest.version": reads_latest, **by_topic}, **common)
 
     def encode(self, topic: str, text: str) -> bytes:
         encoded: bytes = self.serializer({"card": text}, SerializationContext(topic, MessageField.VALUE))

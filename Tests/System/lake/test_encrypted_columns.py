@@ -26,7 +26,7 @@ class Payments:
         self.topic, self.till = self.team.topic("payments"), self.team.application("till")
 
     def register(self, encrypts: bool = True, key: str = "cards", rollout_until: str | None = None) -> None:
-        body = contract(f"{self.team.name}.{key}", ROTATING)
+        body = contract(f"{self.team.name}__{key}", ROTATING)
         if rollout_until:
             body["metadata"] = {"properties": {"myelin.encryption.rollout.until": rollout_until}}
         url = f"{self.portal.node.registry}/subjects/{self.topic}-value/versions"

@@ -54,6 +54,7 @@ def test_all_is_as_stored_and_the_identity_the_query_and_the_table_go_on(own_nod
     person = requests.get(
         f"{shop.address}/scim/v2/Users/{logins['person']}", headers={"Authorization": f"Bearer {SCIM_TOKEN}"}, timeout=PATIENCE)
     wrapped_key = Registry(node.registry).get("/dek-registry/v1/keks/shop.cards/deks/shop.cards-value/versions/-1")
+    assert Registry(node.registry).get("/dek-registry/v1/keks/shop__cards/deks/shop.cards-value/versions/-1") == wrapped_key | {"kekName": "shop__cards"}
     assert expected["values"] == {
         "totals": until(totals, "the table can be queried"), "sales": count_and_digest(key, "shop.sales"),
         "derived": count_and_digest(key, logins["derived"]), "clicks": count_and_digest(key, "shop.clicks", 12),

@@ -12,10 +12,12 @@ import requests
 from confluent_kafka import KafkaError, TopicPartition
 
 from harness import links
-from harness.encryption import KEKS, ROTATING, Codec, card, contract, refusal_in, register, wrapped_key
+from harness.encryption import KEKS, ROTATING, Codec, card, contract, refusal_in, register, rewrap, wrapped_key
 from harness.portal.tenant_clients import Application, Team, answered
 from harness.registry import Registry, read_topic
 from harness.waiting import PATIENCE, briefly, until
+
+PORTAL_SETTINGS = {"myelin.audit.enable": "true"}
 
 
 def create_kek(registry: Registry, name: str, **more: Any) -> Any:
@@ -28,6 +30,7 @@ def test_a_key_is_deleted_in_two_steps_and_never_overwritten(portal: Any, topic:
     assert [registry.error_code("GET", kek), registry.error_code("POST", dek, wrapped_key())] == [40470, 40470]
     for refused in ({"shared": True}, {"kmsProps": {"token.id": "s.1"}}, {"kmsType": ""}, {"doc": "x" * 5_000}):
         assert create_kek(registry, topic, **refused).json["error_code"] == 42271
+    assert f"Name the KEK '{topic}__cards'" in create_kek(registry, f"{topic}.cards").json["message"]
     assert [create_kek(registry, topic).status for _ in range(2)] == [200, 409]
     assert registry.call("PUT", kek, {"doc": "Cards"})["doc"] == "Cards"
     for refused in ({}, {"encryptedKeyMaterial": "?"}, wrapped_key(keyMaterial="AAAA"), wrapped_key(algorithm="DES"), wrapped_key(subject="b")):
@@ -51,6 +54,21 @@ def test_a_key_is_deleted_in_two_steps_and_never_overwritten(portal: Any, topic:
     for path in (dek, kek, f"{dek}?permanent=true", f"{kek}?permanent=true"):
         assert registry.send("DELETE", path).status == 204
     assert registry.error_code("GET", f"{kek}?deleted=true") == 40470
+
+
+def test_a_wrong_rewrap_is_undone_with_the_former_material(portal: Any, topic: str) -> None:
+    node, text = portal.node, card()
+    registry, dek = Registry(node.registry), f"{KEKS}/{topic}/deks/{topic}-value"
+    register(node, topic, topic)
+    value = Codec(node.registry).encode(topic, text)
+    rewrap(node, topic, lambda material: material[::-1])
+    with pytest.raises(Exception) as failure:
+        Codec(node.registry).decode(topic, value)
+    assert "failed to decrypt" in refusal_in(failure.value)
+    registry.call("POST", f"{dek}?rewrap=true", {"encryptedKeyMaterial": registry.get(dek)["formerKeyMaterials"][-1]})
+    assert Codec(node.registry).decode(topic, value) == text
+    name = f"key:{topic}/{topic}-value/AES256_GCM/1"
+    until(lambda: sum("RewrapDek" in str(entry) for entry in portal.audit("--resource", name)) == 2, "both rewraps are audited")
 
 
 def test_a_copy_has_the_key_of_its_only_origin(portal: Any, topic: str) -> None:
@@ -154,7 +172,7 @@ def ask(application: Application, method: str, path: str, body: Any = None) -> r
 
 def test_only_a_full_grant_gives_the_key(portal: Any) -> None:
     shop, bank = Team(portal, "shop"), Team(portal, "bank")
-    topic, kek = shop.topic("payments"), f"{shop.name}.cards"
+    topic, kek = shop.topic("payments"), f"{shop.name}__cards"
     owner = shop.application("web")
     writer, reader, masked, stranger = (bank.application(name) for name in ("writer", "reader", "masked", "stranger"))
     answered(ask(owner, "POST", f"/subjects/{topic}-value/versions", contract(kek, ROTATING)))
@@ -173,6 +191,11 @@ def test_only_a_full_grant_gives_the_key(portal: Any) -> None:
     for method, path in (("PUT", f"{KEKS}/{kek}"), ("DELETE", f"{KEKS}/{kek}"), ("DELETE", dek)):
         assert ask(writer, method, path, {}).status_code == 403
     assert "Alter on the cluster" in ask(owner, "DELETE", f"{KEKS}/{kek}?permanent=true").text
+    assert "Alter on the cluster" in ask(owner, "POST", f"{dek}?rewrap=true", wrapped_key()).text
+    first = answered(ask(owner, "GET", dek))
+    rewrapped = first | wrapped_key(formerKeyMaterials=[first["encryptedKeyMaterial"]], rewrapTs=first["ts"] + 1)
+    assert "Alter on the cluster" in answered(ask(owner, "POST", "/dek-registry/v1/import", {"deks": [rewrapped]}))[0]["conflict"]
+    assert answered(ask(owner, "GET", dek)) == first
 
     # Neither a rule nor an import gives another team the KEK.
     own = f"{bank.name}.loans-value"

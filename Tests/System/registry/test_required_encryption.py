@@ -104,7 +104,7 @@ def test_ciphertext_passes_and_clear_text_does_not(node: Node, topic: str, kind:
     links.create(node, topic)
     rule = {
         "name": "encrypt", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": rule_type, "tags": ["PCI"],
-        "params": {"encrypt.kek.name": f"{topic}.cards", **LOCAL_KMS, **parameters}}
+        "params": {"encrypt.kek.name": f"{topic}__cards", **LOCAL_KMS, **parameters}}
     Registry(node.registry).call("POST", f"/subjects/{topic}-value/versions", {
         "schemaType": kind, "schema": TEXTS[kind], "metadata": {"tags": {"**.voucher": ["PCI"]}},
         "ruleSet": {"domainRules" if rule_type == "ENCRYPT" else "encodingRules": [rule]}})
@@ -123,11 +123,11 @@ def test_clear_text_reaches_neither_dead_letters_nor_the_log(own_node: Any) -> N
     registry = Registry(node.registry)
     links.create(node, "dead")
     links.create(node, "cards", settings={"myelin.schema.dead.letter.topic": "dead"})
-    body = contract("shop.cards")
+    body = contract("shop__cards")
     without_rule = registry.call("POST", "/subjects/cards-value/versions", {"schema": body["schema"]})["id"]
     body["ruleSet"]["domainRules"].append({"name": "never", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "false"})
     strict = registry.call("POST", "/subjects/cards-value/versions", body)["id"]
-    register(node, "cards", "shop.cards")
+    register(node, "cards", "shop__cards")
     ciphertext = Codec(node.registry).encode("cards", CARD)[5:]
 
     for schema in (without_rule, strict):
@@ -141,7 +141,7 @@ def test_clear_text_reaches_neither_dead_letters_nor_the_log(own_node: Any) -> N
 
 def test_the_tool_labels_ciphertext_and_writes_no_clear_text(node: Node, topic: str) -> None:
     links.create(node, topic)
-    register(node, topic, f"{topic}.cards")
+    register(node, topic, f"{topic}__cards")
     codec = Codec(node.registry)
     cards = codec.write(node, topic)
     printed = node.myelin("topic", "consume", topic, "--from", "earliest", "--output", "json")

@@ -98,12 +98,12 @@ def test_erasures_reach_the_archive_before_and_after_a_restore(portal: Portal) -
 
 def test_an_archive_keeps_the_key_of_its_encrypted_fields(portal: Portal) -> None:
     old, number = Retiree(portal), card()
-    register(portal.node, old.topic, f"{old.team.name}.cards")
+    register(portal.node, old.topic, f"{old.team.name}__cards")
     old.fill([{"value": Codec(portal.node.registry).encode(old.topic, number)}])
     archive = f"_archive.{old.retire(advances=3)['id']}"
     old.reaches("deleted")
     # The schemas are in the archive's manifest, and the keys stay in the registry.
-    deks = f"{KEKS}/{old.team.name}.cards/deks"
+    deks = f"{KEKS}/{old.team.name}__cards/deks"
     keys = [Registry(portal.node.registry).get(f"{deks}/{name}-value")["encryptedKeyMaterial"] for name in (archive, old.topic)]
     assert keys[0] == keys[1]
     old.do("restore")

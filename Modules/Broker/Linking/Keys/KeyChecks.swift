@@ -80,7 +80,7 @@ struct KeyChecks {
                     remedy: "Copy it there with 'myelin schema import REGISTRY_URL --only-keys'.")
                 continue
             }
-            guard theirs.encryptedKeyMaterial != dek.encryptedKeyMaterial else { continue }
+            guard !theirs.isSameKey(as: dek) else { continue }
             round.lacks(
                 name,
                 "each cluster has made its own DEK \(dek.id), and cannot read the records that the other has "

@@ -8,8 +8,9 @@ internal import RegistryClient
 internal import SchemaRegistry
 internal import WireProtocol
 
-/// The part of the schemas' duty that copies the wrapped keys. It never replaces a key, and never removes one, so
-/// that a mistake at the source cannot destroy the last copy. It names the keys that only the standby still has.
+/// The part of the schemas' duty that copies the wrapped keys. A rewrap keeps the former material, and it never removes
+/// a key, so that a mistake at the source cannot destroy the last copy. It names the keys that only the standby still
+/// has.
 struct KeyCopy: Sendable {
     /// How old the result may get while the source tells of no change. Rights and this registry change unnoticed.
     private static let refreshMilliseconds: Int64 = 30_000
@@ -53,10 +54,8 @@ struct KeyCopy: Sendable {
                 let registry = try await host.registry().client(actingAs: round.client)
                 merge = try await registry.import(keys, validateOnly: !round.applies, keepsDeletions: true)
             }
-            let (wanted, withheld) = (
-                Set(keys.deks.map(\.id)), Set(dump.withheld.map { placement.keySubject($0).name })
-            )
-            leftovers = own.filter { !wanted.contains($0) && !withheld.contains($0.series.subject.name) }
+            let (wanted, withheld) = (KeyImage(keys), Set(dump.withheld.map { placement.keySubject($0).name }))
+            leftovers = own.filter { wanted.dek($0) == nil && !withheld.contains($0.series.subject.name) }
             if round.applies { round.changedCount += merge.changeCount }
             (last, fault) = ((terms, now), nil)
         } catch {

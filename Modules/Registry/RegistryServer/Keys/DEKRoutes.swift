@@ -41,6 +41,7 @@ extension Route {
             (dek.id.series.kek, dek.id.series.subject) = (call.kekName, subject)
             return dek
         }
+        if call.flag("rewrap") { return try await rewrap(dek, call) }
         // The cluster that takes the writes would make another key of this version.
         if let topic = subject.nameStart, try await call.service.host.isMirror(topic) {
             throw RegistryRefusal.notPermitted(
@@ -69,10 +70,20 @@ extension Route {
         try await call.service.keyBackup.waitUntilSaved([created])
         // A rule without rotation puts no version into its records, so its producer must not get a distant one. After
         // this refusal a producer asks again: for the latest version if it rotates, and otherwise for version 1.
-        guard !isFirst || created.id == dek.id else {
+        guard !isFirst || created.id.version == dek.id.version else {
             throw RegistryRefusal.keyConflict("The first DEK after a failover has version \(created.id.version)")
         }
-        return .json(created.json)
+        return call.reply(with: created)
+    }
+
+    private static func rewrap(_ dek: DataEncryptionKey, _ call: RegistryCall) async throws -> Reply {
+        if let obstacle = call.access.rewrapObstacle { throw RegistryRefusal.denied(obstacle) }
+        let rewrapped = try await call.changeKeys(as: "RewrapDek") { image, storage throws(RegistryRefusal) in
+            try image.rewrap(dek, in: storage)
+        }
+        // The operator may destroy the former key in the KMS next, and a restore must not depend on that.
+        try await call.service.keyBackup.waitUntilSaved([rewrapped])
+        return call.reply(with: rewrapped)
     }
 
     /// Without a version it is the first, which is the only one that rules without rotation use.
@@ -89,7 +100,7 @@ extension Route {
             dek = saved
         }
         dek.id.series.subject = call.namedSubject
-        return .json(dek.json)
+        return call.reply(with: dek)
     }
 
     private static func deleteDEK(_ call: RegistryCall) async throws -> Reply {
@@ -115,6 +126,13 @@ extension Route {
 }
 
 extension RegistryCall {
+    /// With the KEK's name as the path spells it.
+    fileprivate func reply(with dek: DataEncryptionKey) -> Reply {
+        var dek = dek
+        dek.id.series.kek = kekName
+        return .json(dek.json)
+    }
+
     fileprivate func dekSeries() throws(RegistryRefusal) -> DataEncryptionKey.Series {
         let query = JSONValue(omittingEmpty: ["algorithm": self["algorithm"].map(JSONValue.string)])
         let algorithm: DataEncryptionKey.Algorithm? = try Self.reading { () throws(ParseError) in

@@ -27,7 +27,7 @@ extension Route {
             try call.access.require(.create, kek: kek.name)
             return .json(
                 try await call.changeKeys { image, storage throws(RegistryRefusal) in
-                    try image.create(kek, at: storage.now)
+                    try image.create(kek, in: storage)
                 }.json)
         },
         Route("GET /dek-registry/v1/keks/{kek}", "GetKek") { call in
@@ -69,15 +69,22 @@ extension Route {
 }
 
 extension RegistryCall {
-    /// The KEK that the path names, once the client is known to be allowed to get it.
+    /// The KEK that the path names, in the path's spelling, once the client is known to be allowed to get it.
     func kek(in keys: KeyImage, includingDeleted: Bool) async throws -> KeyEncryptionKey {
-        if !access.allows(.describe, topic: kekName) {
+        if !access.allows(.describe, kek: kekName) {
             let schemas = try await image()
             guard access.kekFilter(keys, schemas)(kekName) else { throw access.refusal(toGetKEK: kekName, keys) }
         }
-        guard let kek = keys.kek(named: kekName), includingDeleted || !kek.isDeleted else {
+        guard var kek = keys.kek(named: kekName), includingDeleted || !kek.isDeleted else {
             throw RegistryRefusal.keyNotFound(kekName)
         }
+        // The previous release could not decrypt what a producer encrypts under the other spelling.
+        if kek.name != kekName, !includingDeleted, try await !service.host.keyFacts().storage.isUpgraded {
+            throw RegistryRefusal(
+                code: RegistryRefusal.keyNotFound(kekName).code,
+                "Key '\(kekName)' is called '\(kek.name)' until you run 'myelin cluster upgrade --finalize'")
+        }
+        kek.name = kekName
         return kek
     }
 }

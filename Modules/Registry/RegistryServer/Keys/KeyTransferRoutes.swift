@@ -61,13 +61,14 @@ extension Route {
             }
             let change = image.merge(
                 keys, awaitsSnapshots: storage.awaitsSnapshots,
-                keepingDeletionsOf: call.flag("keepDeletions") ? storage.registry : nil)
+                keepingDeletionsOf: call.flag("keepDeletions") ? storage.registry : nil,
+                rewrapObstacle: call.access.rewrapObstacle)
             return call.flag("dryRun") ? KeyChange([], answer: change.answer) : change
         }
         if !call.flag("dryRun") {
-            let series = Set(keys.deks.map(\.id.series))
-            try await call.service.keyBackup.waitUntilSaved(
-                call.keys().unsaved.filter { series.contains($0.id.series) })
+            let image = try await call.keys()
+            let series = Set(keys.deks.map { image.storedID(of: $0.id).series })
+            try await call.service.keyBackup.waitUntilSaved(image.unsaved.filter { series.contains($0.id.series) })
         }
         return .json(merge.json)
     }

@@ -12,7 +12,10 @@ extension RegistryCall {
     func keys() async throws -> KeyImage { try await service.keys.latestImage(until: deadline) }
 
     /// Decides a change of the keys at the present time, stores it, and writes it to the audit.
+    ///
+    /// - Parameter action: What the audit calls it; nil for the route's action.
     func changeKeys<Answer>(
+        as action: String? = nil,
         _ decide: @escaping @Sendable (KeyImage, KeyStorage) throws(RegistryRefusal) -> KeyChange<Answer>
     ) async throws -> Answer {
         // The registry's name has the id of the topic, which this broker knows once it has read the topic.
@@ -25,7 +28,8 @@ extension RegistryCall {
         }
         if !change.records.isEmpty {
             await service.host.audit(
-                action, by: access.client, on: change.records.prefix(AuditEvent.resourceCountMax).map(\.name), .done,
+                action ?? self.action, by: access.client,
+                on: change.records.prefix(AuditEvent.resourceCountMax).map(\.name), .done,
                 detail: "records: \(change.records.count)\(flag("permanent") ? ", permanent" : "")")
         }
         return change.answer

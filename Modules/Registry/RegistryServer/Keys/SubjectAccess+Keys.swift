@@ -4,7 +4,7 @@ internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
 
-/// A DEK has the rules of its subject, and a KEK those of a topic of its name.
+/// A DEK has the rules of its subject, and a KEK those of a topic of its dotted name.
 extension SubjectAccess {
     /// Serializers need the DEK as well as deserializers. A rehearsal of the rules does not widen a masked grant.
     func mayGetDEKs(of subject: SubjectName) -> Bool {
@@ -40,9 +40,11 @@ extension SubjectAccess {
     func kekFilter(_ keys: KeyImage, _ schemas: RegistryImage) -> (String) -> Bool {
         // Any team can name any KEK in a rule.
         let needs = Dictionary(
-            grouping: schemas.keyNeeds.filter { Self.areOfOneTeam($0.series.kek, $0.series.subject) }, by: \.series.kek)
+            grouping: schemas.keyNeeds.filter { Self.areOfOneTeam($0.series.kek, $0.series.subject) },
+            by: { keys.storedName(of: $0.series.kek) })
         return { name in
-            allows(.describe, topic: name) || needs[name]?.contains { mayGetDEKs(of: $0.series.subject) } == true
+            allows(.describe, kek: name)
+                || needs[keys.storedName(of: name)]?.contains { mayGetDEKs(of: $0.series.subject) } == true
                 || keys.deks(of: name).contains { mayGetDEKs(of: $0.subject) }
         }
     }
@@ -53,26 +55,40 @@ extension SubjectAccess {
         if !Self.areOfOneTeam(name, subject) { try require(.write, kek: name) }
     }
 
-    /// A team's prefix ends with the first dot.
     private static func areOfOneTeam(_ kek: String, _ subject: SubjectName) -> Bool {
-        kek.firstIndex(of: ".").map { subject.name.hasPrefix(kek[...$0]) } ?? false
+        KEKName(kek).team.map { subject.name.hasPrefix("\($0).") } ?? false
+    }
+
+    func allows(_ operation: AccessOperation, kek name: String) -> Bool {
+        allows(operation, topic: KEKName(name).dotted)
     }
 
     func require(_ operation: AccessOperation, kek name: String) throws(RegistryRefusal) {
-        guard allows(operation, topic: name) else { throw refusal(operation, kek: name) }
+        guard allows(operation, kek: name) else { throw refusal(operation, kek: name) }
     }
 
     func refusal(_ operation: AccessOperation, kek name: String) -> RegistryRefusal {
-        let rule = AccessControlEntry(.allow, operation, on: ResourcePattern(.topic, name), to: client.principal)
+        let topic = KEKName(name).dotted
+        let rule = AccessControlEntry(.allow, operation, on: ResourcePattern(.topic, topic), to: client.principal)
         return .denied(
-            "\(client.principal) is denied operation \(operation.word) on KEK '\(name)'. A KEK has the ACLs of a topic "
-                + "of its name, so begin it with the team's prefix. Or an administrator can allow it: \(rule.command)")
+            "\(client.principal) is denied operation \(operation.word) on KEK '\(name)', which has the ACLs of the "
+                + "topic '\(topic)'. Name a team's key TEAM\(KEKName.separator)NAME. Or an administrator can allow it: "
+                + rule.command)
     }
 
     /// Every application of a team has all rights on the team's prefix, and none of them should be able to make the
     /// records unreadable for ever.
+    private var mayDestroyKeys: Bool { rules?.authorizer.allows(client, .alter) ?? true }
+
+    /// Why the client may not rewrap DEKs; nil if it may.
+    var rewrapObstacle: String? {
+        guard !mayDestroyKeys else { return nil }
+        return "\(client.principal) may not rewrap keys. A wrong rewrap makes their records unreadable, so it needs "
+            + "Alter on the cluster."
+    }
+
     func requirePermanentDeletion() throws(RegistryRefusal) {
-        guard rules?.authorizer.allows(client, .alter) ?? true else {
+        guard mayDestroyKeys else {
             throw .denied(
                 "\(client.principal) may not delete keys permanently. That makes their records unreadable, and needs "
                     + "Alter on the cluster.")

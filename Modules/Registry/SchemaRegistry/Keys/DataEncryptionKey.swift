@@ -63,10 +63,16 @@ public struct DataEncryptionKey: Hashable, Sendable {
     /// Twice what the largest RSA key of a KMS makes of a DEK.
     private static let materialByteCountMax = 2_048
     private static let subjectByteCountMax = 1_024
+    /// The first material and the four latest ones.
+    static let formerMaterialCountMax = 5
 
     public var id: ID
     /// In Base64.
-    public let encryptedKeyMaterial: String
+    public internal(set) var encryptedKeyMaterial: String
+    /// What rewraps have replaced, the oldest first.
+    public internal(set) var formerMaterials: [String]
+    /// Of the last rewrap. Of two copies of a key, the material of the later rewrap counts.
+    var rewrapTime: Timestamp?
     /// Producers rotate the key by it, so links and restores keep it.
     public var creationTime: Timestamp
     /// Of the last soft delete or undelete. Of two copies of a key, the one that has changed later counts.
@@ -82,6 +88,8 @@ public struct DataEncryptionKey: Hashable, Sendable {
         let fields = try JSONFields(json)
         id = try ID(json)
         encryptedKeyMaterial = try fields.required("encryptedKeyMaterial")
+        formerMaterials = try fields.list("formerKeyMaterials", JSONFields.text)
+        rewrapTime = try fields.integer("rewrapTs").map { Timestamp($0) }
         creationTime = Timestamp(try fields.integer("ts") ?? 0)
         changeTime = Timestamp(try fields.integer("changeTs") ?? creationTime.rawValue)
         isDeleted = try fields.boolean("deleted") ?? false
@@ -89,12 +97,14 @@ public struct DataEncryptionKey: Hashable, Sendable {
         isUnsaved = try fields.boolean("unsaved") ?? false
     }
 
-    /// As Confluent's API has it.
+    /// As Confluent's API has it, and with what rewraps have left.
     public var json: JSONValue {
-        id.json.adding([
-            "encryptedKeyMaterial": .string(encryptedKeyMaterial), "ts": JSONValue(creationTime.rawValue),
-            "deleted": .boolean(isDeleted),
-        ])
+        id.json.adding(
+            JSONValue(omittingEmpty: [
+                "encryptedKeyMaterial": .string(encryptedKeyMaterial), "ts": JSONValue(creationTime.rawValue),
+                "deleted": .boolean(isDeleted), "formerKeyMaterials": .array(formerMaterials.map(JSONValue.string)),
+                "rewrapTs": rewrapTime.map { JSONValue($0.rawValue) },
+            ]))
     }
 
     /// With all that a copy needs.
@@ -107,10 +117,13 @@ public struct DataEncryptionKey: Hashable, Sendable {
 
     public var subject: SubjectName { id.series.subject }
 
+    /// The present one comes last.
+    var materials: [String] { formerMaterials + [encryptedKeyMaterial] }
+
     /// With an allowance for its place in the image.
     var byteCount: Int {
-        id.series.kek.utf8.count + subject.byteCount + encryptedKeyMaterial.utf8.count + (creator?.utf8.count ?? 0)
-            + 128
+        materials.reduce(id.series.kek.utf8.count + subject.byteCount + 128) { $0 + $1.utf8.count }
+            + (creator?.utf8.count ?? 0)
     }
 
     func check() throws(RegistryRefusal) {
@@ -119,8 +132,10 @@ public struct DataEncryptionKey: Hashable, Sendable {
         else { throw .invalidSubject(subject) }
         guard creator?.utf8.count ?? 0 <= 256 else { throw .invalidKey("creator has at most 256 bytes.") }
         guard id.version > 0 else { throw .invalidVersion("\(id.version)") }
-        guard encryptedKeyMaterial.utf8.count <= Self.materialByteCountMax, Base64.decode(encryptedKeyMaterial) != nil
-        else {
+        guard formerMaterials.count <= Self.formerMaterialCountMax else {
+            throw .invalidKey("formerKeyMaterials has at most \(Self.formerMaterialCountMax) entries.")
+        }
+        guard materials.allSatisfy({ $0.utf8.count <= Self.materialByteCountMax && Base64.decode($0) != nil }) else {
             throw .invalidKey("encryptedKeyMaterial must be Base64 of at most \(Self.materialByteCountMax) characters.")
         }
     }

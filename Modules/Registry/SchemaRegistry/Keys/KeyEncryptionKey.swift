@@ -12,8 +12,10 @@ public struct KeyEncryptionKey: Hashable, Sendable {
         "token.id",
     ]
     private static let byteCountMax = 4_096
+    /// Has Confluent's clients put the version of an Azure key into each DEK that they wrap with it.
+    private static let azureVersionProperty = "encrypt.azure.key.version.save"
 
-    /// Has the access rules of a topic of this name, so it begins with its team's prefix.
+    /// One spelling of a `KEKName`.
     public var name: String
     /// The client's driver, such as `aws-kms` or `hcvault`.
     public var kmsType: String
@@ -51,11 +53,37 @@ public struct KeyEncryptionKey: Hashable, Sendable {
     var byteCount: Int { json.text.utf8.count }
 
     /// Whether both name the same key of the same KMS.
-    func isSameKey(as other: KeyEncryptionKey) -> Bool { kmsType == other.kmsType && kmsKeyID == other.kmsKeyID }
+    public func isSameKey(as other: KeyEncryptionKey) -> Bool { kmsType == other.kmsType && kmsKeyID == other.kmsKeyID }
 
+    /// Whether a rotation in the KMS would make its DEKs unreadable. Azure unwraps with the version that the key's
+    /// address names, and otherwise with the latest.
+    public var lacksVersion: Bool {
+        guard kmsType == "azure-kms", kmsProperties[Self.azureVersionProperty]?.lowercased() != "true" else {
+            return false
+        }
+        // The parts are the scheme, the host, `keys`, the key's name and its version.
+        return kmsKeyID.split(separator: "/").count < 5
+    }
+
+    func requireVersion() throws(RegistryRefusal) {
+        guard lacksVersion else { return }
+        throw .invalidKey(
+            "a rotation of this Azure key would make its records unreadable. End kmsKeyId with the key's version, or "
+                + "set \(Self.azureVersionProperty) to true in kmsProps.")
+    }
+
+    func requirePortableName() throws(RegistryRefusal) {
+        let portable = KEKName(name).portable
+        guard portable != name else { return }
+        throw .invalidKey(
+            "Confluent's Java client accepts a KEK's name only if it begins with a letter or '_', and has up to 249 "
+                + "letters, digits, '_' and '-'." + (portable.map { " Name the KEK '\($0)'." } ?? ""))
+    }
+
+    /// What holds for every KEK, including those that are copied from another registry.
     func check() throws(RegistryRefusal) {
         guard TopicName.problem(of: name) == nil else {
-            throw .invalidKey("the name of a KEK has up to 249 letters, digits, dots, hyphens and underscores.")
+            throw .invalidKey("the name of a KEK has up to 249 letters, digits, hyphens and underscores.")
         }
         if let credential = kmsProperties.keys.sorted().first(where: Self.credentialNames.contains) {
             throw .invalidKey("kmsProps has the credential '\(credential)'. Put it into the clients' settings.")

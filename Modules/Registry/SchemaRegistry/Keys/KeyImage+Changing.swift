@@ -10,14 +10,17 @@ extension KeyImage {
 
     // MARK: KEKs
 
-    public func create(_ kek: KeyEncryptionKey, at now: Timestamp) throws(RegistryRefusal) -> KeyChange<
+    public func create(_ kek: KeyEncryptionKey, in storage: KeyStorage) throws(RegistryRefusal) -> KeyChange<
         KeyEncryptionKey
     > {
         try kek.check()
-        if let known = self.kek(named: kek.name) { throw .keyExists(kek.name, isDeleted: known.isDeleted) }
+        if let known = self.kek(named: kek.name) { throw .keyExists(known.name, isDeleted: known.isDeleted) }
+        // The portal of the previous release names every key with a dot.
+        if storage.isUpgraded { try kek.requirePortableName() }
+        try kek.requireVersion()
         try checkRoom(for: kek.byteCount)
         var kek = kek
-        kek.changeTime = now
+        kek.changeTime = storage.now
         kek.isDeleted = false
         return KeyChange([.kek(kek)], answer: kek)
     }
@@ -35,6 +38,7 @@ extension KeyImage {
         guard kek != known else { return KeyChange([], answer: known) }
         kek.changeTime = now.following(known.changeTime)
         try kek.check()
+        if !known.lacksVersion { try kek.requireVersion() }
         try checkRoom(for: kek.byteCount - known.byteCount)
         return KeyChange([.kek(kek)], answer: kek)
     }
@@ -52,7 +56,7 @@ extension KeyImage {
         guard let kek = kek(named: name) else { throw .keyNotFound(name) }
         guard kek.isDeleted else { throw .keyNotSoftDeleted(name) }
         guard !deks(of: name).contains(where: { _ in true }) else { throw .keyInUse(name) }
-        return KeyChange([.kekRemoved(name)], answer: ())
+        return KeyChange([.kekRemoved(kek.name)], answer: ())
     }
 
     // MARK: DEKs
@@ -77,6 +81,7 @@ extension KeyImage {
             throw .tooManyKeys("A DEK has at most \(Self.versionCountMax) versions.")
         }
         var dek = dek
+        (dek.id, dek.formerMaterials, dek.rewrapTime) = (storedID(of: dek.id), [], nil)
         if all.last.map({ $0.creator != storage.registry }) ?? hasFailedOver {
             dek.id.version = max(dek.id.version, storage.distantVersion)
         }
@@ -144,7 +149,7 @@ extension KeyImage {
 
 extension Timestamp {
     /// A change has to be later than the one before it, whichever broker's clock gave that its time.
-    fileprivate func following(_ earlier: Timestamp) -> Timestamp {
+    func following(_ earlier: Timestamp) -> Timestamp {
         max(self, Timestamp(earlier.rawValue.clampedPlus(1)))
     }
 }

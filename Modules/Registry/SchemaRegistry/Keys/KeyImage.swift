@@ -39,7 +39,19 @@ public struct KeyImage: Sendable {
         }
     }
 
-    // Every query includes soft-deleted keys.
+    // Every query includes soft-deleted keys, and takes a KEK's name in either spelling.
+
+    /// The spelling under which the image has a KEK, or else `name`. If it has both, they are two keys.
+    public func storedName(of name: String) -> String {
+        keksByName[name] != nil ? name : KEKName(name).spellings.first { keksByName[$0] != nil } ?? name
+    }
+
+    /// The id under which the image has a DEK, or would store it.
+    public func storedID(of id: DataEncryptionKey.ID) -> DataEncryptionKey.ID {
+        var id = id
+        id.series.kek = storedName(of: id.series.kek)
+        return id
+    }
 
     public var isEmpty: Bool { keksByName.isEmpty && deksByID.isEmpty }
 
@@ -51,12 +63,13 @@ public struct KeyImage: Sendable {
     /// The DEKs that wait for a snapshot, sorted.
     public var unsaved: [DataEncryptionKey] { unsavedByID.values.sorted { $0.id < $1.id } }
 
-    public func kek(named name: String) -> KeyEncryptionKey? { keksByName[name] }
+    public func kek(named name: String) -> KeyEncryptionKey? { keksByName[storedName(of: name)] }
 
-    public func dek(_ id: DataEncryptionKey.ID) -> DataEncryptionKey? { deksByID[id] }
+    public func dek(_ id: DataEncryptionKey.ID) -> DataEncryptionKey? { deksByID[storedID(of: id)] }
 
     /// The DEKs of a KEK, sorted. They are found only as the caller takes them.
     public func deks(of kek: String, from first: DataEncryptionKey.ID? = nil) -> some Sequence<DataEncryptionKey> {
+        let kek = storedName(of: kek)
         let start = DataEncryptionKey.ID(.init(kek: kek, subject: "", algorithm: .aes128GCM), version: 0)
         return sortedIDs.elements(from: max(start, first ?? start), withPrefixes: [], name: \.description).lazy
             .prefix { $0.series.kek == kek }.compactMap { [deksByID] in deksByID[$0] }
@@ -72,6 +85,7 @@ public struct KeyImage: Sendable {
 
     /// From the oldest to the latest.
     public func versions(of series: DataEncryptionKey.Series) -> [DataEncryptionKey] {
-        Array(deks(of: series.kek, from: .init(series, version: 0)).prefix { $0.id.series == series })
+        let first = storedID(of: .init(series, version: 0))
+        return Array(deks(of: series.kek, from: first).prefix { $0.id.series == first.series })
     }
 }

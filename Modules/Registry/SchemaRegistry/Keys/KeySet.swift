@@ -85,61 +85,76 @@ extension KeyImage {
     /// - Parameters:
     ///   - awaitsSnapshots: As in `KeyStorage`.
     ///   - deleter: The name of this registry, to refuse the DEKs that it has created and no longer has.
-    public func merge(_ keys: KeySet, awaitsSnapshots: Bool = false, keepingDeletionsOf deleter: String? = nil)
-        -> KeyChange<KeyMerge>
-    {
+    ///   - rewrapObstacle: Why the material of a DEK may not be replaced; nil if it may.
+    public func merge(
+        _ keys: KeySet, awaitsSnapshots: Bool = false, keepingDeletionsOf deleter: String? = nil,
+        rewrapObstacle: String? = nil
+    ) -> KeyChange<KeyMerge> {
         var (image, change) = (self, KeyChange([], answer: KeyMerge()))
-        func take(_ record: KeyRecord, of subject: SubjectName?, if isNews: (KeyImage) throws -> Bool) -> Bool {
+        func take(_ sent: KeyRecord, of subject: SubjectName?, as news: (KeyImage) throws -> KeyRecord?) -> Bool {
             do {
-                guard try isNews(image) else { return true }
+                guard let record = try news(image) else { return true }
                 image.replay(record)
                 change.records.append(record)
-                change.answer.entries.append(.init(name: record.name, subject: subject, conflict: nil))
+                change.answer.entries.append(.init(name: sent.name, subject: subject, conflict: nil))
                 return true
             } catch {
-                change.answer.entries.append(.init(name: record.name, subject: subject, conflict: "\(error)"))
+                change.answer.entries.append(.init(name: sent.name, subject: subject, conflict: "\(error)"))
                 return false
             }
         }
+        let names = Set(keys.keks.map(\.name))
         var refused: Set<String> = []
         for kek in keys.keks {
-            if !take(.kek(kek), of: nil, if: { try $0.lacks(kek) }) { refused.insert(kek.name) }
+            if !take(.kek(kek), of: nil, as: { try $0.news(in: kek, among: names).map(KeyRecord.kek) }) {
+                refused.insert(kek.name)
+            }
         }
-        for var dek in keys.deks {
-            dek.isUnsaved = image.dek(dek.id)?.isUnsaved ?? awaitsSnapshots
-            _ = take(.dek(dek), of: dek.subject) { image in
-                let kek = dek.id.series.kek
+        for sent in keys.deks {
+            _ = take(.dek(sent), of: sent.subject) { image in
+                let (kek, known) = (sent.id.series.kek, image.dek(sent.id))
                 guard !refused.contains(kek), image.kek(named: kek) != nil else {
                     throw RegistryRefusal.keyConflict("Its KEK '\(kek)' is missing, or is another key.")
                 }
-                if let deleter, dek.creator == deleter, image.dek(dek.id) == nil {
+                if let deleter, sent.creator == deleter, known == nil {
                     throw RegistryRefusal.keyConflict(
                         "This registry has deleted it permanently. Delete it at the source too, or bring it back "
                             + "with 'myelin schema import REGISTRY_URL --only-keys'.")
                 }
-                return try image.lacks(dek)
+                guard var dek = try image.news(in: sent) else { return nil }
+                if let rewrapObstacle, let known, dek.rewrapTime != known.rewrapTime {
+                    throw RegistryRefusal.keyConflict("It has been rewrapped. \(rewrapObstacle)")
+                }
+                if dek.encryptedKeyMaterial != known?.encryptedKeyMaterial { dek.isUnsaved = awaitsSnapshots }
+                return .dek(dek)
             }
         }
         return change
     }
 
-    private func lacks(_ kek: KeyEncryptionKey) throws(RegistryRefusal) -> Bool {
-        try kek.check()
-        let known = self.kek(named: kek.name)
-        if let known, !known.isSameKey(as: kek) { throw .keyConflict("The KEK of this name is another key of a KMS.") }
+    /// What the image has to store of another registry's KEK; nil if nothing.
+    ///
+    /// - Parameter names: Those of the KEKs that come with it. If they have both spellings, these are two keys.
+    private func news(in sent: KeyEncryptionKey, among names: Set<String>) throws(RegistryRefusal) -> KeyEncryptionKey?
+    {
+        try sent.check()
+        let known = self.kek(named: sent.name).flatMap { $0.name == sent.name || !names.contains($0.name) ? $0 : nil }
+        if let known, !known.isSameKey(as: sent) { throw .keyConflict("The KEK of this name is another key of a KMS.") }
+        var kek = sent
+        kek.name = known?.name ?? sent.name
         try checkRoom(for: kek.byteCount - (known?.byteCount ?? 0))
-        return known.map { $0.changeTime < kek.changeTime } ?? true
+        return known.map { $0.changeTime < kek.changeTime } ?? true ? kek : nil
     }
 
-    private func lacks(_ dek: DataEncryptionKey) throws(RegistryRefusal) -> Bool {
-        try dek.check()
-        guard let known = self.dek(dek.id) else {
-            try checkRoom(for: dek.byteCount)
-            return true
-        }
-        guard known.encryptedKeyMaterial == dek.encryptedKeyMaterial else {
+    private func news(in sent: DataEncryptionKey) throws(RegistryRefusal) -> DataEncryptionKey? {
+        try sent.check()
+        let known = self.dek(sent.id)
+        if let known, !known.isSameKey(as: sent) {
             throw .keyConflict("This version of the DEK is another key in each registry.")
         }
-        return known.changeTime < dek.changeTime
+        var dek = known?.updated(by: sent) ?? sent
+        dek.id = storedID(of: sent.id)
+        try checkRoom(for: dek.byteCount - (known?.byteCount ?? 0))
+        return dek == known ? nil : dek
     }
 }

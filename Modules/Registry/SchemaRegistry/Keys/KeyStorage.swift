@@ -12,11 +12,14 @@ public struct KeyStorage: Sendable {
     public var now: Timestamp
     /// Whether records may go to the object store, so that a new DEK has to be in a snapshot first.
     public var awaitsSnapshots: Bool
+    /// Whether the cluster supports `MetadataFeature.keyChanges`.
+    public var isUpgraded: Bool
 
-    public init(registry: String, now: Timestamp, awaitsSnapshots: Bool = false) {
+    public init(registry: String, now: Timestamp, awaitsSnapshots: Bool = false, isUpgraded: Bool = true) {
         self.registry = registry
         self.now = now
         self.awaitsSnapshots = awaitsSnapshots
+        self.isUpgraded = isUpgraded
     }
 
     /// A version far beyond those that another registry has reached, because rotations are at least a day apart.

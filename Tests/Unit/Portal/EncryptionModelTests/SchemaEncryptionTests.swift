@@ -156,6 +156,7 @@ struct SchemaEncryptionTests {
                 uses.consequences(from: old, to: new, among: fields).joined().contains)
         }
         #expect(named { $0.key = "shop.other" } == ["shop.copy"])
+        #expect(named { $0.key = "shop__cards" } == [])
         #expect(named { $0.deterministic = true } == ["shop.copy"])
         #expect(named { $0.rotationDays = 0 } == ["shop.copy"])
         #expect(named { $0.rotationDays = 30 } == [])
@@ -240,11 +241,19 @@ struct SchemaEncryptionTests {
 
     @Test("a key gets the team's prefix, and an id that its driver can read", arguments: KMSType.allCases)
     func keys(type: KMSType) throws {
-        for name in ["cards", "shop.cards"] {
+        for name in ["cards", "shop.cards", "shop__cards"] {
             #expect(
                 try NewTeamKey(name: name, kmsType: type, kmsKeyId: type.exampleKeyID).kek(of: "shop").name
-                    == "shop.cards")
+                    == "shop__cards")
         }
+        let foreign = NewTeamKey(name: "bank.cards", kmsType: type, kmsKeyId: type.exampleKeyID)
+        #expect(try foreign.kek(of: "shop").name == "shop__bank__cards")
+        for name in ["", "shop.", "my cards", "kärtchen"] {
+            #expect(throws: TenancyRefusal.self) {
+                try NewTeamKey(name: name, kmsType: type, kmsKeyId: type.exampleKeyID).kek(of: "shop")
+            }
+        }
+        #expect(!KMSType.azure.takes("https://shop.vault.azure.net/keys/cards"))
         for id in ["cards", "\(type.rawValue)://\(type.exampleKeyID)", "https://ann:secret@vault/transit/keys/cards"] {
             #expect(throws: TenancyRefusal.self) {
                 try NewTeamKey(name: "a", kmsType: type, kmsKeyId: id).kek(of: "shop")

@@ -4,6 +4,7 @@ package import ArgumentParser
 package import CommandLineTool
 package import EncryptionModel
 import PortalAPI
+import SchemaRegistry
 import Text
 
 /// The top-level commands of this feature. `MyelinCommand` lists them among those of the core.
@@ -15,7 +16,7 @@ struct EncryptionCommand: ParsableCommand {
         discussion: """
             EXAMPLES:
               myelin encryption keys shop
-              myelin encryption set shop.payments card --key shop.cards
+              myelin encryption set shop.payments card --key shop__cards
             """,
         subcommands: [EncryptionKeys.self, EncryptionRegisterKey.self, EncryptionShow.self, EncryptionSet.self])
 }
@@ -45,11 +46,11 @@ struct EncryptionRegisterKey: ParsableCommand, PortalCommand {
         commandName: "register-key", abstract: "Registers a key of a tenant's KMS.",
         discussion: """
             EXAMPLES:
-              myelin encryption register-key shop.cards --kms hcvault \\
+              myelin encryption register-key shop__cards --kms hcvault \\
                 --key-id https://vault:8200/transit/keys/cards
             """)
 
-    @Argument(help: "Name of the key, with the tenant's prefix.")
+    @Argument(help: "Name of the key, as TENANT__NAME.")
     var name: String
 
     @Option(help: ArgumentHelp("hcvault, aws-kms, azure-kms or gcp-kms.", valueName: "type"))
@@ -66,7 +67,7 @@ struct EncryptionRegisterKey: ParsableCommand, PortalCommand {
             throw Failure.usage("--kms has to be one of \(KMSType.allCases.map(\.rawValue).joined(separator: ", "))")
         }
         guard type.takes(keyId) else { throw Failure.usage("--key-id has to look like \(type.exampleKeyID)") }
-        let tenant = try await portal.tenant(name.contains(".") ? String(name.prefix { $0 != "." }) : nil)
+        let tenant = try await portal.tenant(KEKName(name).team)
         let body = NewTeamKey(name: name, kmsType: type, kmsKeyId: keyId)
         let key = try await portal.verbatim(
             PortalCall(EncryptionEndpoints.registerKey, tenant, query: environment.query, body: body))
@@ -99,7 +100,7 @@ struct EncryptionSet: ParsableCommand, PortalCommand {
             An option that is left out stays as it is. Without fields, they stay as they are too.
 
             EXAMPLES:
-              myelin encryption set shop.payments card --key shop.cards
+              myelin encryption set shop.payments card --key shop__cards
               myelin encryption set shop.payments card --rollout-until 2027-12-31
             """)
 

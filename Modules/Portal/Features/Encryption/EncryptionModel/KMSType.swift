@@ -36,7 +36,9 @@ package enum KMSType: String, Choice, Codable {
         return switch self {
         case .vault: (id.hasPrefix("https://") || id.hasPrefix("http://")) && isKeyAddress && !id.contains("/v1/")
         case .aws: id.hasPrefix("arn:")
-        case .azure: id.hasPrefix("https://") && isKeyAddress
+        case .azure:
+            id.hasPrefix("https://") && isKeyAddress
+                && !KeyEncryptionKey("", kmsType: rawValue, kmsKeyID: id).lacksVersion
         case .google: id.hasPrefix("projects/") && id.contains("/cryptoKeys/")
         }
     }
@@ -45,8 +47,13 @@ package enum KMSType: String, Choice, Codable {
 extension NewTeamKey {
     /// The registry never changes where a KEK points, so this refuses what no driver could use.
     package func kek(of tenant: String) throws(TenancyRefusal) -> KeyEncryptionKey {
-        let fullName = name.hasPrefix("\(tenant).") ? name : "\(tenant).\(name)"
-        guard fullName != "\(tenant)." else { throw .invalid(field: "name", "is empty", validValue: "") }
+        let (prefix, spelled) = (tenant + KEKName.separator, name.replacing(".", with: KEKName.separator))
+        let fullName = spelled.hasPrefix(prefix) ? spelled : prefix + spelled
+        guard fullName != prefix else { throw .invalid(field: "name", "is empty", validValue: "") }
+        guard KEKName(fullName).portable == fullName else {
+            let rule = "has to have only letters, digits, hyphens and underscores, and at most 249 with its prefix"
+            throw .invalid(field: "name", rule, validValue: "cards")
+        }
         guard kmsType.takes(kmsKeyId) else {
             throw .invalid(field: "kmsKeyId", "has to look like \(kmsType.exampleKeyID)", validValue: "")
         }

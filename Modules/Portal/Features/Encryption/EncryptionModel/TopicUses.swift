@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
+internal import SchemaRegistry
 internal import Text
 
 /// What relies on the fields of a topic.
@@ -28,13 +29,19 @@ package struct TopicUses: Sendable {
         if !released.isEmpty {
             sentences.append("Producers that restart write \(released.joined(separator: ", ")) in clear text.")
         }
-        if old.key != nil, new.key != nil,
-            (old.key, old.deterministic, old.rotationDays) != (new.key, new.deterministic, new.rotationDays)
+        let (oldKey, newKey) = (old.key.map(KEKName.init), new.key.map(KEKName.init))
+        if let name = new.key, oldKey == newKey, old.key != name {
+            sentences.append(
+                "The key stays the same, and the rule calls it \(name), which Java accepts. Java's consumers need "
+                    + "use.latest.version=true to read the records of earlier versions.")
+        }
+        if oldKey != nil, newKey != nil,
+            (oldKey, old.deterministic, old.rotationDays) != (newKey, new.deterministic, new.rotationDays)
         {
             sentences.append("Producers take the new settings when they restart. Existing records keep their keys.")
             // Another period of rotation leaves the form of the ciphertext as it is.
-            if (old.key, old.deterministic, old.rotationDays == 0) != (
-                new.key, new.deterministic, new.rotationDays == 0
+            if (oldKey, old.deterministic, old.rotationDays == 0) != (
+                newKey, new.deterministic, new.rotationDays == 0
             ) {
                 let kept = fields.filter { new.fields.contains($0.name) && old.fields.contains($0.name) }
                 sentences += readers(of: kept.flatMap(\.paths)).map {

@@ -175,14 +175,14 @@ struct PassedCiphertext {
 
 /// What two rules have to agree on, so that one decrypts what the other has encrypted.
 private struct Cipher: Hashable {
-    let kekName: String?
+    let kekName: KEKName?
     let algorithm: String
     /// Only then does the ciphertext begin with the version of its DEK.
     let rotates: Bool
 }
 
 extension Rule {
-    fileprivate var kekName: String? { params[Self.kekParameter] }
+    fileprivate var kekName: KEKName? { params[Self.kekParameter].map(KEKName.init) }
 
     fileprivate var cipher: Cipher {
         Cipher(

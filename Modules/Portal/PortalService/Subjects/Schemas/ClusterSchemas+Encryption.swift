@@ -20,7 +20,10 @@ extension ClusterSchemas {
         var names: Set<String> = []
         for var rule in definition.ruleSet.encryptingRules where counts(rule) {
             rule.params.merge(definition.metadata.properties) { own, _ in own }
-            if try await kmsType(of: rule) == nil { names.insert(rule.params[Rule.kekParameter] ?? "") }
+            let name = rule.params[Rule.kekParameter] ?? ""
+            // The registry lets no serializer create a KEK of such a name.
+            if KEKName(name).portable != name { rule.params["encrypt.kms.type"] = nil }
+            if try await kmsType(of: rule) == nil { names.insert(name) }
         }
         return names.sorted()
     }

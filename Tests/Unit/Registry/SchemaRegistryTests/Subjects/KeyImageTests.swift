@@ -19,6 +19,11 @@ struct KeyImageTests {
         ),
     ]
 
+    private static let rewrapped = (
+        stored[1].0,
+        #"{"kekName":"shop.cards","subject":"orders-value","version":1,"algorithm":"AES256_GCM","encryptedKeyMaterial":"BBBB","ts":7,"deleted":false,"formerKeyMaterials":["AAAA"],"rewrapTs":8,"changeTs":9,"creator":"east"}"#
+    )
+
     /// 1,000 s after the beginning of 2025.
     private static let east = KeyStorage(registry: "east", now: Timestamp(1_735_690_600_000))
     private static let west = KeyStorage(registry: "west", now: east.now, awaitsSnapshots: true)
@@ -35,7 +40,8 @@ struct KeyImageTests {
         return try DataEncryptionKey(id.json.adding(["encryptedKeyMaterial": .string(material)]))
     }
 
-    @Test("stored records are written as they were read, and a later format is refused", arguments: stored)
+    @Test(
+        "stored records are written as they were read, and a later format is refused", arguments: stored + [rewrapped])
     func format(key: String, value: String) throws {
         let record = try KeyRecord(key: key.utf8, value: value.utf8)
         #expect(record.key.text == key && record.value?.text == value)
@@ -131,6 +137,129 @@ struct KeyImageTests {
         #expect(image.merge(later.all).records == later.versions(of: series).map(KeyRecord.dek))
         #expect(later.merge(image.all).records.isEmpty)
         #expect(later.versions(of: series).map(\.creationTime) == [Timestamp(7)])
+    }
+
+    // MARK: Names
+
+    @Test("a new KEK needs a name that Java accepts, unless the cluster can still go back")
+    func newNames() throws {
+        let unfinished = KeyStorage(registry: "east", now: Self.east.now, isUpgraded: false)
+        for name in ["shop.people", "1st", "-a"] {
+            let kek = KeyEncryptionKey(name, kmsType: "hcvault", kmsKeyID: "key")
+            #expect(#expect(throws: RegistryRefusal.self) { try image.create(kek, in: Self.east) }?.code == 42271)
+            #expect(try image.create(kek, in: unfinished).answer.name == name)
+            #expect(image.merge(KeySet(keks: [kek])).records == [.kek(kek)])
+        }
+    }
+
+    @Test("both spellings of a name are one key")
+    mutating func spellings() throws {
+        var other = series
+        other.kek = "shop__cards"
+        let twin = KeyEncryptionKey(other.kek, kmsType: "hcvault", kmsKeyID: "cards")
+        #expect(#expect(throws: RegistryRefusal.self) { try image.create(twin, in: Self.east) }?.code == 40971)
+        var second = try dek(2, "BBBB")
+        second.id.series = other
+        #expect(image.merge(KeySet(keks: [twin], deks: [second])).records == [.dek(try dek(2, "BBBB"))])
+        apply(try image.create(second, in: Self.east))
+        #expect(image.versions(of: other).map(\.id) == [1, 2].map { .init(series, version: $0) })
+
+        apply(try image.mark(other, version: nil, isDeleted: true, at: Self.east.now))
+        apply(try image.remove(other, version: nil))
+        apply(try image.mark(kek: other.kek, isDeleted: true, at: Self.east.now))
+        apply(try image.remove(kek: other.kek))
+        #expect(image.isEmpty)
+    }
+
+    @Test("two stored keys whose names differ only in spelling stay two, also in a copy")
+    mutating func storedTwins() throws {
+        var own = try dek(1, "BBBB")
+        own.id.series.kek = "shop__cards"
+        image.replay(.kek(KeyEncryptionKey("shop__cards", kmsType: "hcvault", kmsKeyID: "other")))
+        image.replay(.dek(own))
+        #expect([series, own.id.series].flatMap(image.versions).map(\.encryptedKeyMaterial) == ["AAAA", "BBBB"])
+        #expect(
+            KeyImage().merge(image.all).records == image.keks.map(KeyRecord.kek) + image.all.deks.map(KeyRecord.dek))
+    }
+
+    @Test("an Azure key needs its version, or the property with which clients save it")
+    mutating func azureVersions() throws {
+        let address = "https://shop.vault.azure.net/keys/people"
+        func kek(_ end: String) -> KeyEncryptionKey { .init("people", kmsType: "azure-kms", kmsKeyID: address + end) }
+        for end in ["", "/"] { #expect(throws: RegistryRefusal.self) { try image.create(kek(end), in: Self.east) } }
+        #expect(try image.create(kek("/0a1b"), in: Self.east).records.count == 1)
+
+        var saving = kek("")
+        saving.kmsProperties = ["encrypt.azure.key.version.save": "true"]
+        apply(try image.create(saving, in: Self.east))
+        #expect(throws: RegistryRefusal.self) {
+            try image.update(kek: "people", properties: [:], doc: nil, at: Self.east.now)
+        }
+        image.replay(.kek(kek("")))
+        #expect(try image.update(kek: "people", properties: nil, doc: "PII", at: Self.east.now).answer.doc == "PII")
+    }
+
+    // MARK: Rewraps
+
+    private mutating func apply<Answer>(_ change: KeyChange<Answer>) {
+        for record in change.records { image.replay(record) }
+    }
+
+    private func rewrapping(_ image: KeyImage, to materials: [String], in storage: KeyStorage = east) throws -> KeyImage
+    {
+        try materials.reduce(into: image) { image, material in
+            for record in try image.rewrap(dek(1, material), in: storage).records { image.replay(record) }
+        }
+    }
+
+    private func materials(in image: KeyImage) -> [String] {
+        image.versions(of: series).flatMap { $0.formerMaterials + [$0.encryptedKeyMaterial] }
+    }
+
+    @Test("a rewrap keeps the first material and the latest ones, and does not make the key younger")
+    func rewrap() throws {
+        #expect(try materials(in: rewrapping(image, to: ["BBBB", "BBBB", "AAAA"])) == ["AAAA", "BBBB", "AAAA"])
+        let often = try rewrapping(image, to: (1...7).map { "BBB\($0)" }, in: Self.west)
+        #expect(materials(in: often) == ["AAAA", "BBB3", "BBB4", "BBB5", "BBB6", "BBB7"])
+        #expect(often.unsaved.map(\.creationTime) == [Timestamp(7)])
+    }
+
+    @Test("a rewrap waits for the end of an upgrade, and does not bring back a destroyed key")
+    mutating func refusedRewraps() throws {
+        let (sent, unfinished) = (
+            try dek(1, "BBBB"), KeyStorage(registry: "east", now: Self.east.now, isUpgraded: false)
+        )
+        #expect(#expect(throws: RegistryRefusal.self) { try image.rewrap(sent, in: unfinished) }?.code == 42205)
+        apply(try image.mark(series, version: 1, isDeleted: true, at: Self.east.now))
+        apply(try image.rewrap(sent, in: Self.east))
+        apply(try image.remove(series, version: 1))
+        #expect(!image.all.json.text.contains("AAAA"))
+        #expect(#expect(throws: RegistryRefusal.self) { try image.rewrap(sent, in: Self.east) }?.code == 40470)
+    }
+
+    @Test("a rewrap and its undoing travel one way, past a later soft delete, and only with the right to rewrap")
+    mutating func mergedRewraps() throws {
+        let (old, source) = (image, try rewrapping(image, to: ["BBBB"]))
+        let sent = try KeySet(source.all.json)
+        #expect(source.merge(old.all).answer.entries.isEmpty)
+        let refused = image.merge(sent, rewrapObstacle: "No.")
+        #expect(refused.records.isEmpty && refused.answer.conflicts.count == 1)
+
+        apply(try image.mark(series, version: 1, isDeleted: true, at: Timestamp(.max)))
+        apply(image.merge(sent, awaitsSnapshots: true))
+        #expect(materials(in: image) == ["AAAA", "BBBB"] && image.unsaved.map(\.isDeleted) == [true])
+        #expect(image.merge(sent, rewrapObstacle: "No.").answer.entries.isEmpty)
+        apply(image.merge(try rewrapping(source, to: ["AAAA"]).all))
+        #expect(materials(in: image) == ["AAAA", "BBBB", "AAAA"])
+    }
+
+    @Test("of two registries that have each rewrapped a key, the later wins, and neither material is lost")
+    mutating func rivalRewraps() throws {
+        let later = try rewrapping(image, to: ["CCCC", "DDDD"])
+        image = try rewrapping(image, to: ["BBBB"])
+        #expect(later.merge(image.all).answer.entries.isEmpty)
+        apply(image.merge(later.all))
+        #expect(materials(in: image) == ["AAAA", "CCCC", "BBBB", "DDDD"])
     }
 
     @Test("the registry knows which keys its rules need, for as long as it has their versions")

@@ -4,7 +4,7 @@ package import PortalAPI
 internal import Primitives
 
 package struct NewTeamKey: APIBody {
-    /// It gets the tenant's prefix if it lacks it.
+    /// It gets the prefix `TENANT__` if it lacks it, and two underscores for each dot.
     package var name: String
     package var kmsType: KMSType
     package var kmsKeyId: String
@@ -27,7 +27,7 @@ package struct TeamKey: APIBody {
     }
 
     package static let example = TeamKey(
-        name: "payments.cards", kmsType: "hcvault", kmsKeyId: KMSType.vault.exampleKeyID,
+        name: "payments__cards", kmsType: "hcvault", kmsKeyId: KMSType.vault.exampleKeyID,
         subjects: ["payments.orders-value"])
 }
 
@@ -53,7 +53,7 @@ package struct EncryptionChoice: APIBody, Equatable {
     }
 
     package static let example = EncryptionChoice(
-        fields: ["card"], key: "payments.cards", deterministic: false, rotationDays: 90,
+        fields: ["card"], key: "payments__cards", deterministic: false, rotationDays: 90,
         rolloutUntil: Moment(Timestamp(1_800_000_000_000)))
 }
 

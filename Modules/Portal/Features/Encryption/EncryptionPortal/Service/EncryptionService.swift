@@ -48,10 +48,12 @@ struct EncryptionService: SubjectService {
     {
         let topic = try await schemaService.topicForSchemaChange(name, in: environment, by: account)
         let latest = try await latest(of: topic, for: account)
-        let (old, new) = (latest.choice, try latest.completing(wish))
+        let old = latest.choice
+        var new = try latest.completing(wish)
+        if let key = new.key { new.key = try await spelling(of: key, replacing: old.key, for: topic) }
         var plan = Plan(outcome: EncryptionOutcome(version: latest.version.number, consequences: []))
         if new != old {
-            if let key = new.key { try await requireEncryption(with: key, keeps: key == old.key, of: topic) }
+            if new.key != nil { try await requireProducers(of: topic) }
             let definition = try latest.definition(for: new)
             let check = try await schemaService.check(definition, as: .value, of: name, in: environment, by: account)
             if let exposure = check.exposure {
@@ -63,14 +65,24 @@ struct EncryptionService: SubjectService {
         return plan
     }
 
-    /// - Parameter keeps: Whether the topic has this key already. After a handover it has another team's.
-    private func requireEncryption(with key: String, keeps: Bool, of topic: OwnedTopic) async throws {
-        let registry = try environment(topic.environment).schemas.registry
-        guard keeps || key.hasPrefix("\(topic.tenant)."), try await registry.kek(named: key) != nil else {
+    /// What the rule calls a key.
+    ///
+    /// - Parameter present: The key that the topic has. After a handover it is another team's.
+    private func spelling(of key: String, replacing present: String?, for topic: OwnedTopic) async throws -> String {
+        let (registry, name) = (try environment(topic.environment).schemas.registry, KEKName(key))
+        guard name == present.map(KEKName.init) || name.team == topic.tenant, let kek = try await registry.kek(name)
+        else {
             let rule =
                 "has to be the full name of a key that '\(topic.tenant)' has registered in '\(topic.environment)'"
             throw TenancyRefusal.invalid(field: "key", rule, validValue: "")
         }
+        guard kek.name != key else { return key }
+        // Two stored keys whose names differ only in spelling stay two.
+        let stored = try await registry.kekNames(includingDeleted: true)
+        return stored.contains(key) && stored.contains(kek.name) ? key : kek.name
+    }
+
+    private func requireProducers(of topic: OwnedTopic) async throws {
         guard try await store.read({ try $0.derived.writer(of: topic.name, in: topic.environment) }) == nil else {
             throw TenancyRefusal.conflict(
                 .wrongState, "a query writes '\(topic.name)', and it has no key to encrypt with")

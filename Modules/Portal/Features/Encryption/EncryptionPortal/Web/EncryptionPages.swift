@@ -4,6 +4,7 @@ internal import EncryptionModel
 internal import PortalAPI
 internal import PortalService
 internal import PortalWeb
+internal import SchemaRegistry
 internal import Tenancy
 internal import Text
 
@@ -50,6 +51,11 @@ struct EncryptionPages: SubjectPages {
         let key = encryption.choice.key.map { " with the key \($0)" } ?? ""
         let start = encryption.choice.rolloutUntil.map { " from \(TimeText.format($0.timestamp)) on" } ?? ""
         let text = "Producers encrypt \(names.joined(separator: ", "))\(key). The brokers refuse clear text\(start)."
-        return Panel(title: title, text: text, link: link)
+        let advice =
+            encryption.choice.key.flatMap { KEKName($0).portable == $0 ? nil : KEKName($0).portable }.map {
+                " Java refuses the dot in that name. Once the cluster’s upgrade is finalized, choose the same "
+                    + "fields again, and the rule calls the key \($0)."
+            } ?? ""
+        return Panel(title: title, text: text + advice, link: link)
     }
 }

@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import PortalWeb
 internal import Primitives
+internal import SchemaRegistry
 internal import Tenancy
 internal import Text
 
@@ -77,8 +78,9 @@ struct FieldPages: SubjectPages {
         let remarks =
             ["Only strings and bytes can be encrypted."]
             + closed.compactMap { field in field.obstacle.map { "\(field.name) cannot be chosen, because \($0)." } }
+        let key = keys.first { $0 == choice.key } ?? keys.first { KEKName($0) == choice.key.map(KEKName.init) }
         let settings: [FormField] = [
-            .choice("key", "Key", choice.key ?? "", keys.map { ($0, $0) }),
+            .choice("key", "Key", key ?? "", keys.map { ($0, $0) }),
             .choice(
                 "deterministic", "Algorithm", "\(choice.deterministic ?? false)",
                 help: "Deterministic ciphertext can be joined and counted, but it shows which values are equal.",

@@ -4,6 +4,7 @@ internal import EncryptionModel
 internal import PortalService
 internal import PortalWeb
 internal import Primitives
+internal import SchemaRegistry
 internal import Tenancy
 
 /// A team's keys, and the form that registers one.
@@ -57,12 +58,14 @@ struct KeyPages: SubjectPages {
         let (team, values) = (try visit.part("team"), visit.values)
         let fields: [FormField] = [
             .name(
-                "name", "Name", values, help: "It gets the prefix “\(team).”. Use the same name in every environment."),
+                "name", "Name", values,
+                help: "It gets the prefix “\(team)\(KEKName.separator)”. Use the same name in every environment."),
             .choice("kmsType", "KMS", values["kmsType"], KMSType.allCases.map { ($0.rawValue, $0.title) }),
             .name(
                 "kmsKeyId", "Key ID", values,
                 help:
-                    "The address of a Vault or Azure key, an AWS ARN, or a Google resource name. It cannot be changed."),
+                    "The address of a Vault key or of an Azure key’s version, an AWS ARN, or a Google resource name. It cannot be changed."
+            ),
             .hidden("topic", values["topic"]),
         ]
         return FormView(
