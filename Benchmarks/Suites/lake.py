@@ -5,6 +5,8 @@
 
     backfill   processor time and peak memory of the worker and its DuckDB, for Avro records of 1 KiB
     plain      the processor time of a backfill of plain JSON beside one of Avro, for large and for small records
+    fill       the processor time to fill a table with --rows rows of plain JSON
+    widen      the same, and then the time to widen a column, while SQL and pyiceberg have to give right sums
     lag        the time from a record's acknowledgement to its commit, at a setting of 5 s
     sum        a sum over a table through the portal, and by DuckDB on the same files
     year       a question about today on a table of one day, and on one of 365 days
@@ -25,9 +27,11 @@ import threading
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
+import pyarrow.compute
 from confluent_kafka import Producer
 
 from Driver.lake_bench import HOUR, SALE, Bench
@@ -120,6 +124,65 @@ def plain(bench: Bench, options: argparse.Namespace) -> bool:
         shares.append(seconds[0] / seconds[1])
         print(f"{options.records:,} {name}: Avro {seconds[0]:.1f} s, plain JSON {seconds[1]:.1f} s, which is {shares[-1]:.2f} of the speed")
     return min(shares) >= 0.5
+
+
+def sale(number: int, amount: object) -> bytes:
+    """A made-up record with each usual type of column."""
+    return (f'{{"id":{number},"total":{amount},"customer":"customer-{number * 7919 % 1_000_003}","paid":{"true" if number % 3 else "false"},'
+            f'"at":"2027-01-05T{number // 3_600 % 24:02}:{number // 60 % 60:02}:{number % 60:02}Z",'
+            f'"store":{{"town":"town-{number % 97}","zip":"{number % 90_000:05}"}},"tags":["a","t{number % 11}"]}}').encode()
+
+
+def spent(bench: Bench, before: tuple[float, float]) -> str:
+    own, duckdb = (after - first for after, first in zip(processor_seconds(bench.worker), before, strict=True))
+    return f"{own + duckdb:.1f} CPU seconds (worker {own:.1f}, DuckDB {duckdb:.1f})"
+
+
+def filled_table(bench: Bench, topic: str, count: int) -> Table:
+    bench.fill(topic, (sale(number, number % 100) for number in range(count)))
+    before, began = processor_seconds(bench.worker), time.monotonic()
+    table = Table(bench.team.account, topic, infer=True)
+    table.until(HOUR, records=count, errorRecords=0)
+    print(f"filled {count:,} rows of plain JSON in {time.monotonic() - began:.1f} s with {spent(bench, before)}", flush=True)
+    settle(table, count)
+    until(lambda: not bench.worker.is_writing(), seconds=HOUR)
+    print(f"with the merges into {table.describe()['files']} files: {spent(bench, before)}", flush=True)
+    return table
+
+
+def fill(bench: Bench, options: argparse.Namespace) -> bool:
+    """It has no target of its own. Compare two releases by --node."""
+    filled_table(bench, bench.team.topic("fill", partitions=4), options.rows)
+    return True
+
+
+def widen(bench: Bench, options: argparse.Namespace) -> bool:
+    """Each reader has to get the count and the sum from before the fraction, until it gets those from after it."""
+    def by_sql() -> tuple[int, Decimal]:
+        answer = answered(bench.team.account.post("sql", {"query": f"SELECT count(total), sum(total)::VARCHAR FROM {table.name}"}))
+        return answer["rows"][0][0], Decimal(answer["rows"][0][1])
+
+    def by_pyiceberg() -> tuple[int, Decimal]:
+        totals = table.load().scan(selected_fields=("total",)).to_arrow()["total"]
+        return len(totals) - totals.null_count, Decimal(pyarrow.compute.sum(totals).as_py())
+
+    count, topic = options.rows, bench.team.topic("widen", partitions=4)
+    table = filled_table(bench, topic, count)
+    old = (count, Decimal(sum(number % 100 for number in range(count))))
+    new = (count + 1, old[1] + Decimal("0.5"))
+    before, began = processor_seconds(bench.worker), time.monotonic()
+    bench.fill(topic, iter([sale(count, 0.5)]))
+    waiting, answer_count = [by_sql, by_pyiceberg], 0
+    while waiting:
+        assert time.monotonic() - began < HOUR, table.describe()
+        answers = {read: read() for read in waiting}
+        assert all(found in (old, new) for found in answers.values()), answers
+        waiting = [read for read, found in answers.items() if found == old]
+        answer_count += len(waiting)
+        time.sleep(min(2, count / 2_000_000))
+    print(f"widened a column in {time.monotonic() - began:.1f} s with {spent(bench, before)}, and gave {answer_count} right answers "
+          f"meanwhile; worker's peak memory {bench.worker.resident_kibibytes(at_peak=True) >> 10} MiB")
+    return table.describe()["errorRecords"] == 0
 
 
 def lag(bench: Bench, options: argparse.Namespace) -> bool:
@@ -309,7 +372,8 @@ def quiet(bench: Bench, options: argparse.Namespace) -> bool:
 
 
 def main() -> int:
-    parts = {"backfill": backfill, "plain": plain, "lag": lag, "sum": total, "year": year, "commits": commits, "current": current, "quiet": quiet}
+    parts = {"backfill": backfill, "plain": plain, "lag": lag, "sum": total, "year": year, "commits": commits,
+             "fill": fill, "widen": widen, "current": current, "quiet": quiet}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--node", type=Path, default=nodes.BINARIES, help="the folder of the executables")
     for name, default in {"records": 500_000, "seconds": 30, "rows": 10_000_000, "commits": 300, "sparse": 1, "tables": 1_000}.items():
@@ -317,13 +381,13 @@ def main() -> int:
     parser.add_argument("--window", type=int, default=300, help="the seconds of each measurement of quiet")
     parser.add_argument("--keys", type=int, default=10_000_000)
     parser.add_argument("--change-seconds", type=int, default=360, help="for how long the part current changes keys")
-    parser.add_argument("parts", nargs="*", metavar="PART", help="default: all but current and quiet")
+    parser.add_argument("parts", nargs="*", metavar="PART", help="default: all but fill, widen, current and quiet")
     options = parser.parse_args()
     if unknown := set(options.parts) - set(parts):
         parser.error(f"no such part: {', '.join(unknown)}")
     nodes.BINARIES, is_met = options.node, True
     random.seed(1)
-    for name in options.parts or list(parts)[:-2]:
+    for name in options.parts or list(parts)[:-4]:
         with closing(Portal(**{"myelin.lake.concurrency": 0})) as portal:
             settings = {"myelin.lake.delete.delay.ms": DELETE_DELAY * 1000} if name in ("commits", "quiet") else {}
             flags = ["--eager"] if name == "commits" else []
