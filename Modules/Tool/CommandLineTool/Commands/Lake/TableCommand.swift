@@ -59,7 +59,8 @@ struct TableCreate: ParsableCommand, PortalCommand {
 
     @Flag(
         inversion: .prefixedNo,
-        help: "Makes columns of the fields of plain JSON, if the topic has no schema. A new table does so by default.")
+        help: "Makes columns of the fields of plain JSON. It is the default for a new table, and refused with a schema."
+    )
     var infer: Bool?
 
     @Option(
@@ -100,6 +101,15 @@ struct TableCreate: ParsableCommand, PortalCommand {
         return pairs.isEmpty ? nil : Dictionary(pairs) { $1 }
     }
 
+    /// The portal takes `infer` as a wish for topics without a schema, because tools send it for every new table.
+    private func requireNoSchema(at portal: PortalSession) async throws {
+        let call = PortalCall(SchemaEndpoints.subject, target.target, "value", query: target.environment.query)
+        guard try await portal.find(call)?.latest != nil else { return }
+        throw Failure(
+            "topic '\(target.target)' has a schema, so its table takes its columns from that and cannot infer them",
+            advice: ["Leave out --infer. To get a column for another field, add the field to the schema."])
+    }
+
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let seconds = lag.map { Int($0.milliseconds / 1_000) }
         if target.product {
@@ -108,10 +118,11 @@ struct TableCreate: ParsableCommand, PortalCommand {
             try context.show(try await portal.verbatim(call), as: common.output)
         } else {
             let present = PortalCall(LakeEndpoints.table, target.target, query: target.environment.query)
-            let isNew = try await portal.find(present) == nil
+            let found = try await portal.find(present)
+            if infer == true, found?.infer != true { try await requireNoSchema(at: portal) }
             let wish = TableWish(
                 lagSeconds: seconds, name: name, current: current, retentionDays: retentionDays,
-                infer: infer ?? (isNew ? true : nil), columnTypes: try columnTypes())
+                infer: infer ?? (found == nil ? true : nil), columnTypes: try columnTypes())
             let call = PortalCall(LakeEndpoints.switchOn, target.target, query: target.environment.query, body: wish)
             let table = try await portal.verbatim(call) { loss in
                 guard yes || context.terminal.isInteractive else {
