@@ -29,6 +29,12 @@ package enum ColumnCoverage {
         return OwnColumn.hasInferredColumns(schema) ? collisions(among: schema.fields, below: "") : []
     }
 
+    /// Whether a further top-level field would get no inferred column.
+    package static func isFull(_ schema: IcebergSchema) -> Bool {
+        let room = ColumnInference.room(beside: schema.fields.filter { OwnColumn($0) == nil })
+        return !ColumnInference.hasRoom(room, isNested: false)
+    }
+
     /// Whether the table has columns for fields, and rows without an error that have their value outside them.
     package static func hasRawValues(_ files: [DataFile], _ schema: IcebergSchema) -> Bool {
         // A row with inferred columns has its value in both places, and a type.

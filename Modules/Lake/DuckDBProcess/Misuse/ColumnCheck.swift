@@ -18,6 +18,9 @@ package struct ColumnCheck: Sendable {
     /// The parts of the query's references to columns, in its own spelling.
     package var spelledNames: Set<String> { QueryOutline(of: source.tree).names }
 
+    /// Whether the query reaches columns without their names, as `*` does.
+    package var hasUnnamedColumns: Bool { QueryOutline(of: source.tree).hasUnnamedColumns }
+
     /// Gives false only for a top-level column that the query cannot read.
     package var columnFilter: @Sendable (String) -> Bool {
         let outline = QueryOutline(of: source.tree)
@@ -41,6 +44,19 @@ package struct ColumnCheck: Sendable {
             return ColumnMisuse(problem: source.message(error.problem, at: error.offset), column: error.column)
         }
         return nil
+    }
+
+    /// The positions of the result's columns in which values of a marked column arrive, also within a list or a struct.
+    package func outputs(of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> Set<Int>
+    {
+        let outline = QueryOutline(of: source.tree)
+        let read = marked.filter { outline.mayRead($0.path[0]) }
+        guard !read.isEmpty,
+            let root = try await plans(marking: read, on: schemas, limits: limits).marked.list("plans").first
+        else { return [] }
+        var walk = MarkedPlan(columns: read, casts: outline.casts(beside: read.map { $0.path[0] }))
+        return Set(((try? walk.outputs(of: root)) ?? [:]).keys)
     }
 
     /// - Returns: The error of the query on its real columns, if any, and its plan or error on the marked ones.

@@ -13,7 +13,7 @@ struct QueryOutline {
     private var references: [String: [[Int?]]] = [:]
     private(set) var hasIntegerDivision = false
     /// Whether it reaches columns without their names, as `*` does.
-    private var hasUnnamedColumns = false
+    private(set) var hasUnnamedColumns = false
     /// The names and aliases of its tables, in lower case. Used as a value, each stands for a whole row.
     private var rowNames: Set<String> = []
     /// How many references end with each name, in lower case.

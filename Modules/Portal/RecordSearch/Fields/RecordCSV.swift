@@ -34,7 +34,10 @@ package struct RecordCSV: Sendable {
     ) -> String {
         let cells = columns.cells(of: fields)
         func count(_ fields: [RecordFields.Field?]) -> Int { fields.count { $0 != nil && $0?.kind != .null } }
-        let isComplete = fields.map { $0.isComplete && count($0.all) == count(cells) } ?? false
+        // A row without any cell stands for a tombstone.
+        let isComplete =
+            fields.map { $0.isComplete && !$0.hasDottedName && count($0.all) == count(cells) } == true
+            && count(cells) > 0
         return CSVWriter.row(
             [time, "\(partition)", Self.figure("\(offset)"), Self.cell(json: key)] + cells.map(Self.cell(of:))
                 + [Self.cell(json: isComplete ? nil : value), Self.cell(json: headers)])
@@ -44,19 +47,25 @@ package struct RecordCSV: Sendable {
     package static func header(_ columns: [String]) -> String { "\u{feff}" + CSVWriter.row(columns.map { cell($0) }) }
 
     /// The rows after a `header`.
-    package static func lines(_ rows: [[JSONValue]]) -> String {
+    ///
+    /// - Parameter mixedColumns: The positions in which all text gets quotation marks, which tell it from numbers.
+    package static func lines(_ rows: [[JSONValue]], mixedColumns: Set<Int> = []) -> String {
         rows.reduce(into: "") { text, row in
             text += CSVWriter.row(
-                row.map { value in
+                row.enumerated().map { position, value in
                     switch value {
                     case .null: ""
                     case .boolean: value.text
                     case .number(let text): figure(text)
-                    case .string(let text): cell(text)
+                    case .string(let text): mixedColumns.contains(position) ? quoted(cell(text)) : cell(text)
                     case .array, .object: cell(json: value.text)
                     }
                 })
         }
+    }
+
+    private static func quoted(_ cell: String) -> String {
+        cell.utf8.first == UInt8(ascii: "\"") ? cell : "\"\(cell)\""
     }
 
     private static func cell(of field: RecordFields.Field?) -> String {

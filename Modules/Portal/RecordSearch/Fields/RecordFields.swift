@@ -29,6 +29,8 @@ package struct RecordFields: Sendable {
     package private(set) var all: [Field] = []
     /// Whether the fields have all of the value.
     package private(set) var isComplete = true
+    /// Whether a name has a dot, so that its path could also be that of a nested field.
+    private(set) var hasDottedName = false
     /// Set for a change event, whose fields are its operation, its changed columns and the columns of its row.
     package private(set) var change: RowChange?
 
@@ -46,6 +48,7 @@ package struct RecordFields: Sendable {
         func add(_ members: [JSONMember], below parent: String, depth: Int) {
             for member in members {
                 let name = parent + member.name
+                if member.name.utf8.contains(UInt8(ascii: ".")) { hasDottedName = true }
                 let isNamed = !member.name.isEmpty && name.utf8.count <= Self.nameByteCountMax
                 if isNamed, case .object(let inner) = member.value, !inner.isEmpty, depth < Self.depthMax {
                     add(inner, below: name + ".", depth: depth + 1)

@@ -71,6 +71,18 @@ struct ColumnCheckTests {
         ("SELECT amount // 5 FROM s.o", "trunc(a / b)"),
     ]
 
+    @Test(
+        "the columns of a result that have marked values are known",
+        arguments: [
+            ("SELECT id, v, v::VARCHAR, coalesce(v, 'x'), items FROM s.o ORDER BY name LIMIT 3", Set([1, 3, 4])),
+            ("WITH t AS (SELECT DISTINCT v AS w FROM s.o) SELECT 1, w FROM t UNION ALL SELECT 2, 'a'", Set([1])),
+        ])
+    func outputs(text: String, positions: Set<Int>) async throws {
+        let query = try await Query(checking: text, by: try Fixture().duckDB, limits: Fixture.limits)
+        let schemas = [Self.orders: Self.schema]
+        #expect(try await query.columnCheck.outputs(of: Self.marked, on: schemas, limits: Fixture.limits) == positions)
+    }
+
     private func misuse(_ text: String, timeoutMilliseconds: Int = Fixture.limits.timeoutMilliseconds) async throws
         -> ColumnMisuse?
     {

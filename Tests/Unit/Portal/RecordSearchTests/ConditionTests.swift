@@ -273,7 +273,7 @@ struct RecordTableTests {
             (#""'a""#, #""''a""#),
             (#""007""#, #""'007""#), (#""12E3""#, #""'12E3""#), (#""1-Mar""#, #""'1-Mar""#), (#""TRUE""#, #""'TRUE""#),
             (#""[1]""#, #""'[1]""#), ("[1]", "[1]"), (#""4006381333931""#, #""'4006381333931""#),
-            ("4006381333931", "'4006381333931"), ("-12.50", "-12.50"), ("true", "true"), ("null", ""),
+            ("4006381333931", "'4006381333931"), ("-12.50", "-12.50"), ("true", "true"),
             (#""""#, #""""#), (#""2027-01-31""#, "2027-01-31"), (#""R-7""#, "R-7"), (#""a\"\nb""#, "\"a\"\"\nb\""),
         ])
     func cells(value: String, cell: String) {
@@ -292,5 +292,15 @@ struct RecordTableTests {
             csv.line(time: "t", partition: 1, offset: 2, key: nil, value: "whole", fields: $0, headers: nil)
         }
         #expect(lines == ["t,1,2,,1,whole,\r\n", "t,1,2,,,whole,\r\n", "t,1,2,,,whole,\r\n"])
+    }
+
+    @Test(
+        "CSV has the whole value if its cells could stand for another record",
+        arguments: [(#"{"a":null}"#, ",whole"), (#"{"a.b":1}"#, "1,whole"), (#"{"a":null,"b":1}"#, ",1,")])
+    func ambiguous(value: String, cells: String) {
+        let rows = fields([value])
+        let line = RecordCSV(for: rows)
+            .line(time: "t", partition: 1, offset: 2, key: nil, value: "whole", fields: rows[0], headers: nil)
+        #expect(line == "t,1,2,,\(cells),\r\n")
     }
 }

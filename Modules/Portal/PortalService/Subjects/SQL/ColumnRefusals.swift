@@ -30,13 +30,15 @@ struct ColumnRefusals {
         throw .refused(([misuse.problem] + [misuse.column.map(advice)].compactMap(\.self)).joined(separator: ". "))
     }
 
+    static func isAboutMissingColumn(_ error: String) -> Bool {
+        let cause = error.prefix { $0 != "\n" }.lowercased()
+        return ["not found", "does not have a column", "could not find key"].contains { cause.contains($0) }
+    }
+
     /// The mask that explains why DuckDB has not found a column; nil for any other error.
     static func mask(among masks: [String], missedIn error: String) -> String? {
+        guard isAboutMissingColumn(error) else { return nil }
         let cause = error.prefix { $0 != "\n" }.lowercased()
-        guard ["not found", "does not have a column", "could not find key"].contains(where: { cause.contains($0) })
-        else {
-            return nil
-        }
         return masks.first { cause.contains("\"\(($0.split(separator: ".").last ?? "").lowercased())\"") }
     }
 

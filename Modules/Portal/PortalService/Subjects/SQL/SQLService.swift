@@ -50,6 +50,7 @@ package struct SQLService: SubjectService {
         var entries: [LakeEntry] = []
         /// Has the rows of an export.
         var spool: ResultSpool?
+        var mixed = MixedOutputs()
     }
 
     package static let answerByteCountMax = 16 << 20
@@ -89,7 +90,7 @@ package struct SQLService: SubjectService {
         async throws -> QueryExport
     {
         let outcome = try await runAudited(query, in: environment, as: .export, for: account, from: host)
-        return QueryExport(answer: outcome.answer, spool: outcome.spool, clock: clock) {
+        return QueryExport(answer: outcome.answer, spool: outcome.spool, mixed: outcome.mixed, clock: clock) {
             try await requireUnchanged(outcome.entries, for: account)
         }
     }
@@ -184,14 +185,15 @@ package struct SQLService: SubjectService {
             throw DuckDBFault.refused(
                 "\(empty.table.fullName) has no rows yet, and gets its columns from the first ones. \(cause)")
         }
+        let lacking = selections.compactMap { FieldsWithoutColumns(of: $0.entry, $0.schema) }
         if case .failure(.refused(let cause)) = outcome {
             for topic in entries.map(\.topic) {
                 guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
                 throw DuckDBFault.refused("'\(mask)' is masked in '\(topic.name)', so its table lacks it. \(cause)")
             }
-            let advice = selections.compactMap {
-                TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.schema)
-            }
+            let advice =
+                (ColumnRefusals.isAboutMissingColumn(cause) ? lacking.map(\.advice) : [])
+                + selections.compactMap { TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.schema) }
             throw DuckDBFault.refused(([cause] + advice.prefix(1)).joined(separator: " "))
         }
         let result = try outcome.get()
@@ -201,6 +203,7 @@ package struct SQLService: SubjectService {
                 + "\(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or Spark"
             throw TenancyRefusal.invalid(field: "query", rule, validValue: "")
         }
+        let warnings = try lacking.compactMap { try $0.warning(about: query.columnCheck, giving: result.columns) }
         let answer = QueryAnswer(
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,
             tables: zip(entries, selections).map {
@@ -208,8 +211,13 @@ package struct SQLService: SubjectService {
                     name: $0.table.fullName, topic: $0.topic.name, completeUntil: $0.completeUntil.map(Moment.init),
                     records: $0.head.recordCount, sizeBytes: $0.head.byteCount, scannedBytes: $1.byteCount)
             }, milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
-            warnings: entries.compactMap { entry in entry.head.errorWarning.map { "\(entry.table.fullName): \($0)" } })
-        return Outcome(answer: answer, entries: entries, spool: spool)
+            warnings: entries.compactMap { entry in entry.head.errorWarning.map { "\(entry.table.fullName): \($0)" } }
+                + warnings)
+        guard spool != nil else { return Outcome(answer: answer, entries: entries) }
+        let schemas = zip(query.tables, selections.map { query.aliases.hidingColumns(of: $0.schema) })
+        let mixed = try await MixedOutputs(
+            of: query.columnCheck, on: Dictionary(uniqueKeysWithValues: schemas), limits: limits())
+        return Outcome(answer: answer, entries: entries, spool: spool, mixed: mixed)
     }
 
     private func requireState() throws -> State {
