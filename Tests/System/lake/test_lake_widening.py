@@ -144,6 +144,26 @@ def test_earlier_rows_get_columns_and_the_table_says_why_one_is_text(portal: Por
     assert [column["name"] for column in table.describe()["columns"] if "notes" in column] == ["zip"]
 
 
+def test_an_export_loads_back_with_its_mixed_columns_and_the_fields_that_have_no_column(portal: Portal, tmp_path: Path) -> None:
+    team, file = Team(portal, "shop"), tmp_path / "export.csv"
+    topic = team.topic("wide", partitions=1)
+    values = [json.dumps({"v": 9, "at": {"zip": "x"}} | {f"f{number}": number for number in range(500)}), '{"v": "n/a", "at": {"zip": 1}}']
+    produce(portal.node.bootstrap, topic, values, key="k")
+    table = Table(team.account, topic, infer=True)
+    table.until(records=2)
+
+    def copy(name: str, columns: str) -> list[str]:
+        file.write_text(tool(portal, team.account, "sql", f"SELECT {columns} FROM {table.name} ORDER BY _offset", "--format", "csv").stdout)
+        portal.node.myelin("topic", "produce", target := team.topic(name, partitions=1), "--input", "csv", "--file", str(file))
+        return portal.node.myelin("topic", "consume", target).stdout.splitlines()
+
+    assert copy("whole", "*") == values
+    assert copy("some", 'v, "at"') == ['{"v":9,"at":{"zip":"x"}}', '{"v":"n/a","at":{"zip":1}}']
+    for columns in ("f499", "* EXCLUDE (_value)"):
+        refused = team.account.post("sql", {"query": f"SELECT {columns} FROM {table.name}"})
+        assert not refused.ok and "further fields are only in _value" in refused.text
+
+
 def test_rows_from_before_a_json_schema_get_its_columns(portal: Portal) -> None:
     team, node = Team(portal, "shop"), portal.node
     topic = team.topic("totals")
@@ -152,6 +172,8 @@ def test_rows_from_before_a_json_schema_get_its_columns(portal: Portal) -> None:
     table.until(records=1)
     schema = json.dumps({"type": "object", "properties": {"total": {"type": "integer"}}})
     Registry(node.registry).register(f"{topic}-value", schema, schemaType="JSON")
+    refused = tool(portal, team.account, "table", "create", topic, "--infer")
+    assert refused.returncode == 1 and "has a schema" in refused.stderr
     produce(node.bootstrap, topic, ['{"total": 2}'])
     table.until(records=2, warnings=[])
     assert sql(team.account, f"SELECT sum(total) FROM {table.name}")["rows"] == [[3]]

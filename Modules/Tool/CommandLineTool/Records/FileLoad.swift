@@ -15,7 +15,7 @@ struct FileLoad {
     /// Reads the file as often as its check takes, and states how it is understood.
     init(
         _ reader: InputReader, _ options: FileOptions, encoder: RecordEncoder, readsFields: Bool,
-        in context: CommandEnvironment, records: (FileReading) -> RowRecords
+        in context: CommandEnvironment, records: (FileReading) async throws -> RowRecords
     ) async throws {
         input = try await RereadableInput(reader, copiesPipe: !options.format.isLineByLine, in: context)
         let progress = Progress("checking", on: context)
@@ -23,7 +23,7 @@ struct FileLoad {
         do {
             let reading = try await Self.survey(input, options.survey(for: encoder.value), progress)
             (noun, columns) = (reading.noun, reading.columns)
-            self.records = records(reading)
+            self.records = try await records(reading)
             progress.finish()
             for note in reading.notes { context.console.tell(note) }
             if input.isRereadable, !reading.isChecked || !encoder.isEmpty || readsFields {

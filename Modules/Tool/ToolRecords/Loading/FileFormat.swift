@@ -25,6 +25,8 @@ package struct FileOptions: Sendable {
     package var delimiter: UInt8?
     /// Whether quotation marks enclose cells; nil if the user has not said.
     package var hasQuotes: Bool?
+    /// Whether text loses the spaces around an unquoted cell; nil if the user has not said.
+    package var trims: Bool?
     /// The line with the names of the columns; 0 if there is none.
     package var namesLine: Int64?
     /// Rows that begin before this line are left out, such as one of units below the names.

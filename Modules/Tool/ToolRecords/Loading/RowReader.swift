@@ -34,8 +34,13 @@ package struct FileReading {
     package var isChecked = false
     /// Whether each row is a whole record, and not just a value.
     package var hasWholeRecords = false
+    /// Set if the rows have metadata columns.
+    var export: ExportedRecord?
     /// The name and the type of each column of a table.
     package var columns: [(name: String, type: String)] = []
+
+    /// Whether the rows themselves say when their records were written.
+    package var hasTimes: Bool { hasWholeRecords || export?.columns.contains("_timestamp") == true }
 }
 
 extension FileOptions {

@@ -15,6 +15,7 @@ package struct RowRecords {
     private let template: ProducerRecord
     private let fields: RowFields
     private let hasWholeRecords: Bool
+    private let export: ExportedRecord?
     private var isFirstRow = true
     /// Ends the next batch, so that the rows before a bad one are handed out first.
     private var failure: Failure?
@@ -25,7 +26,7 @@ package struct RowRecords {
         reader = reading.reader
         noun = reading.noun
         template = rule.record(from: [], to: topic, partition)
-        (self.fields, hasWholeRecords) = (fields, reading.hasWholeRecords)
+        (self.fields, hasWholeRecords, export) = (fields, reading.hasWholeRecords, reading.export)
     }
 
     package var blankCount: Int64 { reader.blankCount }
@@ -77,6 +78,7 @@ package struct RowRecords {
             isEncoded = !printed.isDecoded
         } else {
             record.value = row
+            try export?.restore(&record, from: row, isKeyJSON: fields.isKeyJSON)
             try fields.fill(&record, from: row)
         }
         try fields.checkIsRetained(record.timestamp)

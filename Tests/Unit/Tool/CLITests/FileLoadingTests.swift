@@ -2,6 +2,7 @@
 
 import MyelinClient
 import Primitives
+import RecordBatch
 import SchemaRegistry
 import Testing
 import Text
@@ -61,7 +62,7 @@ struct CSVLoadingTests {
             Self.clean.replacing("\n", with: "\r"), Self.clean.replacing("\n", with: ",,\n") + ",,,,\n \n",
             "Sales,,\n,,\n" + Self.clean, "# exported today\n" + Self.clean,
             "sep=;\nzip;name;amount\n01067;Zoë;12,50\n\n80331;\"a \"\"b\"\", c\";-1.200\n",
-            "zip\tname\tamount\n=\"01067\"\t Zoë \t12.50\n\u{feff}zip\tname\tamount\n80331\ta \"b\", c\t\"-1,200\"\n",
+            "zip\tname\tamount\n=\"01067\"\tZoë\t 12.50 \n\u{feff}zip\tname\tamount\n80331\ta \"b\", c\t\"-1,200\"\n",
         ]
         let utf16 = "\u{feff}\(Self.clean)".utf16.flatMap { [UInt8($0 & 0xff), UInt8($0 >> 8)] }
         for bytes in texts.map({ Array($0.utf8) }) + [utf16] {
@@ -141,8 +142,9 @@ struct CSVLoadingTests {
         #expect(alone.values == [#"{"V":1}"#])
         let both = try LoadedFile("\u{feff}v,V__2\n1,2\n") { $0.knownTypes.add(SharedBytes(#"{"v":1}"#)) }
         #expect(both.values == [#"{"v":1,"V":2}"#])
-        let download = try LoadedFile("\u{feff}_timestamp,_partition,_offset,_key,v,V,V__2,a_x2Eb\nt,0,0,k,1,2,3,4\n")
-        #expect(download.values.first?.hasSuffix(#""v":1,"V":2,"V__2":3,"a_x2Eb":4}"#) == true)
+        let download = try LoadedFile(
+            "\u{feff}_timestamp,_partition,_offset,_key,v,V,V__2,a_x2Eb,_value,_headers\n-,0,0,k,1,2,3,4,,\n")
+        #expect(download.values == [#"{"v":1,"V":2,"V__2":3,"a_x2Eb":4}"#])
     }
 
     @Test("the decimal comma of one column does not make a fraction of a list in another")
@@ -177,6 +179,68 @@ struct CSVLoadingTests {
         #expect(file.values == [#"{"n":1712238412889,"code":"1712238412889","tags":{"a":[1]},"text":"{\"a\":[1]}"}"#])
     }
 
+    @Test("an export keeps the kind of each value in a mixed column")
+    func mixedColumns() throws {
+        let file = try LoadedFile("\u{feff}id,v\r\n1,9\r\n2,\"n/a\"\r\n3,true\r\n4,1.50\r\n5,\"?\"\r\n")
+        #expect(
+            file.values
+                == ["9", #""n/a""#, "true", "1.50", #""?""#].enumerated().map { #"{"id":\#($0 + 1),"v":\#($1)}"# })
+        let guarded = try LoadedFile("\u{feff}v,d\r\n'123456789012,NaN\r\n\"'1,5\",0.5\r\n")
+        #expect(guarded.values == [#"{"v":123456789012,"d":null}"#, #"{"v":"1,5","d":0.5}"#])
+        #expect(try LoadedFile("\u{feff}id,v\r\n1,9\r\n2,x\r\n").values[0] == #"{"id":1,"v":"9"}"#)
+    }
+
+    @Test("a download loads back as its records")
+    func download() throws {
+        let rows = [
+            "_timestamp,_partition,_offset,_key,n,at.town,value._key,_value,_headers",
+            #"2027-01-05T08:00:00.250Z,0,7,"'12",1,Rome,x,,"{""h"":""v""}""#, "-,0,8,k,n/a,,,,", "-,0,9,k,,,,,",
+            #"-,0,10,,,Oslo,,"{""at.town"": ""Oslo""}","#, "-,0,11,,,,,hello,",
+        ]
+        let records = try LoadedFile("\u{feff}" + rows.joined(separator: "\r\n")).records.map(\.record)
+        let values = [
+            #"{"n":1,"at":{"town":"Rome"},"_key":"x"}"#, #"{"n":"n/a"}"#, nil, #"{"at.town": "Oslo"}"#, "hello",
+        ]
+        #expect(records.map(\.value) == values.map { $0.map { SharedBytes($0) } })
+        #expect(
+            records[0].key == SharedBytes("12") && records[0].timestamp == TimeText.parse("2027-01-05T08:00:00.25Z"))
+        #expect(records[0].headers.map(\.value) == [SharedBytes("v")])
+    }
+
+    @Test(
+        "the export of whole rows gives each value as it was sent, unless a cell has another",
+        arguments: [
+            ("1.5", "2027-01-05T08:00:00Z", #"{"N": 1.50, "at": "2027-01-05 09:00+01:00", "rare": 1}"#),
+            ("", "2027-01-06T08:00:00Z", #"{"N":1.50,"at":"2027-01-06T08:00:00Z","rare":1}"#),
+        ])
+    func wholeRows(number: String, time: String, value: String) throws {
+        let original = CSVWriter.cell(#"{"N": 1.50, "at": "2027-01-05 09:00+01:00", "rare": 1}"#, marksAsText: true)
+        let names = "\u{feff}n,at,_offset__2,_partition,_offset,_timestamp,_key,_tombstone,_value,_value_bytes\r\n"
+        let file = try LoadedFile(names + "\(number),\(time),,0,7,,k,false,\(original),\r\n,,5,0,8,,k,false,,\r\n")
+        #expect(file.values == [value, #"{"n":null,"at":null,"_offset":5}"#])
+        #expect(try LoadedFile(names + ",,,0,7,,k,true,,\r\n").records.map(\.record.value) == [nil])
+        #expect(refusal(names + ",,,0,7,,k,false,,\\xFF\r\n") == "line 2 has bytes that are not text")
+    }
+
+    @Test(
+        "text keeps its spaces, unless the file has them beside every delimiter",
+        arguments: [
+            ("a,b\n x ,y\n", Bool?.none, #"{"a":" x ","b":"y"}"#), ("a,b\n x ,y\n", true, #"{"a":"x","b":"y"}"#),
+            ("a, b\nx, y\n", nil, #"{"a":"x","b":"y"}"#), ("a, b\nx, y\n", false, #"{"a":"x","b":" y"}"#),
+            ("a,b\n 1 , 2027-01-05\n", nil, #"{"a":1,"b":"2027-01-05"}"#),
+        ])
+    func spaces(text: String, trims: Bool?, value: String) throws {
+        #expect(try LoadedFile(text) { $0.trims = trims }.values == [value])
+    }
+
+    @Test("a sign in place of a number is null only if an option says so", arguments: ["?", "-", "..", "None"])
+    func placeholders(sign: String) throws {
+        let text = "a,b\nx,1\ny,\(sign)\nz,\(sign)\n"
+        #expect(refusal(text) == "line 3 has '\(sign)' in column 'b', which takes numbers")
+        #expect(try LoadedFile(text) { $0.nullTexts = [sign] }.values[1] == #"{"a":"y","b":null}"#)
+        #expect(try LoadedFile(text) { $0.textColumns = ["b"] }.values[1] == #"{"a":"y","b":"\#(sign)"}"#)
+    }
+
     @Test("amounts with a unit stay text, and a note says so")
     func units() throws {
         let file = try LoadedFile("price,share,street\n$5,7.5 %,1 Main St\n")
@@ -207,6 +271,7 @@ struct CSVLoadingTests {
             ("Table 1,,,,Jobs\na,b,c,d,e\nv,w,x,y,z\n", "line 1 should name the columns, but most"),
             ("a\tb\n1\t\"x\n2\ty\n3\t12\"\n", "line 2 has a quotation mark that joins it"),
             ("ids,n\n\"101,205\",1.5\n307,2\n", "line 2 has '101,205' in column 'ids', which can be one number or"),
+            ("\u{feff}_offset,n\n1,2\n", "column '_offset' cannot keep its name"),
             ("x,1.5\ny,2\n", "line 1 should name the columns"),
             ("a,b\nx,1\ny,2\nTotal,3\n", "line 4 has 'Total'"),
             ("[{\"a\":1}]", "line 1 begins like JSON"), ("PK\u{3}\u{4}", "the input is a workbook"),

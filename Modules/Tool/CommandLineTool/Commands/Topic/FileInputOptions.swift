@@ -30,6 +30,9 @@ struct FileInputOptions: ParsableArguments {
     @Flag(inversion: .prefixedNo, help: "Whether quotation marks enclose cells, or are ordinary text.")
     var quotes: Bool?
 
+    @Flag(inversion: .prefixedNo, help: "Whether to drop the spaces around unquoted text. Default: found in the file.")
+    var trim: Bool?
+
     @Option(help: ArgumentHelp("The line that names the columns; 0 for none.", valueName: "number"))
     var namesLine: Int64?
 
@@ -65,7 +68,7 @@ struct FileInputOptions: ParsableArguments {
             "--delimiter": delimiter != nil, "--names-line": namesLine != nil, "--first-line": firstLine != nil,
             "--last-line": lastLine != nil, "--decimal-mark": decimalMark != nil, "--text-column": !textColumn.isEmpty,
             "--number-column": !numberColumn.isEmpty, "--null": !null.isEmpty, "--quotes": quotes == true,
-            "--no-quotes": quotes == false,
+            "--no-quotes": quotes == false, "--trim": trim == true, "--no-trim": trim == false,
         ]
         try Self.require(input?.isTable == true, "--input csv or --input tsv", for: forTables)
         try Self.require(input == .json, "--input json", for: ["--records-in": recordsIn != nil])
@@ -84,6 +87,7 @@ struct FileInputOptions: ParsableArguments {
         options.encoding = encoding ?? .utf8
         options.delimiter = delimiterBytes?.first
         options.hasQuotes = quotes
+        options.trims = trim
         options.namesLine = namesLine
         options.firstLine = firstLine
         options.lastLine = lastLine

@@ -262,13 +262,14 @@ struct TopicProduce: ParsableCommand, TeamCommand {
         var fields = RowFields()
         (fields.keys, fields.isKeyJSON) = (fileInput.keyField, encoder.key != nil)
         fields.timestamp = fileInput.timestampField
-        if fields.timestamp != nil || options.format == .records {
-            fields.oldestRetained = try await cluster.retention(of: topic).map {
-                Timestamp(Date.timestamp.rawValue - $0)
-            }
-        }
         return try await FileLoad(input, options, encoder: encoder, readsFields: !fields.isEmpty, in: context) {
-            RowRecords($0, rule, to: topic, partition, fields: fields)
+            reading in
+            if fields.timestamp != nil || reading.hasTimes {
+                fields.oldestRetained = try await cluster.retention(of: topic).map {
+                    Timestamp(Date.timestamp.rawValue - $0)
+                }
+            }
+            return RowRecords(reading, rule, to: topic, partition, fields: fields)
         }
     }
 

@@ -18,6 +18,8 @@ struct CSVLayout {
     /// Whether the file's writer leaves out the quotes that a cell does not need. Those that remain have a meaning.
     let quotesSparingly: Bool
     let hasByteOrderMark: Bool
+    /// Whether the spaces around an unquoted cell are part of its text.
+    let keepsSpaces: Bool
     private(set) var notes: [String] = []
 
     init(of input: InputBuffer, _ options: FileOptions) throws(Failure) {
@@ -36,6 +38,10 @@ struct CSVLayout {
         delimiter = sample.delimiter
         cellCount = sample.cellCount
         quotesSparingly = sample.quotesSparingly
+        keepsSpaces = !(options.trims ?? sample.isPadded)
+        if options.trims == nil, sample.isPadded {
+            notes.append("every \(CSVSample.name(of: delimiter)) has a space beside it, so those spaces are dropped")
+        }
         if options.format == .tsv, options.delimiter == nil, delimiter != .tab {
             notes.append("the cells are separated by \(CSVSample.name(of: delimiter)), not by tabs")
         }

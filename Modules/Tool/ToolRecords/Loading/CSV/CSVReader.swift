@@ -16,11 +16,12 @@ struct CSVReader: RowReader {
     private var rows: CSVRows
     private let members: [Member]
     private let decimalMark: DecimalMark
-    private let hasGuards, hasTableNames: Bool
+    private let hasGuards, hasTableNames, keepsSpaces: Bool
 
     init(_ rows: CSVRows, _ plan: ColumnPlan) {
         self.rows = rows
         (decimalMark, hasGuards, hasTableNames) = (plan.decimalMark, plan.hasGuards, plan.hasTableNames)
+        keepsSpaces = plan.keepsSpaces
         members = plan.columns.map { column in
             Member(
                 column: column, prefix: Array("\(JSONValue.string(column.name).text):".utf8),
@@ -64,7 +65,17 @@ struct CSVReader: RowReader {
         let expectation: String
         switch column.kind {
         case .text:
-            Self.writeString(cell, in: bytes, to: &json)
+            // Spaces are no part of a time, or of a symbol that a schema names.
+            let hasSpaces =
+                keepsSpaces && column.takesEmptyText && cell.paddedRange != cell.range
+                && TimeText.parts(of: bytes.slice(range)) == nil
+            Self.writeString(hasSpaces ? cell.padded : cell, in: bytes, to: &json)
+            return true
+        case .mixed:
+            switch cell.isQuoted ? nil : try? JSONValue(parsing: bytes.slice(cell.range)) {
+            case .number?, .boolean?: json.append(cell.range, of: bytes)
+            default: Self.writeString(cell, in: bytes, to: &json)
+            }
             return true
         case .number:
             if let number = CellNumber(range, in: bytes, mark: decimalMark) {

@@ -18,6 +18,9 @@ struct CSVSample {
     private(set) var cellCount = 0
     /// Whether the first row has a cell without quotes.
     private(set) var quotesSparingly = false
+    /// Whether every delimiter between two unquoted values has a space beside it, so that spaces are only layout.
+    var isPadded: Bool { hasPaddedDelimiter && !hasBareDelimiter }
+    private var hasPaddedDelimiter = false, hasBareDelimiter = false
     /// The share of the rows that have `cellCount` cells.
     private var regularity = 0.0
     /// How many columns are left without the empty ones at the end.
@@ -30,6 +33,7 @@ struct CSVSample {
             while rows.count < Self.rowCountMax, try scanner.nextRow(), scanner.line <= options.lastLine ?? .max {
                 guard scanner.line >= firstLine, !scanner.cells.allSatisfy(\.isEmpty) else { continue }
                 if rows.isEmpty { quotesSparingly = scanner.cells.contains { !$0.isQuoted && !$0.isEmpty } }
+                notePadding(of: scanner.cells)
                 rows.append((scanner.line, scanner.cells.map { $0.text(in: input.bytes) }))
             }
         } catch {
@@ -40,6 +44,14 @@ struct CSVSample {
         cellCount = usual.key
         regularity = Double(usual.value.count) / Double(rows.count + (failure == nil ? 0 : 1))
         width = usual.value.map { ($0.cells.lastIndex { !$0.isEmpty } ?? 0) + 1 }.max() ?? 0
+    }
+
+    private mutating func notePadding(of cells: [CSVCell]) {
+        for (left, right) in zip(cells, cells.dropFirst())
+        where !left.isQuoted && !right.isQuoted && !left.isEmpty && !right.isEmpty {
+            let isPadded = right.range.lowerBound - left.range.upperBound > 1
+            if isPadded { hasPaddedDelimiter = true } else { hasBareDelimiter = true }
+        }
     }
 
     /// The sample for the given delimiter, or else for the one that makes the most regular table.

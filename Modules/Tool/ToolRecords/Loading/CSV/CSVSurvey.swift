@@ -55,11 +55,13 @@ struct CSVSurvey: FileSurvey {
                 advice: ["To leave it out: --first-line \(line + 1)", "To load it: --first-line \(line)"])
         }
         if options.hasQuotes == nil { try quotes?.checkJoinedLines() }
-        let plan = try ColumnPlan(layout, profiles, options, fields: fields, hasGuards: quotes?.hasGuards == true)
+        let export = try ExportedRecord(layout)
+        let plan = try ColumnPlan(
+            layout, profiles, options, fields: fields, export: export, hasGuards: quotes?.hasGuards == true)
         let reader = CSVReader(CSVRows(InputBuffer(options.encoding), layout, options), plan)
         let repeats = rows.repeatedNamesLine.map { ["rows that repeat the names are left out, first line \($0)"] } ?? []
         return FileReading(
-            reader: reader, notes: layout.notes + repeats + plan.notes, isChecked: true,
+            reader: reader, notes: layout.notes + repeats + plan.notes, isChecked: export == nil, export: export,
             columns: plan.columns.map { ($0.name, $0.kind.rawValue) })
     }
 

@@ -5,8 +5,10 @@ import Primitives
 /// A short word with a meaning of its own in a table, in any letter case.
 enum CellWord {
     case boolean(Bool)
-    /// What R, pandas, databases and statistics offices write for a missing number.
+    /// What R, pandas, spreadsheets and databases write for a missing number.
     case missing
+    /// What people write in place of a number, where it can also mean zero, secret or doubtful.
+    case placeholder
     /// What a row of sums begins with.
     case total
 
@@ -24,9 +26,11 @@ enum CellWord {
         if matches("true") || matches("false") {
             self = .boolean(range.count == 4)
         } else if matches("na") || matches("n/a") || matches("#n/a") || matches("nan") || matches("null")
-            || matches("none") || matches("\\n") || matches("-") || matches("?") || matches("..")
+            || matches("\\n")
         {
             self = .missing
+        } else if matches("none") || matches("-") || matches("?") || matches("..") {
+            self = .placeholder
         } else if matches("total") || matches("totals") || matches("grand total") || matches("sum") {
             self = .total
         } else {

@@ -5,7 +5,11 @@ import Text
 
 /// The name and the type of each column, decided from all its cells, or by the field of a schema.
 struct ColumnPlan {
-    enum Kind: String { case text, number, boolean, json }
+    enum Kind: String {
+        case text, number, boolean, json
+        /// Each cell is a number or a boolean if it is written as in JSON, and otherwise text.
+        case mixed
+    }
 
     struct Column {
         /// Its place in a row.
@@ -26,6 +30,8 @@ struct ColumnPlan {
         let known: Kind?
         /// Whether the user, the file, the topic or the schema rules out numbers.
         let isText: Bool
+        /// Whether the file tells its numbers from its texts, and the column has both. It then counts as text too.
+        let isMixed: Bool
         /// Whether the user has said that it has numbers.
         let isNumber: Bool
         /// Whether cells that are objects and arrays in JSON stand for these.
@@ -41,14 +47,18 @@ struct ColumnPlan {
     let hasGuards: Bool
     /// Whether the file may be the export of a table, whose names `ExportedNames` restores.
     let hasTableNames: Bool
+    let keepsSpaces: Bool
 
     init(
-        _ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions, fields: SchemaFields?, hasGuards: Bool
+        _ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions, fields: SchemaFields?,
+        export: ExportedRecord?, hasGuards: Bool
     ) throws(Failure) {
-        self.hasGuards = hasGuards
-        hasTableNames = layout.hasByteOrderMark && !layout.names.starts(with: ExportedNames.downloadStart)
+        (self.hasGuards, keepsSpaces) = (hasGuards, layout.keepsSpaces)
+        let isDownload = export?.isDownload == true
+        hasTableNames = layout.hasByteOrderMark && !isDownload
+        if export != nil { notes.append("the metadata columns give each record its key, time and headers") }
         if hasGuards { notes.append("the apostrophes that protect cells from spreadsheets are dropped") }
-        let names = named(layout, profiles, options)
+        let names = named(layout, profiles, options, isDownload: isDownload)
         let writtenNames = Set(names.map(\.name))
         let sources = names.map { index, written in
             let name =
@@ -61,13 +71,17 @@ struct ColumnPlan {
             if isNumber || known == .number && options.knownTypes.quantities.contains(name) {
                 profile.assumeQuantities()
             }
+            let isOnlyText =
+                options.textColumns.contains { $0 == name || $0 == written } || profile.isMarkedAsText
+                || export?.columns.contains(written) == true && ExportedRecord.textColumns.contains(written)
+            let showsKinds = hasGuards || isDownload || layout.hasByteOrderMark && !profile.spellings.hasUnquotedText
+            let isMixed = showsKinds && profile.spellings.isMixed && field?.kind == nil && !isOnlyText && !isNumber
             let isText =
                 field?.kind.map { $0 != .number && $0 != .integer }
-                ?? (options.textColumns.contains { $0 == name || $0 == written } || profile.isMarkedAsText
-                    || known == .text && !isNumber)
+                ?? (isOnlyText || isMixed || known == .text && !isNumber)
             return Source(
                 index: index, name: name, profile: profile, field: field, known: known, isText: isText,
-                isNumber: isNumber, mayBeNested: layout.hasByteOrderMark || known == .json)
+                isMixed: isMixed, isNumber: isNumber, mayBeNested: layout.hasByteOrderMark || known == .json)
         }
         let renamed = zip(sources, names).filter { $0.name != $1.name }.map { source, _ in source.name }
         if !renamed.isEmpty { notes.append("names are spelled as in the topic's records: \(Self.list(renamed))") }
@@ -92,11 +106,13 @@ struct ColumnPlan {
             let example = (numbers.other ?? numbers.id).map { ": \($0)" } ?? ""
             throw Failure("column '\(other.name)' cannot be read as numbers\(example)")
         }
+        try checkPlaceholders(sources.filter { kind(of: $0) == .number || kind(of: $0) == .boolean })
         columns = sources.map { source in
             var column = Column(index: source.index, name: source.field?.name ?? source.name, kind: kind(of: source))
             if let fields { column.emptyValue = fields.emptyValue(of: source.field) }
             column.takesEmptyText =
-                column.kind == .text && source.field.map { $0.kind == .string && $0.symbols.isEmpty } != false
+                [.text, .mixed].contains(column.kind)
+                && source.field.map { $0.kind == .string && $0.symbols.isEmpty } != false
             return column
         }
         explainKinds(of: sources)
@@ -106,13 +122,14 @@ struct ColumnPlan {
 
     /// Leaves out columns with neither a name nor a value. Names differ in more than case, because SQL ignores it,
     /// unless they come from Myelin's own records.
-    private mutating func named(_ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions)
+    private mutating func named(
+        _ layout: CSVLayout, _ profiles: [ColumnProfile], _ options: FileOptions, isDownload: Bool
+    )
         -> [(index: Int, name: String)]
     {
         let columns = layout.names.map { [hasGuards] name in
             name.trimmingPrefix(hasGuards ? "'" : "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
         }
-        let isDownload = columns.starts(with: ExportedNames.downloadStart)
         // A spreadsheet may have saved the export without its byte order mark.
         let written = isDownload ? columns : columns.map(ExportedNames.unescaped)
         let fields =
@@ -241,6 +258,16 @@ struct ColumnPlan {
             advice: others + [cellAdvice] + (line <= namesLine + 2 ? lineAdvice : []))
     }
 
+    private func checkPlaceholders(_ typed: [Source]) throws(Failure) {
+        for source in typed {
+            guard let cell = source.profile.placeholder else { continue }
+            throw Failure(
+                "\(cell) in column '\(source.name)', which takes \(kind(of: source) == .number ? "numbers" : "true or false")",
+                advice: ["If it means that the value is missing: --null '\(cell.text)'"]
+                    + (source.field?.kind == nil ? ["To keep it as text: --text-column '\(source.name)'"] : []))
+        }
+    }
+
     private func kind(of source: Source) -> Kind {
         let profile = source.profile
         let numbers = profile.numbers(with: decimalMark)
@@ -257,12 +284,14 @@ struct ColumnPlan {
         // A spreadsheet counts days from another year than Avro does, so a number is not taken for a date.
         case .string?, .date?, .time?: return .text
         case .timestamp?: return isNumeric && !numbers.hasQuantity ? .number : .text
+        case nil where source.isMixed: return .mixed
         case nil where source.isText: return .text
         case nil where isNumeric: return .number
         case nil where profile.valueCount == 0: return source.known == .boolean ? .boolean : .text
         case nil where profile.booleanCount == profile.valueCount: return .boolean
         case nil:
-            let isNested = source.mayBeNested && profile.documentCount == profile.valueCount && profile.missing == nil
+            let hasWords = profile.missing != nil || profile.placeholder != nil
+            let isNested = source.mayBeNested && profile.documentCount == profile.valueCount && !hasWords
             return isNested ? .json : .text
         }
     }
@@ -276,7 +305,7 @@ struct ColumnPlan {
         guard !hasGuards else { return }
         let kept = sources.filter { source in
             let count = max(source.profile.numbers(with: mark).count, source.profile.booleanCount)
-            return source.known == .text && count > 0 && count == source.profile.valueCount
+            return source.known == .text && !source.isMixed && count > 0 && count == source.profile.valueCount
         }
         if !kept.isEmpty {
             notes.append("in \(Self.list(kept.map(\.name))), cells stay text as in the topic's records")

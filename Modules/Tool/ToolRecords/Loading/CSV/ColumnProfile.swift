@@ -60,12 +60,25 @@ struct ColumnProfile {
         }
     }
 
+    /// How the cells are written, which in an export shows the kind of each value.
+    struct Spellings {
+        fileprivate(set) var kinds: ValueKinds = []
+        fileprivate(set) var hasUnquotedText = false
+
+        var isMixed: Bool { kinds.rawValue.nonzeroBitCount > 1 }
+    }
+
+    /// An export has this among doubles.
+    private static let notANumber = Array("NaN".utf8)
+
     /// Of the cells that are neither empty nor a word for a missing value.
     private(set) var valueCount: Int64 = 0
     private(set) var booleanCount: Int64 = 0
     /// The cells that are an object or an array in JSON.
     private(set) var documentCount: Int64 = 0
     private(set) var missing: CellExample?
+    private(set) var placeholder: CellExample?
+    private(set) var spellings = Spellings()
     /// A number such as `1,234`, whose value depends on the decimal mark.
     private(set) var ambiguous: CellExample?
     private(set) var ambiguousCount: Int64 = 0
@@ -78,7 +91,7 @@ struct ColumnProfile {
     private var withPoint = Numbers()
     private var withComma = Numbers()
 
-    var isEmpty: Bool { valueCount == 0 && missing == nil }
+    var isEmpty: Bool { valueCount == 0 && missing == nil && placeholder == nil }
 
     func numbers(with mark: DecimalMark) -> Numbers { mark == .point ? withPoint : withComma }
 
@@ -92,6 +105,7 @@ struct ColumnProfile {
         let range = cell.trimmed(in: bytes)
         let point = CellNumber(range, in: bytes, mark: .point)
         let comma = point?.dependsOnMark == false ? point : CellNumber(range, in: bytes, mark: .comma)
+        noteSpelling(of: cell, in: bytes, isNumber: point != nil || comma != nil)
         switch (point, comma) {
         case (let point?, _?):
             guard point.dependsOnMark else { break }
@@ -103,6 +117,9 @@ struct ColumnProfile {
             switch range.isEmpty ? .missing : CellWord(range, in: bytes) {
             case .missing?:
                 if missing == nil { missing = example() }
+                return
+            case .placeholder?:
+                if placeholder == nil { placeholder = example() }
                 return
             case .boolean?: booleanCount += 1
             case .total?, nil:
@@ -118,6 +135,17 @@ struct ColumnProfile {
         if cell.isMarkedAsText { isMarkedAsText = true }
         withPoint.add(point, in: bytes, example)
         withComma.add(comma, in: bytes, example)
+    }
+
+    private mutating func noteSpelling(of cell: CSVCell, in bytes: SharedBytes, isNumber: Bool) {
+        if isNumber || cell.isGuardedNumber(in: bytes) {
+            spellings.kinds.insert(.numbers)
+        } else if case .boolean? = CellWord(cell.range, in: bytes) {
+            spellings.kinds.insert(.booleans)
+        } else if cell.range.count != 3 || !bytes.has(Self.notANumber, at: cell.range.lowerBound) {
+            spellings.kinds.insert(.strings)
+            if !cell.isQuoted { spellings.hasUnquotedText = true }
+        }
     }
 }
 

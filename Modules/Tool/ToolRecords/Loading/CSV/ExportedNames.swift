@@ -7,9 +7,6 @@ import Text
 /// A table escapes a dot and an empty name, and appends `__2` to a name that is taken in any letter case, or
 /// that ends so itself.
 enum ExportedNames {
-    /// A download of records begins with these columns, and has the fields' own names.
-    static let downloadStart = ["_timestamp", "_partition", "_offset", "_key"]
-
     /// The fields of a table's columns. A number stays unless a table would add it again, because other programs
     /// number their columns in the same way.
     ///

@@ -32,8 +32,10 @@ package struct KnownTypes: Sendable {
             case .null, RecordSchemas.Decoded.maskedValue: continue
             case .string(let text):
                 // A file whose column had only "n/a" has stored that word, which tells nothing about later cells.
-                if case .missing? = CellWord(0..<text.utf8.count, in: SharedBytes(text)) { continue }
-                kind = .text
+                switch CellWord(0..<text.utf8.count, in: SharedBytes(text)) {
+                case .missing?, .placeholder?: continue
+                default: kind = .text
+                }
             case .boolean: kind = .boolean
             case .array, .object: kind = .json
             case .number(let text):

@@ -34,6 +34,7 @@ struct QuoteEvidence {
                 hasGuardedCell =
                     Self.guardedStarts.contains(bytes[cell.range.lowerBound + 1])
                     || layout.quotesSparingly && !needsQuotes(cell, in: bytes)
+                    || cell.range.allSatisfy { bytes[$0] < UInt8(ascii: "A") }
             }
         }
     }
