@@ -33,7 +33,7 @@ public struct SignedToken: Sendable {
             let header = try JSONDecoder().decode(Header.self, from: Data(header))
             guard header.crit == nil else { throw SaslRefusal.invalidToken }
             (algorithm, keyID) = (header.alg, header.kid)
-            self.claims = TokenClaims(try JSONDecoder().decode([String: Claim].self, from: Data(claims)))
+            self.claims = try TokenClaims(json: claims)
         } catch {
             throw .invalidToken
         }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import FoundationEssentials
 internal import Text
 
-/// The claims of a token.
+/// The claims of a token, or of an answer of OpenID Connect's UserInfo endpoint.
 ///
 /// A *path* is the name of a claim, or names with dots between them that lead to a nested one, as `realm_access.roles`
 /// does. A name may itself have dots, as in `kubernetes.io.namespace`. JSONPath's leading `$.` is ignored.
@@ -19,9 +20,12 @@ public struct TokenClaims: Hashable, Sendable {
 
     private let members: [String: Claim]
 
-    init(_ members: [String: Claim]) { self.members = members }
+    public init(json: [UInt8]) throws { members = try JSONDecoder().decode([String: Claim].self, from: Data(json)) }
 
     subscript(path: String) -> Claim? { members[path] ?? Claim.object(members)[path.trimmingPrefix("$.")] }
+
+    /// A claim that is null counts as missing.
+    public func has(_ path: String) -> Bool { self[path] ?? .null != .null }
 
     public func text(_ path: String) -> String? { self[path]?.text }
 
@@ -29,7 +33,9 @@ public struct TokenClaims: Hashable, Sendable {
     public func texts(_ path: String) -> [String] { self[path]?.texts ?? [] }
 
     /// Some providers send a boolean as a string.
-    public func isTrue(_ path: String) -> Bool { self[path] == .boolean(true) || text(path) == "true" }
+    public func truth(_ path: String) -> Bool? {
+        if case .boolean(let truth) = self[path] { truth } else { text(path).map { $0.lowercased() == "true" } }
+    }
 
     /// The groups in a list, or in a string with commas between them. Their names are not shortened in any way.
     ///
@@ -42,7 +48,7 @@ public struct TokenClaims: Hashable, Sendable {
         case nil, .null:
             // OpenID Connect Core, section 5.6.2. Entra ID does this above 200 groups, and has a claim of its own too.
             let name = String(path.trimmingPrefix("$."))
-            if self["_claim_names." + name] != nil || name == "groups" && isTrue("hasgroups") {
+            if self["_claim_names." + name] != nil || name == "groups" && truth("hasgroups") == true {
                 return .unknown(cause: "it has a link in place of its groups, as Entra ID sends above 200 groups")
             }
             return isOptional || self[path] == .null ? .listed([]) : .unknown(cause: "it has no claim '\(path)'")
