@@ -488,7 +488,7 @@ let portal: [Target] = [
             "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
             "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RowStore", "PortalAPI",
             "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
-            "ClusterSecurity", "ReviewsModel", "ReviewsPortal",
+            "ClusterSecurity", "ReviewsModel", "ReviewsPortal", "TokenCheck",
             "Logging",
         ],
         exclude: ["Snapshots"]),

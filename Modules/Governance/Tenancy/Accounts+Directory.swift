@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Primitives
+
 // What the feature that serves SCIM may do to accounts. It acts without an account of its own.
+
+/// The administrators' groups that a token has named, and for which the directory has sent no member. They count beside
+/// the directory's groups, so that SCIM does not leave the platform without administrators.
+package struct UnsentGroups: Codable, Hashable, Sendable {
+    package var names: [String]
+    let until: Timestamp
+
+    package init(_ names: [String], until: Timestamp) { (self.names, self.until) = (names, until) }
+}
 
 extension Account {
     /// The directory's groups, if they replace those in the provider's tokens. They wait until the address is proved,

@@ -95,7 +95,7 @@ extension Accounts<Draft> {
         -> Account
     {
         var (link, account) = try passwordLink(code, at: now)
-        if account.provedAt == nil, account.identity == nil { try prove(&account, by: rules) }
+        if account.provedAt == nil, !account.isLinked { try prove(&account, by: rules) }
         if link.appoints == true { try appoint(&account) }
         return try changePassword(of: account, hash: hash, keeping: nil)
     }

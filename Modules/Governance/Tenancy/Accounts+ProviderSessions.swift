@@ -2,11 +2,9 @@
 
 public import Primitives
 
-/// The refresh token with which the portal keeps asking the identity provider for a person's groups.
+/// The refresh token with which the portal keeps asking the provider whether it knows a person, and in which groups.
 public struct ProviderSession: Row {
     public static let kind = "provider-session"
-    /// For how long groups count after the provider has named them.
-    static let groupMinutes: Int64 = 60
     /// Leaves half an hour for an outage of the provider, and stays below the 30 minutes after which Keycloak ends an
     /// idle session.
     fileprivate static let renewalMinutes: Int64 = 25
@@ -18,14 +16,17 @@ public struct ProviderSession: Row {
     public var identity: String
     public var refreshToken: String
     public var renewsAt: Timestamp
+
+    /// Groups count for an hour after the provider has named them.
+    package static func endOfGroups(namedAt time: Timestamp) -> Timestamp { time.advanced(byMilliseconds: 3_600_000) }
 }
 
 /// What the provider has said about a `ProviderSession`.
 public enum ProviderAnswer: Sendable {
     /// The provider has accepted the refresh token, and may have replaced it.
     ///
-    /// - Parameter groups: Nil if they could not be read.
-    case renewed(refreshToken: String, groups: [String]?)
+    /// - Parameter groups: Nil if they could not be read now.
+    case renewed(refreshToken: String, groups: ProviderGroups?)
     /// The person was deactivated, or has to sign in again.
     case ended
 }
@@ -44,12 +45,12 @@ extension Accounts {
 
 extension Accounts<Draft> {
     mutating func beginProviderSession(of account: Account, as person: ProviderPerson) throws {
-        guard let token = person.refreshToken, account.hasGroupsOfProvider || !person.hasAllGroups else {
+        guard let token = person.refreshToken, account.provedDirectoryGroups == nil else {
             return try endProviderSession(of: account.email)
         }
         put(
             ProviderSession(
-                id: account.email, identity: person.identity, refreshToken: token,
+                id: account.email, identity: person.identity.subjectKey, refreshToken: token,
                 renewsAt: later(byMinutes: ProviderSession.renewalMinutes)))
     }
 
@@ -62,7 +63,7 @@ extension Accounts<Draft> {
     /// - Returns: Nil if another portal was quicker, or the session has lost its purpose.
     public mutating func claimProviderSession(of email: String) throws -> ProviderSession? {
         guard var session = try find(ProviderSession.self, email), session.renewsAt <= now else { return nil }
-        guard try account(of: session) != nil else {
+        guard let account = try account(of: session), try account.groups != nil || !browsers(of: account).isEmpty else {
             delete(session)
             return nil
         }
@@ -78,14 +79,13 @@ extension Accounts<Draft> {
         else { return }
         guard case .renewed(let refreshToken, let groups) = answer else {
             delete(session)
+            for browser in try browsers(of: account) { delete(browser) }
             return try expireGroups(of: account, by: rules)
         }
         session.refreshToken = refreshToken
         if groups != nil { session.renewsAt = later(byMinutes: ProviderSession.renewalMinutes) }
-        if groups?.isEmpty == true { delete(session) } else { put(session) }
-        guard let groups else { return }
-        try draft.members.setGroups(groups, of: account, by: rules)
-        try draft.teamTokens.stopOrphans(of: account.email)
+        put(session)
+        if let groups { try noteGroups(groups, of: account, by: rules) }
     }
 
     /// Takes away the roles of groups that the provider does not confirm. A browser that loses one has to sign in
@@ -97,10 +97,13 @@ extension Accounts<Draft> {
                 || all(Member.self, where: "account", is: account.email).contains { $0.byGroup != nil })
         try draft.members.setGroups([], of: account, by: rules)
         guard losesRoles else { return }
-        for token in try all(AccessToken.self, where: "account", is: account.email)
-        where token.use == .session && token.origin == .provider {
-            delete(token)
-        }
+        for browser in try browsers(of: account) { delete(browser) }
+    }
+
+    /// The sessions that have begun with a sign-in through the provider.
+    private func browsers(of account: Account) throws -> [AccessToken] {
+        try all(AccessToken.self, where: "account", is: account.email)
+            .filter { $0.use == .session && $0.origin == .provider }
     }
 
     private func account(of session: ProviderSession) throws -> Account? {

@@ -17,15 +17,21 @@ public struct Account: Row {
     public var createdAt: Timestamp
     /// When the holder proved that the address is theirs; nil while it is only a claim.
     public var provedAt: Timestamp?
-    /// The issuer and `sub` by which an identity provider knows the holder, with a space between them.
+    /// The issuer and `sub` by which an identity provider knows the holder, with a space between them. See `isLinked`.
     public var identity: String?
+    /// The issuer, and the name and value of the `ProviderIdentity.claim`, with spaces between them. It takes
+    /// precedence over `identity`. Nil if no sign-in has had such a claim.
+    var lastingIdentity: String?
     /// The last sign-in through the provider.
     public var signedInAt: Timestamp?
     /// The holder's groups, as the provider last named them. They count until `groupsUntil`.
     public var groups: [String]?
     public var groupsUntil: Timestamp?
+    /// Why the provider's last answer did not tell the holder's groups; nil if it did.
+    public internal(set) var unknownGroupsCause: String?
     /// The holder's groups in the company's directory; nil unless the directory manages the account by SCIM.
     public var directoryGroups: [String]?
+    package var unsentGroups: UnsentGroups?
     /// Whether the account is a platform administrator only through one of its groups.
     public var isAdminByGroup: Bool?
     /// Whether the account may read the usage and the costs of all tenants. That gives it no right to their data.

@@ -42,14 +42,15 @@ extension Members<Draft> {
     @discardableResult
     public mutating func setGroups(_ groups: [String], of account: Account, by rules: SignInRules) throws -> Account {
         var account = account
-        let groups = account.provedDirectoryGroups ?? groups.map(Account.id)
-        account.groups = groups.isEmpty ? nil : groups
-        // A directory reports each change by itself.
-        let end =
-            account.provedDirectoryGroups == nil
-            ? now.advanced(byMilliseconds: ProviderSession.groupMinutes * 60_000)
-            : now.advanced(byDays: rules.groupDays)
-        account.groupsUntil = groups.isEmpty ? nil : end
+        var (groups, end) = (groups.map(Account.id), ProviderSession.endOfGroups(namedAt: now))
+        if account.directoryGroups == nil || account.unsentGroups?.until ?? now <= now { account.unsentGroups = nil }
+        if let sent = account.provedDirectoryGroups {
+            groups = sent + (account.unsentGroups?.names ?? [])
+            // A directory reports each change by itself.
+            end = account.unsentGroups?.until ?? now.advanced(byDays: rules.groupDays)
+            try draft.accounts.endUnknownGroups(of: &account)
+        }
+        (account.groups, account.groupsUntil) = groups.isEmpty ? (nil, nil) : (groups, end)
         if !account.isPlatformAdmin || account.isAdminByGroup == true {
             account.isPlatformAdmin = rules.adminGroups.contains { account.isIn(Account.id(of: $0)) }
             account.isAdminByGroup = account.isPlatformAdmin ? true : nil

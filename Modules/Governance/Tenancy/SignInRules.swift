@@ -11,6 +11,8 @@ public struct SignInRules: Sendable {
     /// For how long the portal relies on a sign-in through the provider, or on a directory that has fallen silent.
     public var groupDays: Int
     public var hasProvider = false
+    /// Whether people cannot choose their address at the provider.
+    public var trustsAddresses = false
     /// This portal's own setting. `Accounts.enforcesSSO` also knows those of the other portals.
     public var allowsPasswords = true
     public var sessionHours = 7 * 24

@@ -101,11 +101,13 @@ extension BrokerSetting {
             + "portal renews people's groups.")
     public static let trustsPortalProviderEmail = BrokerKey<Bool>(
         "myelin.portal.oidc.trust.email", .boolean, default: "false",
-        meaning: "Whether an address counts as proved when the identity provider sends no email_verified. Set it only "
-            + "if users cannot choose their address there.")
+        meaning: "Whether an address counts as verified when the identity provider sends no email_verified. A person "
+            + "with email_verified=false can then sign in too, but that address stays unverified. Set it only if users "
+            + "cannot choose their address there.")
     public static let portalProviderGroupsClaim = BrokerKey<String>(
         "myelin.portal.oidc.groups.claim", .string, default: "groups", .nonEmpty,
-        meaning: "Claim in which the identity provider lists a user's groups.")
+        meaning: "Claim in which the identity provider lists a user's groups. Dots lead to a nested claim, as in "
+            + "realm_access.roles.")
     public static let portalProviderGroupDays = BrokerKey<Int>(
         "myelin.portal.oidc.groups.days", .int, default: "14", .between(1, 3650),
         meaning: "Days after a user's last sign-in through the identity provider at which personal tokens pause while "
@@ -116,8 +118,9 @@ extension BrokerSetting {
             + "request, so a token can be rotated without a restart. Not set: SCIM is off.")
     public static let portalSCIMClaim = BrokerKey<String?>(
         "myelin.portal.scim.claim", .string, default: nil, .nonEmpty,
-        meaning: "Claim of the ID token that equals a user's `externalId` in SCIM, such as `oid` for Entra ID. "
-            + "Not set: a person is matched by the verified email address.")
+        meaning: "Claim of the ID token by which alone a person is matched with a SCIM user's `externalId`. Not set: "
+            + "the id of myelin.portal.oidc.subject.claim if it has at least 16 characters, and then the verified address."
+    )
     public static let portalSCIMExempt = BrokerKey<[String]>(
         "myelin.portal.scim.exempt", .list, default: "",
         meaning: "Addresses of people who may use the portal although SCIM has not sent them, or `*` for everybody. "

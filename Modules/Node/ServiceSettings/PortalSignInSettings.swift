@@ -25,9 +25,11 @@ extension BrokerSetting {
         "myelin.portal.oidc.audiences", .list, default: "",
         meaning: "The API, the MCP server and the Iceberg catalog accept a JWT of the identity provider that names one "
             + "of these audiences. Empty: they accept none.")
-    public static let portalProviderSubjectClaim = BrokerKey<String>(
-        "myelin.portal.oidc.subject.claim", .string, default: "sub", .nonEmpty,
-        meaning: "Claim in which such a JWT has the value that the person's ID token has in sub.")
+    public static let portalProviderSubjectClaim = BrokerKey<String?>(
+        "myelin.portal.oidc.subject.claim", .string, default: nil, .nonEmpty,
+        meaning: "Claim that identifies a person in ID tokens, in access tokens and as SCIM's `externalId`. The "
+            + "provider must never give its value to somebody else. An ID token without it counts by `sub`. Not set: "
+            + "`oid` for Entra ID, `uid` for Okta's access tokens, and otherwise `sub`.")
     public static let portalAgentScopes = BrokerKey<[String]>(
         "myelin.portal.oidc.mcp.scopes", .list, default: "",
         meaning: "Scopes that MCP clients are told to request, for an identity provider that chooses a token's "

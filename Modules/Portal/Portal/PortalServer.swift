@@ -128,6 +128,7 @@ extension SignInRules {
             admins: settings.admins, adminGroups: settings.adminGroups, privacyGroups: settings.privacyGroups,
             groupDays: settings.groupDays)
         hasProvider = settings.identityProvider != nil
+        trustsAddresses = settings.process?[.trustsPortalProviderEmail] == true
         allowsPasswords = settings.allowsPasswords
         sessionHours = settings.sessionHours
         tokenDaysMax = settings.tokenDaysMax

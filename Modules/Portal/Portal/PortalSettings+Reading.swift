@@ -78,7 +78,7 @@ extension PortalSettings {
             identityProvider?.scopes = ["openid"] + settings[.portalProviderScopes].filter { $0 != "openid" }
             identityProvider?.groupsClaim = settings[.portalProviderGroupsClaim]
             identityProvider?.externalIDClaim = settings[.portalSCIMClaim]
-            identityProvider?.trustsEmail = settings[.trustsPortalProviderEmail]
+            identityProvider?.subjectClaim = settings[.portalProviderSubjectClaim]
         }
     }
 }

@@ -54,6 +54,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .identitySuspended: "Identity suspended"
         case .tokenChanged: "Team token"
         case .emergencyAccess: "Emergency access"
+        case .groupsUnknown: "Groups unknown"
         case .passwordsAllowed: "Passwords allowed again"
         case .tokenExpiring: "Token expires soon"
         case .tableTroubled: "Table stopped or behind"

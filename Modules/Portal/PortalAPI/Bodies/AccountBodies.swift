@@ -43,10 +43,15 @@ package struct AccountView: APIBody {
     package var isPrivacyOfficer: Bool?
     /// Whether SCIM decides if it is enabled, and in which groups it is.
     package var isManagedByDirectory: Bool?
+    /// Whether a person of the identity provider can sign in to it.
+    package var isLinked: Bool?
+    /// Why the identity provider's last answer did not tell the holder's groups; absent if it did.
+    package var unknownGroupsCause: String?
 
     package static let example = AccountView(
         email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false, isProved: true,
-        isCostViewer: false, isPrivacyOfficer: false, isManagedByDirectory: false)
+        isCostViewer: false, isPrivacyOfficer: false, isManagedByDirectory: false, isLinked: true,
+        unknownGroupsCause: "it names more than 1000 groups")
     package static let schemaName = "Account"
 }
 
@@ -56,7 +61,8 @@ extension AccountView {
             email: account.email, name: account.name, isPlatformAdmin: account.isPlatformAdmin,
             isDisabled: account.isDisabled, isProved: account.provedAt != nil,
             isCostViewer: account.isCostViewer == true, isPrivacyOfficer: account.isPrivacyOfficer == true,
-            isManagedByDirectory: account.directoryGroups != nil)
+            isManagedByDirectory: account.directoryGroups != nil, isLinked: account.isLinked,
+            unknownGroupsCause: account.unknownGroupsCause)
     }
 }
 

@@ -13,6 +13,9 @@ package enum AccountEndpoints {
         "Shut an account out, or make it an administrator, a cost viewer or a privacy officer", .platformAdmin)
     package static let deleteAccount = Endpoint<NoContent, NoContent>(
         .delete, "accounts/{account}", "Delete my account, or as a platform administrator another one", .account)
+    package static let unlinkAccount = Endpoint<NoContent, NoContent>(
+        .delete, "accounts/{account}/sso-link",
+        "Unlink an account from its person at the identity provider; ends its sessions and tokens", .platformAdmin)
     package static let makeToken = Endpoint<Login, NewToken>(
         .post(retry: .unprotected), "tokens", "Create a token for a program", .anybody)
     package static let tokens = Endpoint<NoContent, List<TokenView>>(

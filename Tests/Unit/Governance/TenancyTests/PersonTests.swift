@@ -13,7 +13,8 @@ extension MemoryRows {
         groups: [String] = [], by rules: SignInRules = SignInRules(admins: ["boss@example.com"])
     ) throws -> Account {
         let person = ProviderPerson(
-            issuer: issuer, subject: sub ?? email, email: email, name: "Somebody", isProved: isProved, groups: groups)
+            ProviderIdentity(issuer: issuer, subject: sub ?? email), email: email, name: "Somebody",
+            isVerified: isProved ? true : nil, groups: .listed(groups))
         return try decide { try $0.accounts.signIn(person, by: rules) }
     }
 }
@@ -183,7 +184,7 @@ struct PersonTests {
         for account in [try register(), try rows.signIn("cat@example.com", isProved: false)] {
             _ = try rows.decide { [boss] in try $0.accounts.makePasswordLink(code: "c", for: account.email, by: boss) }
             let reset = try rows.decide { try $0.accounts.resetPassword(code: "c", hash: "new") }
-            #expect(reset.isIdentified == (account.identity == nil))
+            #expect(reset.isIdentified == !account.isLinked)
         }
     }
 

@@ -17,9 +17,12 @@ struct ProviderSessionTests {
     }
 
     @discardableResult
-    private mutating func signIn(refreshToken: String? = "first", at now: Int64 = 1_000) throws -> Account {
+    private mutating func signIn(
+        groups: ProviderGroups = .listed(["leads"]), refreshToken: String? = "first", at now: Int64 = 1_000
+    ) throws -> Account {
         var person = ProviderPerson(
-            issuer: "idp", subject: "7", email: Self.bob, name: "Bob", isProved: true, groups: ["leads"])
+            ProviderIdentity(issuer: "idp", subject: "7"), email: Self.bob, name: "Bob", isVerified: true,
+            groups: groups)
         person.refreshToken = refreshToken
         return try world.rows.decide(at: now) { draft in
             let account = try draft.accounts.signIn(person, by: SignInRules())
@@ -51,7 +54,7 @@ struct ProviderSessionTests {
         #expect(try claim(at: Self.due - 1) == nil)
         let session = try claim()
         #expect(try claim() == nil)
-        try settle(session, by: .renewed(refreshToken: "second", groups: ["leads"]))
+        try settle(session, by: .renewed(refreshToken: "second", groups: .listed(["leads"])))
         #expect(try world.rows.find(Account.self, Self.bob)?.groupsUntil == Timestamp(Self.due + 3_600_000))
         #expect(try claim(at: 2 * Self.due)?.refreshToken == "second")
     }
@@ -68,7 +71,7 @@ struct ProviderSessionTests {
     mutating func left() throws {
         let bob = try signIn()
         let token = try createToken(by: bob)
-        try settle(claim(), by: .renewed(refreshToken: "second", groups: ["staff"]))
+        try settle(claim(), by: .renewed(refreshToken: "second", groups: .listed(["staff"])))
         #expect(try world.rows.role(of: bob, in: "pay") == nil)
         try signIn()
         #expect(try world.rows.role(of: token, in: "pay") == nil)
@@ -82,6 +85,45 @@ struct ProviderSessionTests {
         #expect(try [bob, token].allSatisfy { try world.rows.role(of: $0, in: "pay") == nil })
         #expect(try world.rows.find(AccessToken.self, "browser") == nil && claim(at: 2 * Self.due) == nil)
         try signIn()
+        #expect(try world.rows.role(of: token, in: "pay") == .developer)
+    }
+
+    @Test(
+        "a person without groups is asked for while a browser is signed in, and a refusal ends that session",
+        arguments: [true, false])
+    mutating func withoutGroups(isSignedIn: Bool) throws {
+        let bob = try signIn(groups: .listed([]))
+        guard isSignedIn else {
+            try world.rows.decide { try $0.accounts.revokeToken("browser", by: bob) }
+            #expect(try claim() == nil && world.rows.find(ProviderSession.self, Self.bob) == nil)
+            return
+        }
+        try settle(claim(), by: .ended)
+        #expect(try world.rows.find(AccessToken.self, "browser") == nil)
+    }
+
+    @Test(
+        "unknown groups neither end nor extend a role, and the person and the administrators are told",
+        arguments: [true, false])
+    mutating func unknownGroups(isAtSignIn: Bool) throws {
+        let (bob, unknown) = (try signIn(), ProviderGroups.unknown(cause: "it has a link"))
+        let token = try createToken(by: bob)
+        if isAtSignIn {
+            try signIn(groups: unknown, at: Self.due)
+        } else {
+            try settle(claim(), by: .renewed(refreshToken: "second", groups: unknown))
+        }
+        func audiences() throws -> Set<Audience> {
+            let notices = try world.rows.all(Notice.self, where: "type", is: "groups.unknown")
+            return Set(notices.filter { $0.text.contains("it has a link") }.map(\.audience))
+        }
+        let stored = try #require(try world.rows.find(Account.self, Self.bob))
+        #expect(try world.rows.role(of: bob, in: "pay") == .admin && stored.groupsUntil == bob.groupsUntil)
+        #expect(try audiences() == [.account(Self.bob), .platform])
+
+        try world.rows.decide { try $0.accounts.expireGroups(of: stored, by: SignInRules()) }
+        #expect(try signIn(groups: unknown).unknownGroupsCause != nil && world.rows.role(of: bob, in: "pay") == nil)
+        #expect(try signIn().unknownGroupsCause == nil && audiences() == [.platform])
         #expect(try world.rows.role(of: token, in: "pay") == .developer)
     }
 

@@ -102,7 +102,9 @@ struct DirectoryTests {
         try world.addUser("viewer")
         try world.patchGroup("devs", #"{"op":"add","path":"members","value":[{"value":"viewer"}]}"#)
         #expect(try world.role(of: "viewer") == .viewer)
-        #expect(try !world.signIn("viewer", groups: ["platform"]).isPlatformAdmin)
+        try world.addGroup("platform", "ann")
+        try world.give(.admin, to: "group:leads")
+        #expect(try !world.signIn("viewer", groups: ["platform", "leads"]).isPlatformAdmin)
         #expect(try world.role(of: "viewer") == .developer)
     }
 
@@ -139,6 +141,111 @@ struct DirectoryTests {
         #expect(try world.signIn("lee").email == "ann@pay.example")
         try world.addUser("bob", #","externalId":"2""#)
         #expect(try world.signIn("robert", isProved: false, externalID: "2").email == "bob@pay.example")
+    }
+
+    @Test(
+        "a long id at the provider finds its user without a setting or an address, and a short one does not",
+        arguments: [nil, "eve@pay.example"])
+    mutating func matchingByID(email: String?) throws {
+        func signIn(as id: String) throws -> Account {
+            let person = ProviderPerson(
+                ProviderIdentity(issuer: "idp", subject: id), email: email, name: nil, isVerified: false,
+                groups: .unknown(cause: "many"))
+            return try world.decide { try $0.accounts.signIn(person, by: $1) }
+        }
+        #expect(throws: TenancyRefusal.self) { try signIn(as: "1") }
+        try world.patchUser("ann", #"{"op":"replace","path":"externalId","value":"00u1234567890abcdefg"}"#)
+        let account = try signIn(as: "00u1234567890abcdefg")
+        #expect(
+            try account.email == "ann@pay.example" && account.unknownGroupsCause == nil
+                && world.role(of: "ann") == .developer)
+    }
+
+    @Test("a match proves only an address that the directory gives")
+    mutating func claimedAddress() throws {
+        world.rules.admins = ["chief@pay.example"]
+        try world.signIn("chief", subject: "s", isProved: false)
+        let account = try world.signIn("ann", subject: "s", externalID: "1")
+        #expect(account.email == "chief@pay.example" && account.provedAt == nil && !account.isPlatformAdmin)
+        #expect(throws: TenancyRefusal.self) { try world.signIn("ann", subject: "t", externalID: "1") }
+    }
+
+    @Test("a new user does not get the account of an earlier holder of its address")
+    mutating func reusedAddress() throws {
+        try world.signIn("bob", subject: "first")
+        try world.addUser("bob", #","externalId":"2""#)
+        #expect(throws: TenancyRefusal.self) { try world.signIn("bob", subject: "second", externalID: "2") }
+    }
+
+    @Test("a group answers to its id and its name, and no other group can take that id for its name")
+    mutating func objectID() throws {
+        let id = "5f0c7a52-0d0e-4c0b-9a53-6f6f1c2a9e01"
+        world.rules.adminGroups = [id]
+        try world.addUser("eve")
+        try world.addGroup("fake", named: id, externalID: "0a9b6a3e-77b1-4f6e-8a3c-2d1e0f9c8b02", "eve")
+        try world.addGroup("other", externalID: "devs", "eve")
+        try world.patchGroup("devs", #"{"op":"add","path":"externalId","value":"\#(id.uppercased())"}"#)
+        try world.give(.viewer, to: "group:\(id)", in: "web")
+        try world.runUpdate(of: "devs")
+        #expect(try world.role(of: "ann") == .developer && world.role(of: "ann", in: "web") == .viewer)
+        #expect(try world.account("ann").isPlatformAdmin)
+        #expect(try !world.signIn("eve", groups: [id]).isPlatformAdmin && world.role(of: "eve") == nil)
+
+        try world.decide { draft, _ in try draft.directory.deleteGroup("devs") }
+        try world.runUpdate(of: "devs")
+        #expect(
+            try !world.account("ann").isPlatformAdmin && world.rows.all(GroupRole.self, where: "group", is: id).isEmpty)
+    }
+
+    @Test("administrators whom SCIM has not sent can act until it has sent one who can sign in")
+    mutating func unsentAdministrator() throws {
+        world.rules.exemptFromSCIM = []
+        try world.signIn("chief", groups: ["platform"])
+        #expect(throws: TenancyRefusal.self) { try world.signIn("bob") }
+        try world.addGroup("platform", "ann")
+        #expect(try world.mayAct("chief"))
+        try world.signIn("ann")
+        #expect(try !world.mayAct("chief"))
+        try world.setActive("ann", false)
+        #expect(throws: TenancyRefusal.self) { try world.signIn("chief", groups: ["platform"]) }
+    }
+
+    @Test("a token makes an administrator for an hour, until SCIM has sent a member of that group")
+    mutating func unsentGroup() throws {
+        try world.signIn("chief", groups: ["platform"])
+        try world.addUser("chief")
+        let chief = try world.account("chief")
+        #expect(chief.isPlatformAdmin)
+        world.now = try #require(chief.groupsUntil).rawValue
+        #expect(world.now < 3_700_000)
+        try world.decide { try $0.accounts.expireGroups(of: chief, by: $1) }
+        #expect(try !world.account("chief").isPlatformAdmin)
+
+        try world.addGroup("platform")
+        #expect(try world.signIn("chief", groups: ["Platform"]).isPlatformAdmin)
+        #expect(try world.notices("changed").contains { $0.isCondition })
+        for verb in ["add", "remove"] {
+            try world.patchGroup("platform", #"{"op":"\#(verb)","path":"members","value":[{"value":"chief"}]}"#)
+        }
+        #expect(try !world.account("chief").isPlatformAdmin && !world.notices("changed").contains { $0.isCondition })
+    }
+
+    @Test("a team token outlasts the time between the provisioning of its creator and that of the creator's group")
+    mutating func teamTokenDuringTakeover() throws {
+        try world.give(.admin, to: "group:leads")
+        var person = ProviderPerson(
+            ProviderIdentity(issuer: "idp", subject: "bob"), email: "bob@pay.example", name: nil, isVerified: true,
+            groups: .listed(["leads"]))
+        person.refreshToken = "first"
+        let bob = try world.decide { try $0.accounts.signIn(person, by: $1) }
+        let token = try world.decide { draft, _ in
+            try draft.teamTokens.create("ci", of: "pay", as: .viewer, days: 1, secretHash: "00", by: bob)
+        }
+        try world.addUser("bob")
+        try world.addGroup("staff", "bob")
+        #expect(try world.rows.role(of: token.account, in: "pay") == nil)
+        try world.addGroup("leads", "bob")
+        #expect(try world.rows.role(of: token.account, in: "pay") == .viewer)
     }
 
     @Test("a deactivation reaches the account that a person had under another address")

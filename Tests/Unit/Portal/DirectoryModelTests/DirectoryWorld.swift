@@ -57,9 +57,14 @@ struct DirectoryWorld {
     }
 
     /// - Parameter id: Also the display name.
-    mutating func addGroup(_ id: String, named name: String? = nil, _ members: String...) throws {
+    mutating func addGroup(_ id: String, named name: String? = nil, externalID: String? = nil, _ members: String...)
+        throws
+    {
         let members = JSONValue.array(members.map { ["value": .string($0)] })
-        let operations = try PatchOperation.all(setting: ["displayName": .string(name ?? id), "members": members])
+        let operations = try PatchOperation.all(setting: [
+            "displayName": .string(name ?? id), "externalId": externalID.map(JSONValue.string) ?? .null,
+            "members": members,
+        ])
         try decide { try $0.directory.createGroup(id: id, GroupEdit(operations, isWhole: true), by: $1) }
     }
 
@@ -84,13 +89,13 @@ struct DirectoryWorld {
         _ id: String, subject: String? = nil, isProved: Bool = true, externalID: String? = nil, groups: [String] = []
     ) throws -> Account {
         var person = ProviderPerson(
-            issuer: "idp", subject: subject ?? id, email: "\(id)@pay.example", name: id, isProved: isProved,
-            groups: groups)
+            ProviderIdentity(issuer: "idp", subject: subject ?? id), email: "\(id)@pay.example", name: id,
+            isVerified: isProved ? true : nil, groups: .listed(groups))
         person.externalID = externalID
         return try decide { try $0.accounts.signIn(person, by: $1) }
     }
 
-    mutating func watch(by witness: DirectoryState.Witness? = nil) throws {
+    mutating func watch(by witness: DirectoryState.Mark? = nil) throws {
         try decide { try $0.directory.watch(by: witness, under: $1) }
     }
 

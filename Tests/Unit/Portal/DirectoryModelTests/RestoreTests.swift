@@ -18,9 +18,7 @@ struct RestoreTests {
         try world.runUpdate(of: "devs")
     }
 
-    private func witness(isUnbroken: Bool = true) throws -> DirectoryState.Witness {
-        DirectoryState.Witness(mark: try #require(try world.rows.directory.state()).mark, isUnbroken: isUnbroken)
-    }
+    private func witness() throws -> DirectoryState.Mark { try #require(try world.rows.directory.state()).mark }
 
     private mutating func restartAllBrokers() { world.home.brokers = [.run(1, at: 2), .run(2, at: 2)] }
 
@@ -46,8 +44,9 @@ struct RestoreTests {
     @Test(
         "a membership from before a restore counts only once SCIM or a token names it again", arguments: [true, false])
     mutating func membership(isNamedByToken: Bool) throws {
+        try world.addGroup("platform", "ann")
         world.home.life = "second"
-        try world.signIn("ann", groups: ["platform"])
+        try world.signIn("ann", groups: ["other"])
         #expect(try world.role(of: "ann") == nil && !world.account("ann").isPlatformAdmin)
         let filter = try Comparison.all(in: #"members.value eq "ann""#)
         #expect(try world.rows.directory.groups(matching: filter).isEmpty)
@@ -60,59 +59,37 @@ struct RestoreTests {
     }
 
     @Test(
-        "a restart of all brokers counts as a restore, unless a portal has run all along or has a recent file",
-        arguments: [
-            (true, 0, true, true), (false, 0, false, true), (false, 2, false, false), (nil, 0, false, false),
-        ] as [(Bool?, Int64, Bool, Bool)])
-    mutating func restart(isUnbroken: Bool?, hours: Int64, mayAct: Bool, keepsRole: Bool) throws {
-        let witness = try isUnbroken.map { try self.witness(isUnbroken: $0) }
+        "a restart of all brokers and portals pauses nobody, however long it takes", arguments: [true, false],
+        [0, 48] as [Int64])
+    mutating func restart(hasWitness: Bool, hours: Int64) throws {
+        let witness = hasWitness ? try self.witness() : nil
         world.now += hours * 3_600_000
         restartAllBrokers()
         #expect(try !world.mayAct("ann"))
         try world.watch(by: witness)
-        #expect(try world.mayAct("ann") == mayAct && world.notices("doubted").isEmpty == mayAct)
-        try world.signIn("ann")
-        #expect(try world.mayAct("ann") && (world.role(of: "ann") != nil) == keepsRole)
+        #expect(try world.mayAct("ann") && world.role(of: "ann") == .developer && world.notices("doubted").isEmpty)
     }
 
-    @Test("a leaver stays out after a rollback of all disks", arguments: [true, false])
-    mutating func rollbackOfAllDisks(hasMemory: Bool) throws {
-        let (snapshot, witness) = (world.rows, try witness(isUnbroken: hasMemory))
-        try world.setActive("ann", false)
-        world.rows = snapshot
-        if hasMemory { world.now += 11 * 60_000 } else { restartAllBrokers() }
-        try world.watch(by: witness)
-        #expect(try !world.mayAct("ann"))
-    }
-
-    @Test("only an administrator ends a pause, and that does not confirm the accounts of an earlier epoch")
-    mutating func endOfPause() throws {
-        try world.addUser("bob")
-        world.home.life = "second"
-        let ann = try world.signIn("ann")
-        restartAllBrokers()
-        try world.watch(by: try witness(isUnbroken: false))
-        #expect(throws: TenancyRefusal.self) {
-            try world.decide { draft, _ in try draft.directory.endPause(wasRolledBack: false, by: ann) }
-        }
-        #expect(try !world.mayAct("ann"))
-        try world.decide { [root = world.root] draft, _ in try draft.directory.endPause(wasRolledBack: false, by: root)
-        }
-        #expect(try world.mayAct("ann") && !world.mayAct("bob"))
-    }
-
-    @Test("a reported rollback ends the memberships, and resuming after a later restart does not undo it")
+    @Test("an administrator's report of a rollback pauses the accounts and ends the memberships")
     mutating func reportedRollback() throws {
-        for (start, wasRolledBack) in [(2, true), (3, false)] as [(Int64, Bool)] {
-            world.home.brokers = [.run(1, at: start)]
-            try world.watch(by: try witness(isUnbroken: false))
-            try world.decide { [root = world.root] draft, _ in
-                try draft.directory.endPause(wasRolledBack: wasRolledBack, by: root)
-            }
+        let (ann, root) = (try world.account("ann"), world.root)
+        #expect(throws: TenancyRefusal.self) {
+            try world.decide { draft, _ in try draft.directory.reportRollback(by: ann) }
         }
+        try world.decide { draft, _ in try draft.directory.reportRollback(by: root) }
         #expect(try !world.mayAct("ann"))
         try world.signIn("ann")
         #expect(try world.mayAct("ann") && world.role(of: "ann") == nil)
+    }
+
+    @Test("the migration ends the notice of a pause that a restart has begun")
+    mutating func earlierPause() throws {
+        let notice = Notice(
+            NoticeType(rawValue: "directory.doubted"), key: "directory/pause", to: .platform, about: "SCIM", text: "",
+            path: "/directory")
+        try world.decide { draft, _ in try draft.notices.raise(notice) }
+        try world.rows.migrate()
+        #expect(try world.notices("doubted").isEmpty)
     }
 
     @Test("a rolling restart pauses nobody, even in the older view of another portal")
@@ -139,7 +116,7 @@ struct RestoreTests {
         #expect(try !world.mayAct("ann"))
     }
 
-    @Test("rows from before SCIM let nobody act on a portal that serves it")
+    @Test("rows from before SCIM let only administrators act on a portal that serves it")
     func earlierRows() throws {
         var world = try DirectoryWorld()
         try world.signIn("ann")

@@ -41,7 +41,7 @@ extension Directory<Draft> {
     package mutating func deleteGroup(_ id: String) throws {
         let group = try group(id)
         delete(group)
-        try startUpdate(of: id, deleting: group.alias)
+        try startUpdate(of: id, deleting: group)
         try noteRevocation()
     }
 
@@ -49,8 +49,9 @@ extension Directory<Draft> {
         -> GroupProgress
     {
         var group = former
-        if let name = edit.displayName { try rename(&group, to: name, by: rules) }
         if let externalID = edit.externalID { group.externalID = externalID }
+        if let name = edit.displayName { try rename(&group, to: name, by: rules) }
+        if !former.alias.isEmpty, group.objectID != former.objectID { try startUpdate(of: group.id) }
         let epoch = try epoch()
         let changes = try changes(of: edit, in: group.id, epoch: epoch)
         if !changes.isEmpty || group.displayName != former.displayName || group.externalID != former.externalID {
@@ -69,12 +70,10 @@ extension Directory<Draft> {
             try edit.replacesMembers
             ? all(DirectoryMember.self, where: "group", is: group).map(\.user).filter { !edit.added.contains($0) }
             : edit.removed.sorted().filter { try member($0) != nil }
-        let joining = try edit.added.sorted().filter { try member($0)?.epoch != epoch }
-        return try (leaving.map { ($0, false) } + joining.map { ($0, true) }).map { id, joins in
-            guard let user = try find(DirectoryUser.self, id) else {
-                throw SCIMRefusal(.invalidValue, "no user has the id '\(id)', and a group cannot be a member")
-            }
-            return MemberChange(user: id, account: user.account, joins: joins)
+        let joining = try edit.added.sorted().filter { try !edit.onlyRemoves && member($0)?.epoch != epoch }
+        // A provider may name a nested group, or a user whom an administrator has deleted here.
+        return try (leaving.map { ($0, false) } + joining.map { ($0, true) }).compactMap { id, joins in
+            try find(DirectoryUser.self, id).map { MemberChange(user: id, account: $0.account, joins: joins) }
         }
     }
 
@@ -90,6 +89,7 @@ extension Directory<Draft> {
             teams.formUnion(try updateAccount(of: &user, joined: change.joins ? group.id : nil, by: rules))
         }
         next.done = progress.pending.dropLast(next.pending.count)
+        if next.done.contains(where: \.joins) { try endNotices(ofUnsentGroups: rules.adminGroups(among: group.names)) }
         if progress.defersRoles { try startUpdate(of: group.id) }
         if next.done.contains(where: { !$0.joins }) { try noteRevocation() }
         try tellOfTeamsWithoutAdministrator(among: teams)
@@ -111,10 +111,12 @@ extension Directory<Draft> {
         guard try first(GroupUpdate.self, matching: ["alias": key]) == nil else {
             throw SCIMRefusal(status: 503, "an earlier group with the displayName '\(name)' is still being deleted")
         }
-        let isFree = try first(DirectoryGroup.self, matching: ["alias": key]) == nil
+        // Whoever can name a group must not get the roles of another group's id.
+        let isOtherID = DirectoryGroup.isObjectID(key) && group.objectID ?? key != key
+        let isFree = try !isOtherID && groups(answeringTo: key).allSatisfy { $0.id == group.id }
         if group.alias.isEmpty {
             group.alias = isFree ? key : "\(key)-\(group.id.prefix(8))"
-            if rules.givesPlatformRole(to: group.alias) { try tellOfPlatformRole(of: group) }
+            if group.names.contains(where: rules.givesPlatformRole) { try tellOfPlatformRole(of: group) }
         } else if isFree, try !hasRoles(group.alias, by: rules), try !hasRoles(key, by: rules) {
             group.alias = key
             try startUpdate(of: group.id)
@@ -128,9 +130,11 @@ extension Directory<Draft> {
 
     // MARK: Updates of all members
 
-    mutating func startUpdate(of group: String, deleting alias: String? = nil) throws {
+    mutating func startUpdate(of group: String, deleting deleted: DirectoryGroup? = nil) throws {
         let count = try find(GroupUpdate.self, group).map { $0.restartCount + 1 } ?? 0
-        put(GroupUpdate(id: group, alias: alias, startedAt: now, restartCount: count))
+        put(
+            GroupUpdate(
+                id: group, alias: deleted?.alias, objectID: deleted?.objectID, startedAt: now, restartCount: count))
     }
 
     /// Takes one step, unless another portal has taken it or the update has begun again.
@@ -151,12 +155,14 @@ extension Directory<Draft> {
     }
 
     private mutating func finish(_ update: GroupUpdate) throws {
-        let roles = try update.alias.map { try all(GroupRole.self, matching: ["group": $0], atMost: Self.teamCountMax) }
-        for role in roles ?? [] {
+        // One name at a time, because a team may have both, and a draft does not list its own changes.
+        let roles = try [update.alias, update.objectID].compactMap(\.self)
+            .map { try all(GroupRole.self, matching: ["group": $0], atMost: Self.teamCountMax) }.first { !$0.isEmpty }
+        guard let roles else { return delete(update) }
+        for role in roles {
             try draft.members.setRole(nil, ofGroup: role.group, in: role.tenant)
             try tellOfEnd(of: role)
         }
-        if roles?.count != Self.teamCountMax { delete(update) }
     }
 }
 

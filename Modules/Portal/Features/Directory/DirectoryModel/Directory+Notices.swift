@@ -8,14 +8,10 @@ extension NoticeType {
     static let teamOrphaned = Self(rawValue: "directory.team-orphaned")
     static let directoryChanged = Self(rawValue: "directory.changed")
     static let directoryDoubted = Self(rawValue: "directory.doubted")
+    static let requestRefused = Self(rawValue: "directory.refused")
 }
 
 extension DirectoryState {
-    package static let pauseWarning =
-        "The portal was out of service, and cannot tell that from a rollback of all disks, which would lose "
-        + "deactivations. Managed accounts are therefore paused until their holders sign in through the identity "
-        + "provider."
-
     /// What an administrator has to know in the first month of a new epoch.
     package func warning(at time: Timestamp) -> String? {
         guard let doubtedAt, time < doubtedAt.advanced(byMilliseconds: 30 * 86_400_000) else { return nil }
@@ -96,13 +92,28 @@ extension Directory<Draft> {
         try announce(.directoryDoubted, "doubt", "SCIM", state.warning(at: now) ?? "")
     }
 
-    static var pauseNoticeKey: String { "directory/pause" }
-
-    mutating func tellOfPause() throws {
-        let text = DirectoryState.pauseWarning + " Say on the page Directory whether disks were rolled back."
+    mutating func tellOfUnsentGroup(_ name: String) throws {
+        let text =
+            "SCIM has sent no member of the administrators’ group \(name). Until it does, the people whose tokens name "
+            + "that group are platform administrators for an hour after each sign-in. Provision the group."
         try draft.notices.raise(
             Notice(
-                .directoryDoubted, key: Self.pauseNoticeKey, to: .platform, about: "SCIM", text: text, path: Self.page))
+                .directoryChanged, key: "directory/unsent/\(name)", to: .platform, about: name, text: text,
+                path: Self.page))
+    }
+
+    mutating func endNotices(ofUnsentGroups names: [String]) throws {
+        for name in names { try draft.notices.end("directory/unsent/\(name)") }
+    }
+
+    /// Providers repeat a refused request, and the administrators are told once.
+    mutating func tellOfUnclearRequest(about name: String, refusedWith cause: String) throws {
+        let text =
+            "The portal has refused a SCIM request about \(name), which may have been meant to take access away: "
+            + "\(cause). Compare the portal with the directory."
+        let key = "refused/\(name)"
+        guard try first(Notice.self, matching: ["key": "directory/\(key)"])?.text != text else { return }
+        try announce(.requestRefused, key, name, text)
     }
 
     mutating func tellThatSCIMIsOff(by rules: SignInRules) throws {

@@ -10,7 +10,10 @@ extension Directory {
     /// Throws a `CredentialRefusal` unless the directory is known to count the person as active, or is not in use.
     func checkMayAct(_ account: Account, by rules: SignInRules) throws {
         guard let user = try user(ofAccount: account.email) else {
-            guard try !admitsUnsent(account.email, isProved: isKnown(account), by: rules) else { return }
+            guard
+                try !admitsUnsent(
+                    account.email, isProved: isKnown(account), isAdmin: account.isPlatformAdmin, by: rules)
+            else { return }
             throw CredentialRefusal(Self.unsent)
         }
         // An emergency link can enable such an account, and its former tokens must not return with it.
@@ -26,9 +29,9 @@ extension Directory {
 
     /// No deactivation reaches an account without a user. The portal's settings count too, because rows from a backup
     /// may know nothing of SCIM.
-    func admitsUnsent(_ email: String, isProved: Bool, by rules: SignInRules) throws -> Bool {
+    func admitsUnsent(_ email: String, isProved: Bool, isAdmin: Bool, by rules: SignInRules) throws -> Bool {
         try rules.exemptFromSCIM.contains { $0 == "*" || isProved && Account.id(of: $0).utf8.elementsEqual(email.utf8) }
-            || !rules.servesSCIM && state() == nil
+            || !rules.servesSCIM && state() == nil || isAdmin && awaitsAdministrator()
     }
 
     /// Whether the account is more than an address that somebody has typed. A team's member keeps the access.
@@ -38,30 +41,52 @@ extension Directory {
 }
 
 extension Directory<Draft> {
+    /// A shorter id could equal somebody else's `externalId` by chance, as a serial number can an employee number.
+    private static var distinctiveIDLengthMin: Int { 16 }
+
     /// Leads a person whom the provider has authenticated to the account of their user.
     ///
     /// - Parameter known: The account that the person has signed in to before.
     mutating func recognize(_ person: inout ProviderPerson, knownAs known: String?, by rules: SignInRules) throws {
         let linked = try known.flatMap(user(ofAccount:))
-        let matched = try match(person)
-        // A provider's `sub` is better evidence than an address, which may have passed to somebody else.
-        if linked != nil, let matched, matched.id != linked?.id, person.externalID != nil {
+        var matched = try user(withIDOf: person)
+        if let linked, let matched, matched.id != linked.id {
             throw Self.refusal("your account belongs to another user of the directory")
         }
-        guard var user = linked ?? matched else {
-            try checkMayStayUnmanaged(person)
-            let email = known ?? Account.id(of: person.email)
-            let isProved =
-                try person.isProved && email == Account.id(of: person.email)
-                || known.flatMap { try find(Account.self, $0) }.map(isKnown) == true
-            guard try !admitsUnsent(email, isProved: isProved, by: rules) else { return }
-            throw Self.refusal(Self.unsent)
+        if matched == nil, person.externalID == nil, let address = person.provedAddress {
+            matched = try first(DirectoryUser.self, matching: ["address": address])
         }
+        // A link is better evidence than an address, which may have passed to somebody else.
+        guard var user = linked ?? matched else { return try checkAdmitsUnsent(person, knownAs: known, by: rules) }
         if let known, linked == nil { try move(&user, to: known, by: rules) }
         try confirm(&user)
-        try confirmMemberships(of: user, named: person.groups)
-        try tellOfTeamsWithoutAdministrator(among: updateAccount(of: &user, by: rules))
-        if matched?.id == user.id { (person.email, person.isProved) = (user.account, true) }
+        try confirmMemberships(of: user, named: person.groups.names ?? [])
+        // Unknown groups must not pass those of an earlier holder of the account on.
+        let groups: ProviderGroups = known == nil ? .listed(person.groups.names ?? []) : person.groups
+        try tellOfTeamsWithoutAdministrator(among: updateAccount(of: &user, signingInWith: groups, by: rules))
+        guard matched?.id == user.id else { return }
+        // The account may have an address that its holder has merely claimed, and that the directory does not give.
+        let account = try find(Account.self, user.account)
+        if let account, account.provedAt != nil || [user.address, user.nameKey].contains(where: account.has) {
+            (person.email, person.isVerified) = (user.account, true)
+        } else if known == nil {
+            throw Self.refusal("your account has the address '\(user.account)', which nobody has verified")
+        }
+    }
+
+    private func checkAdmitsUnsent(_ person: ProviderPerson, knownAs known: String?, by rules: SignInRules) throws {
+        try checkMayStayUnmanaged(person)
+        // A new person without an address is refused for that.
+        guard let email = known ?? person.email.map(Account.id) else { return }
+        let hasProof = person.provedAddress?.utf8.elementsEqual(email.utf8) == true
+        let account = known != nil || hasProof ? try find(Account.self, email) : nil
+        let isAdmin =
+            account?.isPlatformAdmin == true || hasProof && rules.admins.map(Account.id).contains(email)
+            || !rules.adminGroups(among: person.groups.names ?? []).isEmpty
+        let isProved = try hasProof || account.map(isKnown) == true
+        guard try admitsUnsent(email, isProved: isProved, isAdmin: isAdmin, by: rules) else {
+            throw Self.refusal(Self.unsent)
+        }
     }
 
     /// A token also tells that a membership of an earlier epoch still holds. It names a group by name or by id.
@@ -76,32 +101,32 @@ extension Directory<Draft> {
         }
     }
 
-    private func match(_ person: ProviderPerson) throws -> DirectoryUser? {
-        guard let externalID = person.externalID else {
-            return person.isProved
-                ? try first(DirectoryUser.self, matching: ["address": Account.id(of: person.email)]) : nil
+    private func user(withIDOf person: ProviderPerson) throws -> DirectoryUser? {
+        guard person.externalID != nil || person.identity.id.utf8.count >= Self.distinctiveIDLengthMin else {
+            return nil
         }
-        let users = try all(DirectoryUser.self, matching: ["externalID": externalID], atMost: 2)
+        let users = try all(
+            DirectoryUser.self, matching: ["externalID": person.externalID ?? person.identity.id], atMost: 2)
         guard users.count < 2 else { throw Self.refusal("several users of the directory have your externalId") }
         return users.first
     }
 
     /// Refuses a person who has a user's address, but whom the user's deactivation would not reach.
     private func checkMayStayUnmanaged(_ person: ProviderPerson) throws {
-        let address = Account.id(of: person.email)
+        guard let address = person.email.map(Account.id) else { return }
         guard try first(DirectoryUser.self, matching: ["address": address]) != nil || user(ofAccount: address) != nil
         else { return }
         throw Self.refusal(
             person.externalID == nil
-                ? "the directory manages '\(address)', and the provider does not confirm that it is your present address "
-                    + "(see myelin.portal.scim.claim)"
+                ? "the directory manages '\(address)', but its externalId is not your id at the provider, and the provider "
+                    + "does not confirm that it is your present address"
                 : "the directory manages '\(address)', but its externalId differs from your myelin.portal.scim.claim")
     }
 
     /// The person had an account under another address before the directory reported them.
     private mutating func move(_ user: inout DirectoryUser, to email: String, by rules: SignInRules) throws {
         if var spare = try find(Account.self, user.account) {
-            guard spare.identity == nil else { throw Self.refusal("your user in the directory has another account") }
+            guard !spare.isLinked else { throw Self.refusal("your user in the directory has another account") }
             try draft.accounts.shutOut(&spare, by: nil)
             try release(spare.email, by: rules)
         }

@@ -14,13 +14,13 @@ extension Directory<Draft> {
     }
 
     /// - Parameter isWhole: Whether the operations are those of a PUT. That removes what it leaves out, except
-    ///   `active`.
+    ///   `active` and `externalId`, on which sign-ins depend.
     package mutating func editUser(_ id: String, _ operations: [PatchOperation], isWhole: Bool, by rules: SignInRules)
         throws -> DirectoryUser
     {
         var user = try user(id)
         if operations.contains(where: { $0.path.name == "active" }) { try confirm(&user) }
-        let profile = isWhole ? UserProfile(active: user.profile.active) : user.profile
+        let profile = isWhole ? UserProfile(externalID: user.externalID, active: user.profile.active) : user.profile
         return try update(user, to: profile, applying: operations, by: rules)
     }
 
@@ -55,7 +55,12 @@ extension Directory<Draft> {
         var user = former
         user.profile = profile
         try user.profile.apply(operations)
-        (user.address, user.nameKey) = (try user.profile.address(), Account.id(of: user.profile.userName))
+        do {
+            user.address = try user.profile.address()
+        } catch  where !user.profile.isActive && !former.address.isEmpty {
+            // A leaver may have lost the address at the provider, and keeps the last one here.
+        }
+        user.nameKey = Account.id(of: user.profile.userName)
         (user.displayKey, user.externalID) = (user.profile.displayName.map(Account.id), user.profile.externalID)
         if user.profile != former.profile { user.modifiedAt = now }
         if user.nameKey != former.nameKey || user.address != former.address { try checkIsUnique(user) }
@@ -106,21 +111,23 @@ extension Directory<Draft> {
 
     /// Stores the user, and makes the account and its roles match it.
     ///
-    /// - Parameter joined: A group whose `DirectoryMember` only this draft has.
+    /// - Parameters:
+    ///   - joined: A group whose `DirectoryMember` only this draft has.
+    ///   - tokenGroups: Nil unless the person is signing in.
     /// - Returns: The teams that the account has stopped administering.
-    mutating func updateAccount(of user: inout DirectoryUser, joined: String? = nil, by rules: SignInRules) throws
-        -> Set<String>
-    {
+    mutating func updateAccount(
+        of user: inout DirectoryUser, joined: String? = nil, signingInWith tokenGroups: ProviderGroups? = nil,
+        by rules: SignInRules
+    ) throws -> Set<String> {
         var account = try account(of: user, by: rules)
-        let administered = try all(Member.self, where: "account", is: account.email)
-            .filter { $0.role == .admin && !account.isDisabled }
+        let (former, seats) = (account, try all(Member.self, where: "account", is: account.email))
         let epoch = try epoch()
         let memberships = try all(DirectoryMember.self, where: "user", is: user.id)
             .compactMap { try find(DirectoryMember.self, $0.id) }
         let groups = memberships.filter { $0.epoch == epoch }.map(\.group)
-        let formerGroups = Set(account.directoryGroups ?? [])
+        account.unsentGroups = try unsentGroups(of: former, named: tokenGroups?.names, by: rules)
         account.directoryGroups = try Set(groups + [joined].compactMap(\.self))
-            .compactMap { try find(DirectoryGroup.self, $0)?.alias }.sorted()
+            .compactMap { try find(DirectoryGroup.self, $0) }.flatMap(\.names).sorted()
         account.name = user.profile.accountName
         if user.profile.isActive, user.hasShutOut {
             try draft.accounts.letIn(&account)
@@ -131,15 +138,24 @@ extension Directory<Draft> {
         }
         put(user)
         // Until its address is proved, an account has the groups of its last token, but none that it has left since.
-        let left = formerGroups.subtracting(account.directoryGroups ?? [])
+        let left = Set(former.directoryGroups ?? []).subtracting(account.directoryGroups ?? [])
         var stored = try draft.members.setGroups(
             (account.groups ?? []).filter { !left.contains($0) }, of: account, by: rules)
         if account.provedAt == nil, stored.groups != nil { stored.groupsUntil = account.groupsUntil }
         put(stored)
-        // A membership from before a restore is in doubt, and may come back.
-        if account.provedAt != nil, groups.count == memberships.count {
+        if stored.isPlatformAdmin, !stored.isDisabled,
+            tokenGroups != nil || stored.isLinked || stored.passwordHash != nil
+        {
+            try noteAdministrator()
+        }
+        let hasLostRole =
+            try former.isPlatformAdmin && !stored.isPlatformAdmin
+            || seats.contains { seat in try find(Member.self, seat.id).map { $0.role < seat.role } ?? true }
+        // A role may come back after a restore, and after a takeover, because providers send users before groups.
+        if hasLostRole, account.provedAt != nil, former.directoryGroups != nil, groups.count == memberships.count {
             try draft.teamTokens.stopOrphans(of: account.email)
         }
+        let administered = seats.filter { $0.role == .admin && !former.isDisabled }
         return Set(try administered.filter { try !administers($0) }.map(\.tenant))
     }
 

@@ -23,6 +23,13 @@ extension Directory {
         try first(DirectoryUser.self, matching: ["account": email])
     }
 
+    /// The groups that have this among their `names`.
+    func groups(answeringTo name: String) throws -> [DirectoryGroup] {
+        let ids = DirectoryGroup.isObjectID(name) ? [name, name.uppercased()] : []
+        return try all(DirectoryGroup.self, where: "alias", is: name)
+            + ids.flatMap { try all(DirectoryGroup.self, where: "externalID", is: $0) }
+    }
+
     /// The users that meet all comparisons, of which there is at least one.
     package func users(matching filter: [Comparison]) throws -> [DirectoryUser] {
         try intersection(of: filter) { comparison in

@@ -18,6 +18,18 @@ package struct DirectoryGroup: Row {
     let createdAt: Timestamp
     var modifiedAt: Timestamp
 
+    /// The `externalId` in lower case if it is a UUID, by which Entra ID's tokens name the group. Any other could be
+    /// the name of another group.
+    var objectID: String? { externalID.flatMap { Self.isObjectID($0) ? $0.lowercased() : nil } }
+
+    /// Every `NAME` of `group:NAME` that means this group.
+    package var names: [String] { [alias] + [objectID].compactMap(\.self).filter { $0 != alias } }
+
+    static func isObjectID(_ text: String) -> Bool {
+        text.split(separator: "-", omittingEmptySubsequences: false).map(\.utf8.count) == [8, 4, 4, 4, 12]
+            && text.allSatisfy { $0 == "-" || $0.isASCII && $0.isHexDigit }
+    }
+
     /// - Parameter members: The ids of the users to list.
     package func resource(members: [String], at base: String) -> JSONValue {
         let members: [JSONValue] = members.map {
@@ -50,6 +62,8 @@ package struct GroupUpdate: Row, Hashable {
     package let id: String
     /// The alias of a group that was deleted. Its memberships and its roles in teams still have to go.
     var alias: String?
+    /// The `objectID` of that group.
+    var objectID: String?
     /// The members up to this id are done.
     package var lastUser = ""
     /// These two differ each time that the work begins again.

@@ -7,6 +7,13 @@ package struct DirectoryRules: FeatureRules {
     package let noticeHeadlines: [NoticeType: String] = [
         .personLeft: "Secrets to replace", .teamOrphaned: "Team without an administrator",
         .directoryChanged: "Change in the directory", .directoryDoubted: "Deactivations may be missing",
+        .requestRefused: "SCIM request refused",
+    ]
+
+    package let migrations = [
+        RowMigration(9, "end the notice of a pause after a restart", of: DirectoryState.self) { _, draft in
+            try draft.notices.end("directory/pause")
+        }
     ]
 
     package init() {}
@@ -23,7 +30,7 @@ package struct DirectoryRules: FeatureRules {
             throw TenancyRefusal.conflict(
                 .wrongState, "the directory manages '\(account.email)': deactivate the person there first")
         case .admitGroup(let name):
-            guard try rows.first(DirectoryGroup.self, matching: ["alias": name]) == nil,
+            guard try rows.directory.groups(answeringTo: name).isEmpty, !DirectoryGroup.isObjectID(name),
                 let group = try rows.first(DirectoryGroup.self, matching: ["nameKey": name])
             else { return }
             throw TenancyRefusal.conflict(
@@ -35,8 +42,7 @@ package struct DirectoryRules: FeatureRules {
     package func follow(_ event: CoreEvent, in draft: inout Draft) throws {
         switch event {
         case .groupRoleChanged(let name):
-            guard let group = try draft.first(DirectoryGroup.self, matching: ["alias": name]) else { return }
-            try draft.directory.startUpdate(of: group.id)
+            for group in try draft.directory.groups(answeringTo: name) { try draft.directory.startUpdate(of: group.id) }
         case .accountDeleted(let account):
             if let leaver = try draft.find(DirectoryLeaver.self, account.email) { draft.delete(leaver) }
             guard var user = try draft.directory.user(ofAccount: account.email) else { return }

@@ -9,14 +9,13 @@ package import Tenancy
 /// Each such doubt begins a new *epoch*. A managed account cannot act until its holder has signed in at the provider,
 /// or the directory has sent `active`, in the present epoch. Memberships of earlier epochs do not count.
 ///
-/// An outage of all portals is most likely a restart, but a rollback of all disks looks the same. It
-/// begins a *pause*, which holds accounts back in the same way, and leaves the memberships.
+/// A doubt needs evidence. A rollback of all disks, the portals' too, leaves none, so an administrator reports it.
 package struct DirectoryState: Row {
     package static let kind = "directory-state"
     package static let onlyID = "directory"
     static let currentVersion = 1
 
-    /// What a portal keeps outside of the rows, to notice that they were replaced by older ones.
+    /// What a portal keeps in its memory and in a file, to notice that they were replaced by older ones.
     package struct Mark: Codable, Hashable, Sendable {
         let createdAt: Timestamp
         package internal(set) var epoch = 0
@@ -24,20 +23,13 @@ package struct DirectoryState: Row {
         var revocationCount = 0
     }
 
-    /// A portal's own knowledge of the rows, from its memory or from its file.
-    package struct Witness: Sendable {
-        package let mark: Mark
-        /// Whether the portal has run ever since. Its file may have been rolled back together with the rows.
-        package let isUnbroken: Bool
-
-        package init(mark: Mark, isUnbroken: Bool) { (self.mark, self.isUnbroken) = (mark, isUnbroken) }
-    }
-
     package var id: String { Self.onlyID }
     /// That of all the directory's rows.
     var version = currentVersion
     package internal(set) var mark: Mark
     var home: RowHome?
+    /// True until SCIM has sent a platform administrator who can sign in, or an epoch begins.
+    var awaitsAdministrator: Bool?
     /// When a portal last noted that it serves SCIM.
     var servedAt: Timestamp
     /// Since when the portals that run have had no token file.
@@ -45,10 +37,6 @@ package struct DirectoryState: Row {
     /// Why and when the present epoch began; nil in the first.
     var doubt: String?
     var doubtedAt: Timestamp?
-    /// When the present pause began; nil if there is none.
-    var pausedAt: Timestamp?
-    /// The last heartbeat before the first outage about which no administrator has decided.
-    package internal(set) var unverifiedSince: Timestamp?
 
     /// Why the rows are no longer where they were written; nil if they are.
     func move(to present: RowHome?) -> String? {
@@ -95,7 +83,6 @@ extension Directory {
     package func isConfirmed(_ user: DirectoryUser) throws -> Bool {
         guard let state = try state() else { return true }
         return state.move(to: rows.home) == nil && state.mark.epoch == user.epoch
-            && (state.pausedAt == nil || state.pausedAt == user.pause)
     }
 
     /// The epoch whose memberships count.
@@ -104,30 +91,20 @@ extension Directory {
 
 extension Directory<Draft> {
     private static var heartbeatMilliseconds: Int64 { 300_000 }
-    /// Longer than an upgrade, or a restart after a crash, takes.
+    /// After this time without a heartbeat, SCIM counts as off.
     private static var gapMillisecondsMax: Int64 { 3_600_000 }
 
     /// The present epoch. It begins one if the rows have moved.
     mutating func epoch() throws -> Int { try presentState().mark.epoch }
 
     /// Notes that the provider has just said whether the person is active.
-    mutating func confirm(_ user: inout DirectoryUser) throws {
-        let state = try presentState()
-        (user.epoch, user.pause) = (state.mark.epoch, state.pausedAt)
-    }
+    mutating func confirm(_ user: inout DirectoryUser) throws { user.epoch = try epoch() }
 
-    /// Takes an administrator's word on whether disks were rolled back since `unverifiedSince`.
-    package mutating func endPause(wasRolledBack: Bool, by admin: Account) throws {
+    /// Takes an administrator's word that all disks were rolled back.
+    package mutating func reportRollback(by admin: Account) throws {
         try admin.checkIsPlatformAdmin()
-        guard var state = try state(), state.pausedAt != nil else { return }
-        guard !wasRolledBack else { return try beginEpoch(of: &state, because: "was rolled back") }
-        try clearPause(of: &state)
-        put(state)
-    }
-
-    private mutating func clearPause(of state: inout DirectoryState) throws {
-        (state.pausedAt, state.unverifiedSince) = (nil, nil)
-        try draft.notices.end(Self.pauseNoticeKey)
+        guard var state = try state() else { return }
+        try beginEpoch(of: &state, because: "was rolled back")
     }
 
     mutating func noteRevocation() throws {
@@ -140,36 +117,19 @@ extension Directory<Draft> {
 
     /// Looks for signs that the rows have missed something. Every portal does so all the time.
     ///
-    /// A restart of all brokers counts as a restore, unless the portal has run all along. If the witness and the
-    /// heartbeat are recent, it only begins a pause. So do two missed heartbeats.
-    package mutating func watch(by witness: DirectoryState.Witness?, under rules: SignInRules) throws {
-        guard let stored = try state() else { return }
+    /// - Parameter witness: The last mark that this portal has seen.
+    package mutating func watch(by witness: DirectoryState.Mark?, under rules: SignInRules) throws {
+        guard let mark = try state()?.mark else { return }
         var state = try presentState()
         let hasGap = now > state.servedAt.advanced(byMilliseconds: Self.gapMillisecondsMax)
-        let (mark, witness) = (stored.mark, witness?.mark.createdAt == stored.mark.createdAt ? witness : nil)
-        // A snapshot with the machines' memory restarts nothing. Only the clock tells of it.
-        let hasMissedHeartbeats =
-            now
-            > max(state.servedAt, state.doubtedAt ?? state.servedAt).advanced(
-                byMilliseconds: 2 * Self.heartbeatMilliseconds)
-        var mayBeRolledBack = rules.servesSCIM && hasMissedHeartbeats
-        if let seen = witness?.mark, (mark.epoch, mark.revocationCount) < (seen.epoch, seen.revocationCount) {
-            state.mark.epoch = max(mark.epoch, seen.epoch)
+        if let witness, witness.createdAt == mark.createdAt,
+            (mark.epoch, mark.revocationCount) < (witness.epoch, witness.revocationCount)
+        {
+            state.mark.epoch = max(mark.epoch, witness.epoch)
             try beginEpoch(of: &state, because: "was restored")
         } else if let home = rows.home, state.hasRestarted(home) {
-            if let witness, witness.isUnbroken || !hasGap {
-                state.note(home)
-                put(state)
-                if !witness.isUnbroken { mayBeRolledBack = true }
-            } else {
-                try beginEpoch(
-                    of: &state, because: "may come from a snapshot, because no portal has seen the brokers stop")
-            }
-        }
-        if mayBeRolledBack, state.mark.epoch == mark.epoch {
-            (state.pausedAt, state.unverifiedSince) = (now, state.unverifiedSince ?? state.servedAt)
+            state.note(home)
             put(state)
-            try tellOfPause()
         }
         if rules.servesSCIM, now > state.servedAt.advanced(byMilliseconds: Self.heartbeatMilliseconds) {
             (state.servedAt, state.offSince) = (now, nil)
@@ -182,7 +142,7 @@ extension Directory<Draft> {
     }
 
     private mutating func presentState() throws -> DirectoryState {
-        var state = try state() ?? DirectoryState(mark: .init(createdAt: now), servedAt: now)
+        var state = try state() ?? DirectoryState(mark: .init(createdAt: now), awaitsAdministrator: true, servedAt: now)
         if let cause = state.move(to: rows.home) { try beginEpoch(of: &state, because: cause) }
         let former = state.home
         if let home = rows.home, !home.life.isEmpty, !state.hasRestarted(home) { state.note(home) }
@@ -192,8 +152,7 @@ extension Directory<Draft> {
 
     private mutating func beginEpoch(of state: inout DirectoryState, because cause: String) throws {
         state.mark.epoch += 1
-        state.doubtedAt = now
-        try clearPause(of: &state)
+        (state.doubtedAt, state.awaitsAdministrator) = (now, nil)
         (state.doubt, state.home) = ("The portal’s data \(cause)", rows.home ?? state.home)
         put(state)
         try tellOfDoubt(in: state)

@@ -18,8 +18,6 @@ package struct DirectoryUser: Row {
     var hasShutOut = false
     /// The `DirectoryState.epoch` in which the provider last said that the person is active.
     var epoch = 0
-    /// The `DirectoryState.pausedAt` of that time.
-    var pause: Timestamp?
     let createdAt: Timestamp
     var modifiedAt: Timestamp
 

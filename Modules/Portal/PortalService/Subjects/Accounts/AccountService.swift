@@ -58,10 +58,10 @@ package struct AccountService: SubjectService {
 
     /// The account of a user whom the identity provider authenticated. It is created at the first sign-in.
     package func signIn(_ person: ProviderPerson) async throws -> Account {
-        RequestTrail.note { $0.claimedEmail = Account.id(of: person.email) }
+        RequestTrail.note { $0.claimedEmail = Account.id(of: person.email ?? person.identity.id) }
         let account = try await store.change { try $0.accounts.signIn(person, by: state.signInRules) }
         RequestTrail.note(account)
-        if !person.isProved, state.signInRules.admins.map(Account.id).contains(where: account.has) {
+        if account.provedAt == nil, state.signInRules.admins.map(Account.id).contains(where: account.has) {
             logger.warning(
                 "myelin.portal.admins names an address that the identity provider does not confirm: see myelin.portal.oidc.trust.email",
                 metadata: ["person": "\(account.email)"])
@@ -103,6 +103,10 @@ package struct AccountService: SubjectService {
 
     package func delete(_ email: String, by account: Account) async throws {
         try await store.change { try $0.accounts.delete(email, by: account) }
+    }
+
+    package func unlink(_ email: String, by admin: Account) async throws {
+        try await store.change { [rules] in try $0.accounts.unlink(email, under: rules, by: admin) }
     }
 
     package func edit(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import FoundationEssentials
 package import HTTPCalls
 package import Logging
@@ -67,25 +68,32 @@ package struct IdentityProvider: Sendable {
                 ("code_verifier", verifier),
             ])
         guard let idToken = tokens.id_token else { throw SignInFault.refused("it has sent no ID token") }
-        var claims = try await claims(of: idToken, checker)
-        var hasAllGroups = true
-        guard claims.nonce == nonce else { throw SignInFault.refused("its ID token has another nonce") }
-        if claims.isIncomplete, let endpoint = configuration.userinfo_endpoint, let token = tokens.access_token {
-            do {
-                try claims.complete(by: await userInfo(at: endpoint, token))
-            } catch {
-                guard claims.email != nil else { throw error }
-                hasAllGroups = claims.groups != nil
-                logger.warning("the identity provider's UserInfo cannot be read, so groups may be missing: \(error)")
-            }
+        let claims = try await claims(of: idToken, checker)
+        guard claims.text("nonce") == nonce else { throw SignInFault.refused("its ID token has another nonce") }
+        guard let identity = claims.identity(inIDTokenOf: configuration.issuer, by: settings.subjectClaim) else {
+            throw SignInFault.refused("its ID token names no sub")
         }
-        guard let email = claims.email else { throw SignInFault.noEmail }
-        guard claims.isVerified != false else { throw SignInFault.unverifiedEmail }
+        let groups = claims.providerGroups(at: settings.groupsClaim)
         var person = ProviderPerson(
-            issuer: configuration.issuer, subject: claims.subject, email: email, name: claims.name ?? email,
-            isProved: claims.isVerified ?? settings.trustsEmail, groups: claims.groups ?? [])
-        person.externalID = try settings.externalIDClaim.map(claims.required)
-        (person.hasAllGroups, person.refreshToken) = (hasAllGroups, tokens.refresh_token)
+            identity, email: claims.filled("email"), name: claims.filled("name"), isVerified: claims.isAddressVerified,
+            groups: groups ?? .listed([]))
+        person.refreshToken = tokens.refresh_token
+        if let name = settings.externalIDClaim {
+            guard let id = claims.filled(name) else { throw SignInFault.refused("its ID token has no claim '\(name)'") }
+            person.externalID = id
+        }
+        guard person.email == nil || person.isVerified == nil || groups?.names == nil,
+            let endpoint = configuration.userinfo_endpoint, let token = tokens.access_token
+        else { return person }
+        do {
+            let info = try await userInfo(at: endpoint, token, about: identity.subject)
+            person.complete(by: info)
+            if groups?.names == nil, let more = info.providerGroups(at: settings.groupsClaim) { person.groups = more }
+        } catch {
+            guard person.email != nil else { throw error }
+            if groups == nil { person.groups = .unknown(cause: "its UserInfo endpoint has failed") }
+            logger.warning("the identity provider's UserInfo cannot be read, so groups may be missing: \(error)")
+        }
         return person
     }
 
@@ -117,30 +125,43 @@ package struct IdentityProvider: Sendable {
 
     /// The answer to a refresh need not have an ID token. A provider omits the claim for a person without groups.
     private func groups(of session: ProviderSession, _ tokens: TokenAnswer, _ discovery: Discovery) async throws
-        -> [String]
+        -> ProviderGroups
     {
-        var found: [PersonClaims] = []
-        if let idToken = tokens.id_token { found.append(try await claims(of: idToken, discovery.tokens)) }
-        if found.first?.groups == nil, let endpoint = discovery.configuration.userinfo_endpoint,
+        let subject = String(decoding: session.identity.utf8.dropFirst(settings.issuer.utf8.count + 1), as: UTF8.self)
+        var groups: ProviderGroups?
+        if let idToken = tokens.id_token {
+            let claims = try await claims(of: idToken, discovery.tokens)
+            try claims.checkIsAbout(subject)
+            groups = claims.providerGroups(at: settings.groupsClaim)
+        }
+        if groups?.names == nil, let endpoint = discovery.configuration.userinfo_endpoint,
             let token = tokens.access_token
         {
-            found.append(try await userInfo(at: endpoint, token))
+            groups =
+                try await userInfo(at: endpoint, token, about: subject).providerGroups(at: settings.groupsClaim)
+                ?? groups
         }
-        guard found.allSatisfy({ "\(settings.issuer) \($0.subject)".utf8.elementsEqual(session.identity.utf8) }) else {
-            throw SignInFault.refused("it names another sub")
+        guard groups != nil || tokens.id_token != nil else {
+            throw SignInFault.refused("it has sent neither an ID token nor groups")
         }
-        if let groups = found.last?.groups { return groups }
-        guard tokens.id_token != nil else { throw SignInFault.refused("it has sent neither an ID token nor groups") }
-        return []
+        return groups ?? .listed([])
     }
 
-    private func claims(of idToken: String, _ checker: TokenChecker) async throws -> PersonClaims {
-        do {
-            _ = try await checker.check(idToken, at: clock.now)
+    private func claims(of idToken: String, _ checker: TokenChecker) async throws -> TokenClaims {
+        do throws(SaslRefusal) {
+            return try await checker.check(idToken, at: clock.now).claims
+        } catch  where error.isTemporary {
+            throw error
+        } catch .wrongIssuer {
+            let claimed = JSONValue.string((try? TokenChecker.issuer(of: idToken)) ?? "").excerpt
+            throw SignInFault.refused("its ID token has the issuer \(claimed), and not \(settings.issuer)")
+        } catch .invalidToken, .unknownKey {
+            throw SignInFault.refused(
+                "its ID token has to be signed with one of its public keys, as by RS256 but not HS256, must not be "
+                    + "encrypted, and needs the claims exp and sub")
         } catch {
             throw SignInFault.refused("its ID token is not valid: \(error)")
         }
-        return try PersonClaims(checkedToken: idToken, groupsClaim: settings.groupsClaim)
     }
 
     private func tokens(at endpoint: String, for grant: [(String, String)]) async throws -> TokenAnswer {
@@ -162,11 +183,13 @@ package struct IdentityProvider: Sendable {
         return try JSONDecoder().decode(TokenAnswer.self, from: Data(answer.body))
     }
 
-    private func userInfo(at endpoint: String, _ token: String) async throws -> PersonClaims {
+    private func userInfo(at endpoint: String, _ token: String, about subject: String) async throws -> TokenClaims {
         let answer = try await client.send(
             "GET", try location(endpoint), headers: ["authorization": "Bearer \(token)", "accept": "application/json"])
         guard answer.status == 200 else { throw HTTPClientFault.status(answer.status) }
-        return try PersonClaims(json: answer.body, groupsClaim: settings.groupsClaim)
+        let claims = try TokenClaims(json: answer.body)
+        try claims.checkIsAbout(subject)
+        return claims
     }
 
     private func discover() async throws -> Discovery {
@@ -195,6 +218,27 @@ package struct IdentityProvider: Sendable {
     }
 }
 
+extension TokenClaims {
+    /// OpenID Connect Core demands this of UserInfo (5.3.2) and of a refresh (12.2).
+    fileprivate func checkIsAbout(_ subject: String) throws {
+        guard text("sub")?.utf8.elementsEqual(subject.utf8) == true else {
+            throw SignInFault.refused("it names another sub")
+        }
+    }
+}
+
+extension ProviderPerson {
+    /// Takes the name and the address from UserInfo if the ID token lacks them. A verification counts only for the
+    /// address beside it.
+    fileprivate mutating func complete(by info: TokenClaims) {
+        if email == nil { (email, isVerified) = (info.filled("email"), nil) }
+        if isVerified == nil, let email, info.text("email")?.utf8.elementsEqual(email.utf8) == true {
+            isVerified = info.isAddressVerified
+        }
+        name = name ?? info.filled("name")
+    }
+}
+
 private struct TokenAnswer: Decodable {
     let id_token, access_token, refresh_token: String?
 }
@@ -205,8 +249,6 @@ private struct TokenRefusal: Decodable { let error, error_description: String? }
 package enum SignInFault: Error, CustomStringConvertible {
     /// The provider did not vouch for this browser's sign-in.
     case refused(_ cause: String)
-    case noEmail
-    case unverifiedEmail
     case otherIssuer(String)
     case noTLS(String)
 
@@ -220,9 +262,6 @@ package enum SignInFault: Error, CustomStringConvertible {
     package var description: String {
         switch self {
         case .refused(let cause): "the provider did not confirm the sign-in (\(cause))"
-        case .noEmail: "the provider names no email address: the scope 'email' has to be allowed"
-        case .unverifiedEmail:
-            "the provider says that your email address is not verified (email_verified is false): verify it there"
         case .otherIssuer(let issuer):
             "the provider calls itself '\(issuer)': myelin.portal.oidc.issuer has to be the same"
         case .noTLS(let url): "the provider's address '\(url)' does not begin with https://"

@@ -15,10 +15,10 @@ public struct IdentityProviderSettings: Sendable {
     public var scopes = ["openid", "email", "profile", "offline_access"]
     /// The claim that lists a person's groups.
     public var groupsClaim = "groups"
-    /// The claim whose value is a person's `externalId` in SCIM; nil to match by the address.
+    /// The claim that identifies a person; nil for the provider's usual one.
+    public var subjectClaim: String?
+    /// The claim by which alone a person is matched with an `externalId` of SCIM.
     public var externalIDClaim: String?
-    /// Whether an address counts as proved when the provider does not say whether it is.
-    public var trustsEmail = false
 
     public init(issuer: String, clientID: String, clientSecret: String? = nil, tls: TLSContext? = nil) {
         self.issuer = issuer

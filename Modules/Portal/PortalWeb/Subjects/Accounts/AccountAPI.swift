@@ -39,6 +39,11 @@ struct AccountAPI: SubjectAPI {
             return Done()
         }
         .offered(on: AccountPath.deleteOwnAccount, AccountPath.delete(":account"), by: "portal delete-account")
+        Route(AccountEndpoints.unlinkAccount) { call in
+            try await service.accounts.unlink(call.path("account"), by: call.account)
+            return Done()
+        }
+        .offered(on: AccountPath.unlink(":account"), by: "portal accounts")
         Route(AccountEndpoints.makeToken, use: makeToken)
             .offered(on: AccountPath.newToken, AccountPath.signIn, by: "portal token", "portal login")
         Route(AccountEndpoints.tokens) { call in

@@ -66,7 +66,8 @@ extension AccountPages {
         let standing = Stack([teams, session], as: .columns)
         // A new token has to be in sight.
         let parts: [any PageContent] = freshToken == nil ? [standing, tokens] : [tokens, standing]
-        return .page(PageView(head, at: .account, [proofOffer(visit)] + parts))
+        let groups = account.unknownGroupsWarning.map { Callout($0, .warning) }
+        return .page(PageView(head, at: .account, [groups, proofOffer(visit)] + parts))
     }
 
     private func proofOffer(_ visit: Visit) -> (any PageContent)? {

@@ -48,6 +48,10 @@ extension AccountPages {
                 try await service.accounts.revokeToken(try visit.part("token"), by: visit.account)
                 return .seeOther(AccountPath.person(try visit.namedAccount().formEncoded), .removed)
             },
+            .post(AccountPath.unlink(":account")) { visit in
+                try await service.accounts.unlink(visit.namedAccount(), by: visit.account)
+                return .seeOther(AccountPath.person(try visit.namedAccount().formEncoded), .saved)
+            },
             .post(AccountPath.delete(":account")) { visit in
                 try visit.requireConfirmation(of: visit.namedAccount())
                 try await service.accounts.delete(visit.namedAccount(), by: visit.account)
@@ -106,10 +110,16 @@ extension AccountPages {
             keysTable(holdings), empty: "None that still works.")
         let actions =
             account.has(visit.account.email)
-            ? Panel("Manage account", [Callout("Another administrator has to change your own account.")])
+            ? Panel(
+                "Manage account",
+                [
+                    Callout("Another administrator has to change the roles of your own account."),
+                    unlinking(account, csrf: csrf),
+                ])
             : Panel("Manage account", actions(on: holdings, hasPasswords: await !enforcesSSO(), csrf: csrf))
         let parts = Stack([Stack([teams, tokens, holdings.teamTokensPanel, keys]), actions], as: .two)
-        var page = PageView(head, at: .accounts, [orphans.isEmpty ? nil : warning, parts])
+        let groups = account.unknownGroupsWarning.map { Callout($0, .warning) }
+        var page = PageView(head, at: .accounts, [orphans.isEmpty ? nil : warning, groups, parts])
         page.ancestors = [PageLink("Accounts", AccountPath.list)]
         return .page(page)
     }
@@ -134,6 +144,16 @@ extension AccountPages {
             consequence: "That account becomes an administrator of \(team).",
             button: "Name the successor", href: TenantPath.members(of: team).with("next", back),
             fields: [email, .hidden("role", TenantRole.admin.rawValue)])
+    }
+
+    private func unlinking(_ account: Account, csrf: String) -> ActionView? {
+        guard account.isLinked else { return nil }
+        return ActionView(
+            csrf: csrf, does: "Unlink from the identity provider",
+            consequence:
+                "Its sessions and tokens end. The next person who signs in with this verified address gets the "
+                + "account with its roles, so make sure that it is the same person.",
+            button: "Unlink account", href: AccountPath.unlink(account.email.formEncoded), isDanger: true)
     }
 
     private func actions(on holdings: Holdings, hasPasswords: Bool, csrf: String) -> [ActionView?] {
@@ -191,7 +211,7 @@ extension AccountPages {
                 "Disable account")
         return [
             hasPasswords ? reset : nil, account.provedAt == nil ? proof : nil, costs, privacy, power, access,
-            holdings.deletion(csrf: csrf, href: AccountPath.delete(step)),
+            unlinking(account, csrf: csrf), holdings.deletion(csrf: csrf, href: AccountPath.delete(step)),
         ]
     }
 }

@@ -11,7 +11,8 @@ enum AccountsSubject {
         styles: [PackageResources.accounts_css],
         jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupRenewal, .groupExpiry, .ssoEnforcement],
         indexedMembers: [
-            "account", "createdAt", "expiresAt", "group", "groupsUntil", "identity", "madeBy", "renewsAt",
+            "account", "createdAt", "expiresAt", "group", "groupsUntil", "identity", "lastingIdentity", "madeBy",
+            "renewsAt",
         ],
         searchedMembers: [Account.kind: ["name", "email"]])
 }
@@ -41,6 +42,7 @@ package enum AccountPath {
     static func person(_ account: String) -> PagePath { PagePath("accounts", account) }
     static func passwordLink(of account: String) -> PagePath { PagePath("accounts", account, "password-link") }
     static func proofLink(of account: String) -> PagePath { PagePath("accounts", account, "proof-link") }
+    static func unlink(_ account: String) -> PagePath { PagePath("accounts", account, "unlink") }
     static func revokeToken(_ token: String, of account: String) -> PagePath {
         PagePath("accounts", account, "tokens", token, "revoke")
     }

@@ -10,8 +10,8 @@ extension Account {
         let all: [(Bool, Tag)] = [
             (isDisabled, Tag("disabled", .bad)), (isPlatformAdmin, Tag("platform administrator")),
             (isCostViewer == true, Tag("cost viewer")), (isPrivacyOfficer == true, Tag("privacy officer")),
-            (identity != nil, Tag("SSO")), (directoryGroups != nil, Tag("managed by the directory")),
-            (provedAt == nil, Tag("email not verified")),
+            (isLinked, Tag("SSO")), (directoryGroups != nil, Tag("managed by the directory")),
+            (provedAt == nil, Tag("email not verified")), (unknownGroupsCause != nil, Tag("groups unknown", .warning)),
         ]
         return all.filter(\.0).map(\.1)
     }

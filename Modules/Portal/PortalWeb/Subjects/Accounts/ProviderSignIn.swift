@@ -78,11 +78,8 @@ struct ProviderSignIn: Sendable {
         } catch {
             identity.service.logger.warning(
                 "nobody signs in through the identity provider: \(error)", metadata: [LogSink.limitKey: "\(error)"])
-            switch error {
-            case SignInFault.refused, SignInFault.noEmail, SignInFault.unverifiedEmail:
-                throw HTTPError(.forbidden, message: "\(error)")
-            default: throw HTTPError(.serviceUnavailable, message: "the identity provider cannot be asked now")
-            }
+            if case SignInFault.refused = error { throw HTTPError(.forbidden, message: "\(error)") }
+            throw HTTPError(.serviceUnavailable, message: "the identity provider cannot be asked now")
         }
     }
 }

@@ -28,6 +28,12 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("Enables such an account again.", valueName: "email"))
     var letIn: [String] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "Unlinks an account from its person at the identity provider, and ends its sessions and tokens. The next "
+                + "person who signs in with its verified address gets it.", valueName: "email"))
+    var unlink: [String] = []
+
     @Option(help: ArgumentHelp("Lets an account see the costs of all tenants, but not their data.", valueName: "email"))
     var showCosts: [String] = []
 
@@ -60,6 +66,7 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
                 try await portal.perform(PortalCall(AccountEndpoints.editAccount, email, body: edit))
             }
         }
+        for email in unlink { try await portal.perform(PortalCall(AccountEndpoints.unlinkAccount, email)) }
         let accounts = try await portal.list(AccountEndpoints.accounts, query: ["search": search])
         try context.show(AccountListReport(accounts: accounts), as: common.output)
     }
@@ -74,7 +81,8 @@ private struct AccountListReport: Report {
                 "email": .string($0.email), "name": .string($0.name), "isPlatformAdmin": .boolean($0.isPlatformAdmin),
                 "isDisabled": .boolean($0.isDisabled), "isProved": .boolean($0.isProved == true),
                 "isCostViewer": .boolean($0.isCostViewer == true),
-                "isPrivacyOfficer": .boolean($0.isPrivacyOfficer == true),
+                "isPrivacyOfficer": .boolean($0.isPrivacyOfficer == true), "isLinked": .boolean($0.isLinked == true),
+                "unknownGroupsCause": .optional($0.unknownGroupsCause),
             ]
         }
         return ["accounts": .array(items)]
@@ -87,7 +95,8 @@ private struct AccountListReport: Report {
             let role =
                 account.isPlatformAdmin
                 ? "administrator" : roles.filter { $0.0 == true }.map(\.1).joined(separator: ", ")
-            let standing = account.isDisabled ? "disabled" : role
+            let notes = [role, account.unknownGroupsCause == nil ? "" : "groups unknown"].filter { !$0.isEmpty }
+            let standing = account.isDisabled ? "disabled" : notes.joined(separator: ", ")
             let address = account.isProved == true ? "verified" : "not verified"
             table.add([Cell(account.email), Cell(account.name), Cell(address), Cell(standing)])
         }

@@ -23,6 +23,27 @@ extension AttributePath {
         self = try scanner.path(isNested: false)
         try scanner.finish()
     }
+
+    /// The target of an operation; nil if the portal does not keep that attribute.
+    init?(target text: String) throws {
+        var scanner = FilterScanner(text, refusingWith: .invalidPath)
+        guard !Self.keptAttributes.contains(scanner.leadingName()) else {
+            try self.init(parsing: text)
+            return
+        }
+        // A path such as `/active` is no other attribute, but a form that the portal does not understand.
+        let words = text.lowercased().prefix { $0 != "[" }.split {
+            !$0.isLetter && !$0.isNumber && $0 != "_" && $0 != "-"
+        }
+        guard words.contains("extension") || words.last != "active" && words.last != "members" else {
+            throw SCIMRefusal(.invalidPath, "\(JSONValue.string(text).excerpt) is not the path of an attribute")
+        }
+        return nil
+    }
+
+    private static let keptAttributes: Set = [
+        "active", "displayname", "emails", "externalid", "members", "name", "username",
+    ]
 }
 
 /// `path eq value`, the only operator that Entra ID and Okta send (RFC 7644).
@@ -72,9 +93,14 @@ private struct FilterScanner {
         return found
     }
 
+    /// The name with which a path begins, which may be empty.
+    mutating func leadingName() -> String {
+        skipCoreSchema()
+        return take(while: Self.isOfName).lowercased()
+    }
+
     mutating func path(isNested: Bool) throws -> AttributePath {
-        skipSpaces()
-        _ = ResourceType.allCases.contains { skip($0.schema.lowercased() + ":") }
+        skipCoreSchema()
         let isExtension = skip(AttributePath.enterprise)
         if isExtension, !skip(":") { return AttributePath(name: AttributePath.enterprise) }
         var path = AttributePath(name: try name())
@@ -88,8 +114,17 @@ private struct FilterScanner {
         return path
     }
 
+    private mutating func skipCoreSchema() {
+        skipSpaces()
+        _ = ResourceType.allCases.contains { skip($0.schema.lowercased() + ":") }
+    }
+
+    private static func isOfName(_ character: Character) -> Bool {
+        character.isASCII && (character.isLetter || character.isNumber) || "$-_".contains(character)
+    }
+
     private mutating func name() throws -> String {
-        let name = take { $0.isASCII && ($0.isLetter || $0.isNumber) || "$-_".contains($0) }
+        let name = take(while: Self.isOfName)
         guard !name.isEmpty else { throw refusal(expected: "the name of an attribute") }
         guard name.lowercased() != "urn" else {
             throw SCIMRefusal(kind, "\(JSONValue.string(text).excerpt) is of a schema that is not supported")

@@ -12,22 +12,26 @@ package struct GroupEdit: Hashable, Sendable {
     /// The ids of users.
     var added: Set<String> = []
     var removed: Set<String> = []
+    /// Whether `added` only names those who may stay.
+    var onlyRemoves = false
 
-    /// - Parameter isWhole: Whether the operations are those of a POST or PUT, which removes what it leaves out.
+    init() {}
+
+    /// - Parameter isWhole: Whether the operations are those of a POST or PUT, which names all members.
     package init(_ operations: [PatchOperation], isWhole: Bool) throws {
-        if isWhole { (externalID, replacesMembers) = (.some(nil), true) }
+        replacesMembers = isWhole
         for operation in operations {
             switch operation.path.name {
             case "displayname": displayName = try operation.requiredText(of: "displayName")
             case "externalid": externalID = .some(try operation.text(of: "externalId"))
             case "members": try changeMembers(operation)
-            default: try operation.requireCommonAttribute(of: .group)
+            default: break
             }
         }
         guard displayName != nil || !isWhole else { throw SCIMRefusal(.invalidValue, "'displayName' is required") }
     }
 
-    private mutating func changeMembers(_ operation: PatchOperation) throws {
+    mutating func changeMembers(_ operation: PatchOperation) throws {
         let path = operation.path
         guard path.isPlain else {
             guard operation.verb == .remove, path.subAttribute == nil, path.filter.map(\.path.name) == ["value"] else {

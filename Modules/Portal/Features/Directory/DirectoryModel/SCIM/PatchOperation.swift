@@ -14,20 +14,38 @@ package struct PatchOperation: Hashable, Sendable {
     /// The value that a single-valued attribute gets.
     var newValue: JSONValue { verb == .remove ? .null : value ?? .null }
 
+    /// An operation, or why a part of a request cannot be read.
+    typealias Reading = Result<PatchOperation, any Error>
+
     /// The operations that give an empty resource the attributes of a POST or PUT.
     package static func all(setting resource: JSONValue) throws -> [PatchOperation] {
-        try operations(.replace, of: resource).filter { $0.value != .null }
+        try readings(setting: resource).map { try $0.get() }
     }
 
     /// The operations of a PATCH (RFC 7644).
     package static func all(inPatch message: JSONValue) throws -> [PatchOperation] {
-        guard case .array(let elements)? = try SCIMValue(message).attribute("operations"), !elements.isEmpty else {
-            throw SCIMRefusal(.invalidSyntax, "'Operations' has to be a list of at least one operation")
-        }
-        return try elements.flatMap(operations(in:))
+        try readings(inPatch: message).map { try $0.get() }
     }
 
-    private static func operations(in element: JSONValue) throws -> [PatchOperation] {
+    static func readings(setting resource: JSONValue) -> [Reading] {
+        attempt { try operations(.replace, of: resource) }.filter { (try? $0.get())?.value != .null }
+    }
+
+    static func readings(inPatch message: JSONValue) -> [Reading] {
+        attempt {
+            guard case .array(let elements)? = try SCIMValue(message).attribute("operations"), !elements.isEmpty else {
+                throw SCIMRefusal(.invalidSyntax, "'Operations' has to be a list of at least one operation")
+            }
+            return elements.flatMap { element in attempt { try operations(in: element) } }
+        }
+    }
+
+    /// Keeps a fault in one part of a request from hiding the others.
+    private static func attempt(_ read: () throws -> [Reading]) -> [Reading] {
+        do { return try read() } catch { return [.failure(error)] }
+    }
+
+    private static func operations(in element: JSONValue) throws -> [Reading] {
         // A misspelt `value` would turn the removal of one member into that of all.
         for member in try SCIMValue(element).attributes(of: "an operation")
         where !["op", "path", "value", "name"].contains(member.name.lowercased()) {
@@ -40,22 +58,40 @@ package struct PatchOperation: Hashable, Sendable {
         let value = try SCIMValue(element).attribute("value")
         guard value != nil || verb == .remove else { throw SCIMRefusal(.invalidValue, "'\(verb)' needs a 'value'") }
         if let path = try SCIMValue(SCIMValue(element).attribute("path") ?? .null).text(of: "path") {
-            return [PatchOperation(verb: verb, path: try AttributePath(parsing: path), value: value)]
+            return try operations(verb, at: path, value)
         }
         guard verb != .remove, let value else { throw SCIMRefusal(.noTarget, "'remove' needs a 'path'") }
         return try operations(verb, of: value)
     }
 
-    private static func operations(_ verb: Verb, of object: JSONValue) throws -> [PatchOperation] {
-        try SCIMValue(object).attributes(of: "a 'value' without a 'path'").map {
-            PatchOperation(verb: verb, path: try AttributePath(parsing: $0.name), value: $0.value)
+    private static func operations(_ verb: Verb, of object: JSONValue) throws -> [Reading] {
+        try SCIMValue(object).attributes(of: "a 'value' without a 'path'").flatMap { member in
+            attempt { try operations(verb, at: member.name, member.value) }
         }
+    }
+
+    /// There are none for an attribute that the portal does not keep.
+    private static func operations(_ verb: Verb, at path: String, _ value: JSONValue?) throws -> [Reading] {
+        // Some clients nest the core attributes under their schema, like those of an extension.
+        if verb != .remove, let value,
+            ResourceType.allCases.contains(where: { $0.schema.lowercased() == path.lowercased() })
+        {
+            return try operations(verb, of: value)
+        }
+        return try AttributePath(target: path).map { [.success(PatchOperation(verb: verb, path: $0, value: value))] }
+            ?? []
     }
 
     /// The new value of a single-valued attribute.
     func text(of name: String) throws -> String? {
         try requirePlainPath()
         return try SCIMValue(newValue).text(of: name)
+    }
+
+    /// Nil for a removal.
+    func truth(of name: String) throws -> Bool? {
+        try requirePlainPath()
+        return verb == .remove ? nil : try SCIMValue(newValue).truth(of: name)
     }
 
     func requiredText(of name: String) throws -> String {
@@ -65,13 +101,7 @@ package struct PatchOperation: Hashable, Sendable {
         return text
     }
 
-    func requirePlainPath() throws {
+    private func requirePlainPath() throws {
         guard path.isPlain else { throw SCIMRefusal(.invalidPath, "'\(path.name)' has a single, simple value") }
-    }
-
-    /// Passes over what clients send back as they have read it, and refuses every other attribute.
-    func requireCommonAttribute(of type: ResourceType) throws {
-        guard !["id", "meta", "schemas"].contains(path.name) else { return }
-        throw SCIMRefusal(.invalidPath, "a \(type.rawValue) has no attribute '\(path.name)'")
     }
 }

@@ -11,7 +11,7 @@ package struct SCIMRefusal: Error, Hashable, Sendable {
 
     package let status: Int
     package let kind: Kind?
-    package let detail: String
+    package var detail: String
 
     package init(_ kind: Kind, _ detail: String) {
         (status, self.kind, self.detail) = (kind == .uniqueness ? 409 : 400, kind, detail)

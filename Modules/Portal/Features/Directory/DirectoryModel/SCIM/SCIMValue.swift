@@ -15,7 +15,8 @@ package struct SCIMValue {
     package static func body(_ bytes: [UInt8]) throws -> JSONValue {
         let body: JSONValue
         do {
-            body = try JSONValue(parsing: bytes.dropFirst(bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0), depthMax: 8)
+            body = try JSONValue(
+                parsing: bytes.dropFirst(bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0), depthMax: 32)
         } catch {
             throw SCIMRefusal(.invalidSyntax, "the body is not valid JSON: \(error)")
         }

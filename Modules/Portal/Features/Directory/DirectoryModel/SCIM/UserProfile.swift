@@ -13,13 +13,6 @@ package struct UserProfile: Codable, Hashable, Sendable {
     static let nameParts = [
         "formatted", "familyName", "givenName", "middleName", "honorificPrefix", "honorificSuffix",
     ]
-    /// The other attributes of RFC 7643. Providers send them by default, in one request with `active`, so a refusal
-    /// would keep a leaver active.
-    private static let ignoredAttributes: Set = [
-        "addresses", "entitlements", "groups", "ims", "locale", "manager", "nickname", "password", "phonenumbers",
-        "photos", "preferredlanguage", "profileurl", "roles", "timezone", "title", "usertype", "x509certificates",
-        AttributePath.enterprise,
-    ]
     private static let emailCountMax = 20
 
     var userName = ""
@@ -79,13 +72,10 @@ package struct UserProfile: Codable, Hashable, Sendable {
         case "username": userName = try operation.requiredText(of: "userName")
         case "externalid": externalID = try operation.text(of: "externalId")
         case "displayname": displayName = try operation.text(of: "displayName")
-        case "active":
-            try operation.requirePlainPath()
-            active = operation.verb == .remove ? nil : try SCIMValue(operation.newValue).truth(of: "active")
+        case "active": active = try operation.truth(of: "active")
         case "name": try changeName(operation)
         case "emails": try changeEmails(operation)
-        case let name where Self.ignoredAttributes.contains(name): break
-        default: try operation.requireCommonAttribute(of: .user)
+        default: break
         }
     }
 
@@ -98,7 +88,7 @@ package struct UserProfile: Codable, Hashable, Sendable {
         }
         for member in try SCIMValue(value).attributes(of: "'name'") {
             guard let part = Self.nameParts.first(where: { $0.lowercased() == member.name.lowercased() }) else {
-                throw SCIMRefusal(.invalidPath, "'name' has no attribute '\(member.name)'")
+                continue
             }
             name[part] = try SCIMValue(member.value).text(of: part)
         }
@@ -149,7 +139,7 @@ extension UserProfile.Email {
             case "type": type = try SCIMValue(member.value).text(of: "type")
             case "display": display = try SCIMValue(member.value).text(of: "display")
             case "primary": primary = member.value == .null ? nil : try SCIMValue(member.value).truth(of: "primary")
-            default: throw SCIMRefusal(.invalidPath, "'emails' have no attribute '\(member.name)'")
+            default: break
             }
         }
     }

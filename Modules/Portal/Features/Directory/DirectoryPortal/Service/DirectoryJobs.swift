@@ -33,9 +33,8 @@ enum DirectoryJobs {
 private final class DirectoryWatch {
     private let service: DirectoryService
     private let file: WitnessFile
-    private var witness: DirectoryState.Witness?
+    private var witness: DirectoryState.Mark?
     private var saved: DirectoryState.Mark?
-    private var wasPaused = false
 
     init(_ service: DirectoryService, file: WitnessFile) {
         (self.service, self.file, witness) = (service, file, file.read())
@@ -49,13 +48,10 @@ private final class DirectoryWatch {
             return try draft.directory.state()
         }
         guard let state else { return }
-        if state.mark.epoch != witness?.mark.epoch, let warning = state.warning(at: service.clock.now) {
+        if state.mark.epoch != witness?.epoch, let warning = state.warning(at: service.clock.now) {
             service.logger.warning("the directory's deactivations may be missing: \(warning)")
         }
-        let isPaused = state.unverifiedSince != nil
-        if isPaused, !wasPaused { service.logger.warning("\(DirectoryState.pauseWarning)") }
-        wasPaused = isPaused
-        witness = DirectoryState.Witness(mark: state.mark, isUnbroken: true)
+        witness = state.mark
         if saved != state.mark {
             try file.write(state.mark)
             saved = state.mark

@@ -17,8 +17,7 @@ struct DirectoryOverview: Sendable {
     var unmanagedCount = 0
     /// Nil unless the rows may have missed a deactivation.
     var warning: String?
-    /// Nil unless the accounts are paused.
-    var unverifiedSince: Timestamp?
+    var awaitsAdministrator = false
 }
 
 extension DirectoryService {
@@ -34,14 +33,16 @@ extension DirectoryService {
             let groups = try stored.page(DirectoryGroup.self, from: start, atMost: count).map {
                 (
                     $0, try Self.members(of: $0.id, in: stored).count,
-                    try stored.rows.ids(GroupRole.kind, where: "group", is: $0.alias).count
+                    Set(try $0.names.flatMap { try stored.all(GroupRole.self, where: "group", is: $0) }.map(\.tenant))
+                        .count
                 )
             }
             let state = try stored.directory.state()
             return DirectoryOverview(
                 userCount: managed.count, groupCount: try stored.rows.count(DirectoryGroup.kind), groups: groups,
                 unmanaged: Array(unmanaged.prefix(Self.unmanagedCountMax)), unmanagedCount: unmanaged.count,
-                warning: state?.warning(at: stored.now), unverifiedSince: state?.unverifiedSince)
+                warning: state?.warning(at: stored.now), awaitsAdministrator: try stored.directory.awaitsAdministrator()
+            )
         }
     }
 }

@@ -41,8 +41,25 @@ struct DirectoryService: SubjectService {
         try await store.change { try $0.directory.editUser(id, operations, isWhole: isWhole, by: rules) }
     }
 
-    func endPause(wasRolledBack: Bool, by admin: Account) async throws {
-        try await store.change { try $0.directory.endPause(wasRolledBack: wasRolledBack, by: admin) }
+    /// Deactivates a user as a refused request has asked.
+    ///
+    /// - Returns: Whether it has done so.
+    func revoke(_ revocation: Revocation, ofUser id: String?, refusedWith cause: String, from host: String) async throws
+        -> Bool
+    {
+        let user = try await store.change {
+            try $0.directory.revoke(revocation, ofUser: id, refusedWith: cause, by: rules)
+        }
+        guard let user else { return false }
+        // The entry of the request itself says that it has failed.
+        var action = PortalAction(host: host, action: "SCIM deactivate user", outcome: .done)
+        (action.person, action.resources) = (Self.auditName, ["account:\(user.account)"])
+        await auditLog.write(action)
+        return true
+    }
+
+    func reportRollback(by admin: Account) async throws {
+        try await store.change { try $0.directory.reportRollback(by: admin) }
     }
 
     func deleteUser(_ id: String) async throws {

@@ -10,9 +10,8 @@ struct WitnessFile {
     init(in folder: String) { file = URL(filePath: folder + "/directory.json") }
 
     /// Nil if the file is missing or damaged.
-    func read() -> DirectoryState.Witness? {
-        let mark = try? JSONDecoder().decode(DirectoryState.Mark.self, from: Data(contentsOf: file))
-        return mark.map { DirectoryState.Witness(mark: $0, isUnbroken: false) }
+    func read() -> DirectoryState.Mark? {
+        try? JSONDecoder().decode(DirectoryState.Mark.self, from: Data(contentsOf: file))
     }
 
     func write(_ mark: DirectoryState.Mark) throws { try JSONEncoder().encode(mark).write(to: file, options: .atomic) }

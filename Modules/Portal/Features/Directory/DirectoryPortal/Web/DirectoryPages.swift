@@ -3,7 +3,6 @@
 internal import DirectoryModel
 internal import PortalService
 internal import PortalWeb
-internal import Primitives
 internal import Tenancy
 internal import Transport
 
@@ -14,7 +13,6 @@ extension PageView.Place {
 /// Shows the platform's administrators what SCIM has provisioned.
 struct DirectoryPages: SubjectPages {
     static let path = PagePath("directory")
-    private static let resumePath = PagePath("directory", "resume")
     private static let rollbackPath = PagePath("directory", "rollback")
 
     let frame: PageFrame
@@ -22,14 +20,11 @@ struct DirectoryPages: SubjectPages {
     var routes: [PageRoute] {
         [
             .get(Self.path, show),
-            .post(Self.resumePath) { try await endPause(wasRolledBack: false, $0) },
-            .post(Self.rollbackPath) { try await endPause(wasRolledBack: true, $0) },
+            .post(Self.rollbackPath) { visit in
+                try await service.directory.reportRollback(by: visit.account)
+                return .seeOther(Self.path, .saved)
+            },
         ]
-    }
-
-    private func endPause(wasRolledBack: Bool, _ visit: Visit) async throws -> PageAnswer {
-        try await service.directory.endPause(wasRolledBack: wasRolledBack, by: visit.account)
-        return .seeOther(Self.path, .saved)
     }
 
     @Sendable private func show(_ visit: Visit) async throws -> PageAnswer {
@@ -50,34 +45,34 @@ struct DirectoryPages: SubjectPages {
             Fact(fact: "Other enabled accounts", figure: "\(overview.unmanagedCount)"),
         ])
         let warning = overview.warning.map { Callout($0, .bad) }
-        let pause = overview.unverifiedSince.map { pausePanel(since: $0, csrf: visit.session.csrfToken) }
+        let rollback = overview.userCount > 0 ? rollbackPanel(csrf: visit.session.csrfToken) : nil
         return .page(
-            Place.directory.page([warning, pause, setup, tiles, groups(overview, query), unmanaged(overview)]))
+            Place.directory.page([warning, setup, tiles, groups(overview, query), unmanaged(overview), rollback]))
     }
 
-    private func pausePanel(since: Timestamp, csrf: String) -> Panel {
-        let resume = ActionView(
-            csrf: csrf, does: "No disk was rolled back since \(TimeText(since).exact)",
-            consequence: "This pause ends. If you are wrong, people who were deactivated since then get access again.",
-            button: "Resume accounts", href: Self.resumePath,
-            isDanger: true)
+    private func rollbackPanel(csrf: String) -> Panel {
         let rollback = ActionView(
-            csrf: csrf, does: "Disks were rolled back",
-            consequence: "All managed accounts, and also their memberships, then wait for the identity provider. "
+            csrf: csrf, does: "Report a rollback of all disks",
+            consequence: "All managed accounts, yours too, and their memberships then wait for the identity provider. "
                 + "Restart provisioning there.",
             button: "Report a rollback", href: Self.rollbackPath, isDanger: true)
-        return Panel("Managed accounts are paused", text: DirectoryState.pauseWarning, [resume, rollback])
+        let text =
+            "A rollback loses deactivations. The portal notices it, unless the disks of all brokers and portals were "
+            + "reset to snapshots together."
+        return Panel("Rollback", text: text, [rollback])
     }
 
     private func groups(_ overview: DirectoryOverview, _ query: ListQuery) -> Panel {
         let rows: [[TableView.Cell]] = overview.groups.map {
             [
-                .init($0.group.displayName), .init("group:\($0.group.alias)", isCode: true), .init("\($0.memberCount)"),
+                .init($0.group.displayName),
+                .init($0.group.names.map { "group:\($0)" }.joined(separator: " or "), isCode: true),
+                .init("\($0.memberCount)"),
                 .init("\($0.teamCount)"),
             ]
         }
         let list = ListView(
-            query, columns: [.text("Group"), .text("Name in teams"), .figure("Members"), .figure("Teams")], rows: rows,
+            query, columns: [.text("Group"), .text("Names in teams"), .figure("Members"), .figure("Teams")], rows: rows,
             total: overview.groupCount, empty: "The directory has sent no group.")
         return Panel("Groups", [list])
     }
@@ -86,11 +81,14 @@ struct DirectoryPages: SubjectPages {
         let rows: [[TableView.Cell]] = overview.unmanaged.map {
             [.init($0.name, href: PagePath("accounts", $0.email.formEncoded)), .init($0.email)]
         }
+        let admins =
+            overview.awaitsAdministrator
+            ? " Platform administrators can act until the directory has sent one who can sign in." : ""
         let limit = rows.count < overview.unmanagedCount ? " These are the first \(rows.count)." : ""
         return Panel(
             "Other enabled accounts",
             text: "The directory has not sent these people, so it cannot disable them. The portal refuses them, unless "
-                + "myelin.portal.scim.exempt names them.\(limit)",
+                + "myelin.portal.scim.exempt names them.\(admins)\(limit)",
             TableView(columns: [.text("Name"), .text("Email")], rows: rows),
             empty: "The directory manages every enabled account.")
     }

@@ -19,18 +19,20 @@ struct JWTService: SubjectService, TokenVerifier {
     func holder(of token: String) async throws -> Holder {
         let issuer = try issuer(of: token)
         let user = try await issuer.check(token, at: clock.now)
-        let person = issuer.people.flatMap { user.claims.text($0.subjectClaim) }
+        let person = issuer.people.flatMap { user.claims.identity(inAccessTokenOf: issuer.url, by: $0.subjectClaim) }
         let holder = try await accountService.admit { rows in
             // The account comes first, so that no binding can take over a person's tokens.
-            if let person, let account = try rows.first(Account.self, matching: ["identity": "\(issuer.url) \(person)"])
-            {
+            if let person, let account = try rows.accounts.account(of: person) {
                 return Holder(account, with: nil)
             }
             return try rows.teamTokens.token(boundTo: "\(issuer.url) \(user.name)")
                 .map { Holder($0.account, with: $0.credential) }
         }
         guard let holder else {
-            let remedy = issuer.people == nil ? "" : ", and nobody has signed in with it in a browser"
+            let absence =
+                person.map { ", and nobody has signed in with the id '\($0.id)' in a browser" }
+                ?? ", and it lacks the claim of myelin.portal.oidc.subject.claim"
+            let remedy = issuer.people == nil ? "" : absence
             throw CredentialRefusal("the token's subject '\(user.name)' is bound to no team\(remedy)")
         }
         return holder
@@ -63,9 +65,15 @@ struct JWTService: SubjectService, TokenVerifier {
             throw CredentialRefusal("the token is neither one of the portal nor a signed JWT")
         }
         guard let issuer = issuers.first(where: { claimed?.utf8.elementsEqual($0.url.utf8) == true }) else {
+            let remedy =
+                claimed?.hasPrefix("https://sts.windows.net/") == true
+                ? "this is a version 1 token of Entra ID, so set requestedAccessTokenVersion to 2 in the manifest of "
+                    + "the API's app registration"
+                : "see myelin.portal.oidc.audiences and myelin.portal.pipeline.issuers"
+            let expected = authorizationServer.map { ". The identity provider's issuer is \($0.issuer)" } ?? ""
             throw CredentialRefusal(
-                "the portal accepts no JWTs of this issuer: see myelin.portal.oidc.audiences and "
-                    + "myelin.portal.pipeline.issuers")
+                "the portal accepts no JWTs of this issuer, \(JSONValue.string(claimed ?? "").excerpt): \(remedy)\(expected)"
+            )
         }
         return issuer
     }

@@ -24,13 +24,13 @@ final class TrustedIssuer: Sendable {
     /// The claim `iss`.
     let url: String
     /// Nil unless this is the provider through which people sign in.
-    let people: (subjectClaim: String, scopes: [String])?
+    let people: (subjectClaim: String?, scopes: [String])?
     private let audiences: [String]
     private let checker: TokenChecker
     private let renewal: Task<Void, Never>?
 
     private init(
-        name: String, audiences: [String], keys: KeySet, people: (subjectClaim: String, scopes: [String])?,
+        name: String, audiences: [String], keys: KeySet, people: (subjectClaim: String?, scopes: [String])?,
         runtime: Runtime?, logger: Logger
     ) {
         self.name = name
