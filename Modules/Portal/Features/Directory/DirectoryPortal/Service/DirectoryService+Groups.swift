@@ -16,16 +16,35 @@ extension DirectoryService {
     ///   - host: Numeric address of the client.
     func storeGroup(_ id: String?, _ edit: GroupEdit, from host: String) async throws -> DirectoryGroup {
         let newID = Self.newID()
-        var progress = try await store.change {
+        let progress = try await store.change {
             guard let id else { return try $0.directory.createGroup(id: newID, edit, by: rules) }
             return try $0.directory.editGroup(id, edit, by: rules)
         }
+        try await finish(progress, from: host)
+        return progress.group
+    }
+
+    /// Removes the members that a refused request has asked to remove.
+    ///
+    /// - Returns: Whether there were any.
+    func revoke(_ revocation: Revocation, inGroup id: String, refusedWith cause: String, from host: String) async throws
+        -> Bool
+    {
+        let progress = try await store.change {
+            try $0.directory.revoke(revocation, inGroup: id, refusedWith: cause, by: rules)
+        }
+        guard let progress else { return false }
+        try await finish(progress, from: host)
+        return !progress.done.isEmpty
+    }
+
+    private func finish(_ start: GroupProgress, from host: String) async throws {
+        var progress = start
         await audit(progress, from: host)
         while !progress.pending.isEmpty {
             progress = try await store.change { [progress] in try $0.directory.proceed(progress, by: rules) }
             await audit(progress, from: host)
         }
-        return progress.group
     }
 
     func deleteGroup(_ id: String) async throws {

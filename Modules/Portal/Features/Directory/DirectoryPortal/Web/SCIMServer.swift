@@ -15,8 +15,9 @@ struct SCIMServer: StandardAPI {
     static let root = "/scim/v2"
     static let paths = ResourceType.allCases.flatMap { [$0.endpoint, "\($0.endpoint)/:id"] }
     static let mediaType = "application/scim+json"
-    /// Okta sends all members of a group, with about 90 bytes for each.
-    static let uploadByteCountsMax = [ResourceType.group.endpoint: 8 << 20]
+    /// Okta sends all members of a group, with about 90 bytes for each. A deactivation may come with all the user's
+    /// groups and a photo.
+    static let uploadByteCountsMax = [ResourceType.group.endpoint: 8 << 20, ResourceType.user.endpoint: 1 << 20]
 
     static func refusal(status: Int, _ cause: String) -> StandardResponse {
         StandardResponse(SCIMRefusal(status: status, cause))
@@ -30,17 +31,12 @@ struct SCIMServer: StandardAPI {
         do {
             try authenticate(request)
             return try await route(request)
-        } catch let refusal as SCIMRefusal {
-            return StandardResponse(refusal)
-        } catch TenancyRefusal.invalid(let field, let message, _) {
-            return StandardResponse(SCIMRefusal(.invalidValue, "'\(field)' \(message)"))
-        } catch TenancyRefusal.conflict(_, let message) {
-            // A provider takes 409 to mean that the resource exists.
-            return Self.refusal(status: 503, message)
         } catch let fault as TokenFile.Fault {
             directory.logger.warning("SCIM requests are refused: \(fault)")
             return Self.refusal(
                 status: 503, "the portal cannot use its myelin.portal.scim.token.file; its log tells why")
+        } catch {
+            return StandardResponse(try SCIMRefusal(orRethrowing: error))
         }
     }
 
@@ -63,8 +59,8 @@ struct SCIMServer: StandardAPI {
             throw SCIMRefusal(status: 501, "/\(steps.joined(separator: "/")) is not supported")
         }
         switch steps.count <= 2 ? endpoint : "" {
-        case "users": return try await UserResources(directory: directory, call: SCIMCall(request, base)).answer(id)
-        case "groups": return try await GroupResources(directory: directory, call: SCIMCall(request, base)).answer(id)
+        case "users": return try await answer(request, about: .user, id, at: base)
+        case "groups": return try await answer(request, about: .group, id, at: base)
         case "serviceproviderconfig" where id == nil:
             return try describe(ResourceType.serviceProviderConfig(at: base), to: request)
         case "resourcetypes":
@@ -72,6 +68,32 @@ struct SCIMServer: StandardAPI {
         case "schemas":
             return try describe(select(id, of: ResourceType.allCases.map { $0.schemaDocument(at: base) }), to: request)
         default: throw SCIMRefusal(status: 404, "there is no such endpoint: \(Self.root)/ResourceTypes lists them")
+        }
+    }
+
+    /// A request that is refused still takes away the access that it was meant to.
+    private func answer(_ request: StandardRequest, about type: ResourceType, _ id: String?, at base: String)
+        async throws -> StandardResponse
+    {
+        do {
+            let call = try SCIMCall(request, base)
+            switch type {
+            case .user: return try await UserResources(directory: directory, call: call).answer(id)
+            case .group: return try await GroupResources(directory: directory, call: call).answer(id)
+            }
+        } catch {
+            var refusal = try SCIMRefusal(orRethrowing: error)
+            guard request.method != "GET" else { throw refusal }
+            let revocation = Revocation(of: type, in: request.body, isWhole: request.method != "PATCH")
+            let (cause, host) = (refusal.detail, request.host)
+            if type == .user, try await directory.revoke(revocation, ofUser: id, refusedWith: cause, from: host) {
+                refusal.detail += "; the user has been deactivated nevertheless"
+            } else if type == .group, let id,
+                try await directory.revoke(revocation, inGroup: id, refusedWith: cause, from: host)
+            {
+                refusal.detail += "; the members that it removes have left nevertheless"
+            }
+            throw refusal
         }
     }
 
@@ -86,6 +108,19 @@ struct SCIMServer: StandardAPI {
         // A client must not take the whole list for the result of its filter.
         guard request.query.filled("filter") == nil else { throw SCIMRefusal(status: 403, "this cannot be filtered") }
         return StandardResponse(status: 200, body: document.text)
+    }
+}
+
+extension SCIMRefusal {
+    /// Throws the error unless it refuses the request.
+    fileprivate init(orRethrowing error: any Error) throws {
+        switch error {
+        case let refusal as SCIMRefusal: self = refusal
+        case TenancyRefusal.invalid(let field, let message, _): self = Self(.invalidValue, "'\(field)' \(message)")
+        // A provider takes 409 to mean that the resource exists.
+        case TenancyRefusal.conflict(_, let message): self = Self(status: 503, message)
+        default: throw error
+        }
     }
 }
 
