@@ -13,7 +13,7 @@ extension Admin.NodeReport {
         self.init()
         (self.role, nodeID, self.version, self.commit) = (role, id, version, commit)
         (self.startedAt, wallClock) = (startedAt, now)
-        material = TLSInventory.shared.material.map { item in
+        material = TLSInventory.shared.watchedMaterial.map { item in
             .with {
                 ($0.kind, $0.file, $0.subject, $0.endsAt) = (item.kind.rawValue, item.file, item.subject, item.endsAt)
                 ($0.refusal, $0.missingHosts) = (item.refusal ?? "", item.missingHosts)

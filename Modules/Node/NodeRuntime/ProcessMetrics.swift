@@ -70,7 +70,7 @@ package struct ProcessMetrics: Sendable {
             help:
                 "Time until a certificate or an authority that the process has loaded expires, or until the next update of a revocation list (kind revocations) is due."
         ).readingSeries { process, series in
-            for item in TLSInventory.shared.material {
+            for item in TLSInventory.shared.watchedMaterial {
                 let milliseconds = item.endsAt.rawValue.clampedMinus(process.now.rawValue)
                 series.add(milliseconds.clampedTimes(1_000_000), item.kind.rawValue, item.file, item.subject)
             }

@@ -58,6 +58,17 @@ package final class TLSInventory: Sendable {
         }
     }
 
+    /// The material whose end an operator has to watch.
+    ///
+    /// SPIRE replaces its CA every day, and leaves expired ones in its bundle. They count only if none is valid.
+    package var watchedMaterial: [TLSMaterial] {
+        let (all, now) = (material, SteadyClock.systemTime)
+        let renewed = all.filter { $0.rootName != nil && $0.rootName != $0.subject && now < $0.endsAt }
+        return all.filter { item in
+            item.refusal != nil || !renewed.contains { $0.file == item.file && $0.rootName == item.rootName }
+        }
+    }
+
     /// The hosts at which peers look for the certificate in `path`.
     func hosts(of path: String?) -> [String] {
         state.withLock { state in path.flatMap { state.hosts[$0] } ?? [] }.sorted()
