@@ -5,7 +5,7 @@ internal import Primitives
 
 /// A file with the keys that an issuer published last, for a node that starts while the issuer is unreachable.
 ///
-/// - SeeAlso: docs/contributing/formats/token-keys.md
+/// - SeeAlso: docs/contributing/formats/metadata.md
 public struct KeptKeys: Sendable {
     private struct Contents: Codable {
         var version = KeptKeys.version

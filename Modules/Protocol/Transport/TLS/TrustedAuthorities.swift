@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import COpenSSL
-internal import Certificates
+package import Certificates
 internal import ClusterSecurity
 
 /// The CAs of a truststore, and the names by which bindings of certificates refer to CAs.
 ///
 /// - SeeAlso: docs/contributing/decisions/0078-external-identities.md
-struct TrustedAuthorities {
+package struct TrustedAuthorities {
     let certificates: [Certificate]
     /// The issuers of `certificates`, by their subjects.
     private let issuers: [String: [String]]
 
-    init(_ certificates: [Certificate] = []) {
+    package init(_ certificates: [Certificate] = []) {
         self.certificates = certificates
         issuers = Dictionary(
             certificates.map { ($0.subject.description, [$0.issuer.description]) }, uniquingKeysWith: +)
@@ -33,7 +33,7 @@ struct TrustedAuthorities {
     /// Any CA can give an intermediate the name of a trusted CA. Neither that intermediate nor those below it count.
     ///
     /// - Parameter chain: A verified chain, from the peer's certificate to the trusted one.
-    func names(in chain: [Certificate]) -> [String] {
+    package func names(in chain: [Certificate]) -> [String] {
         guard let root = chain.last else { return [] }
         guard chain.count > 1 else { return [root.issuer.description] }
         var names = root.trustDomain.map { [$0] } ?? []
@@ -46,7 +46,7 @@ struct TrustedAuthorities {
     }
 
     /// The name to propose for bindings, which outlasts renewals; nil if another trusted CA has issued this one.
-    func rootName(of certificate: Certificate) -> String? {
+    package func rootName(of certificate: Certificate) -> String? {
         let (subject, issuer) = (certificate.subject.description, certificate.issuer.description)
         guard subject == issuer || issuers[issuer] == nil else { return nil }
         // SPIRE makes a new CA every day, and puts its serial number into the subject.

@@ -39,6 +39,33 @@ struct IdentityTests {
         #expect(throws: SaslRefusal.unboundIdentity) { try logIn(ExternalLogin(token), as: nil, to: image()) }
     }
 
+    @Test("a URI name that is bound only for other CAs does not log in under the certificate's subject")
+    func otherAuthorities() throws {
+        let uris = ["CN=Own", "CN=Other", "CN=Third"].map {
+            ExternalIdentity(.certificate, issuer: $0, subject: "spiffe://shop/billing")
+        }
+        let (proof, bound) = (ExternalLogin(uris[0]), uris.map { SecurityRecord.identityBound($0, user: "ann") })
+        let early = try logIn(proof, as: "O=SPIRE", to: image())
+        for elsewhere in [image(bound[1]), image(bound[1], bound[2], .identityUnbound(uris[1]))] {
+            #expect(throws: SaslRefusal.boundToOtherCA) { try logIn(proof, as: "O=SPIRE", to: elsewhere) }
+            #expect(elsewhere.hasEnded(loginOf: early))
+        }
+        #expect(try logIn(proof, as: "O=SPIRE", to: image(bound[1], bound[0])).principal == .user("ann"))
+        #expect(try logIn(proof, as: "root", to: image(bound[1])).principal == .user("root"))
+        #expect(!image(bound[1], bound[1], .identityUnbound(uris[1])).hasEnded(loginOf: early))
+    }
+
+    @Test("metadata that may be out of date makes no login wrong")
+    func staleMetadata() {
+        var client = ClientIdentity(host: "", listener: "")
+        #expect(throws: SaslRefusal.metadataUnavailable) {
+            try IdentityResolver(isCurrent: false).resolve(&client, by: ExternalLogin(token), hasName: false)
+        }
+        #expect(SaslRefusal.wrongSecret.given(currentMetadata: false).isTemporary)
+        #expect(!SaslRefusal.wrongSecret.given(currentMetadata: true).isTemporary)
+        #expect(SaslRefusal.expired.given(currentMetadata: false) == .expired)
+    }
+
     @Test("a reserved name is refused, also for a client that had it before the application")
     func reservedNames() throws {
         let application = image(.roleGranted(Principal.teamRole(of: "shop").name, to: .user("shop.billing")))

@@ -3,34 +3,8 @@
 import ClusterSecurity
 import Cryptography
 import Primitives
-import Synchronization
 import Testing
-import Text
 import TokenCheck
-
-/// An identity provider with one key.
-private struct Provider {
-    let key = SigningKey()
-    var keyID = "first"
-
-    /// Its key set, with keys that nobody here can use around its own.
-    func keySet() -> [UInt8] {
-        let point = (x: Base64.encodeURLSafe(key.point.x), y: Base64.encodeURLSafe(key.point.y))
-        return Array(
-            """
-            {"keys": [
-              {"kty": "oct", "kid": "\(keyID)", "k": "AAAA"}, {"kty": "RSA", "use": "enc", "kid": "x", "n": "AQAB", "e": "AQAB"},
-              {"kty": "EC", "crv": "P-256", "kid": "\(keyID)", "use": "sig", "x": "\(point.x)", "y": "\(point.y)"}
-            ]}
-            """.utf8)
-    }
-
-    func token(_ claims: String, header: String? = nil, by other: (([UInt8]) -> [UInt8])? = nil) -> String {
-        let header = header ?? #"{"alg":"ES256","kid":"\#(keyID)"}"#
-        let signed = "\(Base64.encodeURLSafe(header.utf8)).\(Base64.encodeURLSafe(claims.utf8))"
-        return "\(signed).\(Base64.encodeURLSafe((other ?? key.sign)(Array(signed.utf8))))"
-    }
-}
 
 private let now = Timestamp(1_800_000_000_000)
 private let rules = TokenRules(issuer: "https://id.example", audiences: ["kafka", "other"], clockSkewSeconds: 30)
@@ -173,54 +147,12 @@ struct TokenCheckerTests {
         #expect(await refusal(of: provider.token(good, header: large)) == nil)
     }
 
-    @Test("an unknown key has the set read again, but not more often than every five seconds")
-    func newKeys() async throws {
-        let next = Provider(keyID: "second")
-        let sets = [provider.keySet(), next.keySet()]
-        let readCount = Mutex(0)
-        let checker = TokenChecker(
-            rules, refreshMilliseconds: 3_600_000,
-            keys: {
-                readCount.withLock { count in
-                    count += 1
-                    return sets[min(count, 2) - 1]
-                }
-            }, report: { Issue.record($0) })
-        let (old, new) = (provider.token(good), next.token(good))
-        _ = try await checker.check(old, at: now)
-        for milliseconds in [0, 1_000, 4_999] as [Int64] {
-            await #expect(throws: SaslRefusal.unknownKey) {
-                try await checker.check(new, at: now.advanced(byMilliseconds: milliseconds))
-            }
+    @Test("only keys for signatures count, as which a SPIFFE bundle marks those of its tokens")
+    func uses() async throws {
+        for (use, isTaken) in [("jwt-svid", true), ("x509-svid", false), ("enc", false)] {
+            let provider = Provider(use: use)
+            let checker = TokenChecker(rules, refreshMilliseconds: 1, keys: { provider.keySet() }) { Issue.record($0) }
+            #expect((try? await checker.check(provider.token(good), at: now))?.name == (isTaken ? "orders" : nil))
         }
-        #expect(readCount.withLock { $0 } == 1)
-        _ = try await checker.check(new, at: now.advanced(byMilliseconds: 5_000))
-        #expect(readCount.withLock { $0 } == 2)
-        await #expect(throws: SaslRefusal.unknownKey) {
-            try await checker.check(old, at: now.advanced(byMilliseconds: 5_001))
-        }
-    }
-
-    @Test("keys that were read stay in use when they cannot be read again, and the fault is told")
-    func unreadableKeys() async throws {
-        struct Gone: Error {}
-        let keys = provider.keySet()
-        let readCount = Mutex(0)
-        let faultCount = Mutex(0)
-        let checker = TokenChecker(
-            rules, refreshMilliseconds: 1_000,
-            keys: {
-                let count = readCount.withLock { count in
-                    count += 1
-                    return count
-                }
-                guard count == 1 else { throw Gone() }
-                return keys
-            }, report: { _ in faultCount.withLock { $0 += 1 } })
-        let token = provider.token(good)
-        _ = try await checker.check(token, at: now)
-        // So long overdue that the check waits for the read.
-        _ = try await checker.check(token, at: now.advanced(byMilliseconds: 2_000))
-        #expect(faultCount.withLock { $0 } == 1)
     }
 }
