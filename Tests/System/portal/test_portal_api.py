@@ -267,8 +267,7 @@ def test_nothing_is_answered_that_the_document_does_not_say(fuzzed: tuple[list[T
 # What is not an operation on the portal's rows or its clusters, and so has no route.
 FORMS_WITHOUT_ROUTE = {
     "/sign-out": "A session belongs to a browser. Programs revoke their token.",
-    "/directory/resume": "A person has to vouch that no disk was rolled back. A script would do so after a rollback too.",
-    "/directory/rollback": "It is the other answer to that question.",
+    "/directory/rollback": "A person has to know that all disks were rolled back, and the report pauses every managed account.",
 }
 COMMANDS_WITHOUT_ROUTE = {
     "portal recover": "It is for the day when no account can sign in, so it writes to the cluster.",

@@ -69,7 +69,8 @@ def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
     """Gives a route what it needs to succeed, beyond the things that its path names."""
     tenant = f"tenants/{world.tenant}"
     match route:
-        case "PATCH /accounts/{account}" | "DELETE /accounts/{account}" | "POST /accounts/{account}/password-link":
+        case ("PATCH /accounts/{account}" | "DELETE /accounts/{account}" | "POST /accounts/{account}/password-link"
+              | "DELETE /accounts/{account}/sso-link"):
             call.account = world.portal.administrator
             call.names["account"] = world.portal.account().email
         case "POST /accounts/{account}/proof-link":

@@ -157,6 +157,21 @@ def test_the_token_opens_only_scim_and_can_be_rotated(portal: Portal, directory:
         assert [directory.call("GET", "Users", token=token).status_code for token in (old, directory.token)] == expected
 
 
+def test_a_refused_request_still_takes_access_away(portal: Portal, directory: Directory) -> None:
+    ron, roy = directory.user("ron@example.com"), directory.user("roy@example.com")
+    group = directory.group("Leaving", ron, roy)
+    directory.group("Taken")
+    for path, body in ((ron, {"userName": "roy@example.com", "active": False}), (group, {"displayName": "Taken", "members": members(ron)})):
+        answer = directory.call("PUT", path, body)
+        assert answer.status_code == 409 and "nevertheless" in answer.json()["detail"]
+    assert portal.administrator.get("accounts/ron@example.com").json()["account"]["isDisabled"]
+    assert [member["value"] for member in directory.get(group)["members"]] == [id_of(ron)]
+    until(lambda: any("SCIM deactivate user" in str(one) and "ron@" in str(one) for one in portal.audit("--portal", "--user", "scim")))
+    assert directory.try_patch(roy, {"op": "replace", "path": "active", "value": "off"}).status_code == 400
+    notices = portal.administrator.get("notices").json()["items"]
+    assert any(one["type"] == "directory.refused" and "roy@example.com" in one["text"] for one in notices)
+
+
 def test_a_refusal_names_its_cause_and_changes_nothing(directory: Directory) -> None:
     user = directory.user("rita@example.com")
     rename = {"op": "replace", "path": "displayName", "value": "R"}
@@ -164,7 +179,7 @@ def test_a_refusal_names_its_cause_and_changes_nothing(directory: Directory) -> 
         (directory.try_patch(user, rename, {"op": "replace", "path": "active", "value": "no"}), 400, "true or false"),
         (directory.call("GET", "Users", filter='userName sw "r"'), 400, "'eq'"),
         (directory.call("POST", "Users", {"userName": "rita"}), 400, "email address"),
-        (directory.call("POST", "Users", {"userName": "r" * 70_000}), 413, ""), (directory.call("POST", "Bulk", {}), 501, "Bulk"),
+        (directory.call("POST", "Users", {"userName": "r" * (1 << 20)}), 413, ""), (directory.call("POST", "Bulk", {}), 501, "Bulk"),
     ]:
         assert answer.headers["content-type"] == "application/scim+json"
         assert answer.json()["status"] == str(answer.status_code) == str(status) and cause in answer.json()["detail"]

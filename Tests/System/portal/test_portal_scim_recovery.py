@@ -105,21 +105,15 @@ def test_a_restore_of_all_folders_from_a_recent_backup(tmp_path: Path) -> None:
         company.check(site.start(), "was restored from a copy")
 
 
-def test_a_rollback_of_all_disks_pauses_accounts_as_a_restart_does(tmp_path: Path) -> None:
-    """A rollback leaves the same files as a restart, so the test needs none."""
+def test_a_restart_pauses_nobody_until_an_administrator_reports_a_rollback(tmp_path: Path) -> None:
+    """A rollback of all disks leaves the same files as a restart, so the test needs none."""
     directory = Directory(tmp_path)
     with closing(Platform(settings=QUICK | directory.settings)) as site:
         company = Company(site.start(), directory)
-        until((site.data / "portal" / "directory.json").exists)
-        site.restart()
-        until(lambda: is_paused(company.leaver) and is_paused(company.stayer), "the accounts are paused")
-        site.says("rollback of all disks")
-        assert "rollback of all disks" in company.administrator.get("notices").text
-        directory.set_active(company.users[1], True)
-        assert company.stayer.get("me").json()["tenants"] and is_paused(company.leaver)
-        assert "are paused" not in Pages(directory.address, company.administrator).submit("/directory", "/directory/resume")
-        assert company.leaver.get("me").json()["tenants"]
-
         site.stop()
         shift_clock(site, datetime.now(UTC) + timedelta(hours=5), tmp_path)
-        company.check(site.start(), "may come from a snapshot")
+        site.start()
+        assert until(lambda: company.leaver.get("me").json().get("tenants"))
+        assert "directory.doubted" not in company.administrator.get("notices").text
+        Pages(directory.address, company.administrator).submit("/directory", "/directory/rollback")
+        company.check(site, "was rolled back")

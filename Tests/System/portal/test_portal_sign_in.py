@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """People sign in to the portal through an identity provider, which the test runs itself."""
 
-import json
 import re
 
 import pytest
 import requests
 
-from harness.portal.api import PASSWORD, Account, Portal
-from harness.portal.provider import SignInProvider
+from harness.portal.api import PASSWORD, Account, Pages, Portal
+from harness.portal.provider import SignInProvider, make_renewal_due
 from harness.waiting import until
 
 
@@ -60,7 +59,7 @@ def test_a_sign_in_leads_back_to_the_page_that_asked_for_it(portal, provider, wa
     {"email": None}])
 def test_a_token_that_does_not_prove_it_signs_nobody_in(portal, provider, claims):
     browser, url = begin(portal)
-    answer = browser.get(provider.confirm(url, **{"email": "bob@example.com", **claims}), allow_redirects=False)
+    answer = browser.get(provider.confirm(url, **{"email": "nobody@example.com", **claims}), allow_redirects=False)
     assert answer.status_code == 403, answer.text
     assert "session" not in browser.cookies
 
@@ -89,11 +88,21 @@ def me_at_provider(portal, provider, **claims):
     return browser.get(f"{portal.address}/api/v1/me").json() if answer.status_code == 303 else answer.status_code
 
 
-def test_an_account_belongs_to_its_sub(portal, provider):
+def test_an_account_belongs_to_its_sub_until_an_administrator_unlinks_it(portal, provider):
     assert me_at_provider(portal, provider, sub="1", email="cat@example.com")["email"] == "cat@example.com"
     assert me_at_provider(portal, provider, sub="1", email="married@example.com")["email"] == "cat@example.com"
     for verified in (True, None):
         assert me_at_provider(portal, provider, sub="2", email="cat@example.com", email_verified=verified) == 403
+    admin, path = portal.administrator, "accounts/cat@example.com"
+    tool = {"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": admin.session.headers["authorization"].split()[1]}
+    portal.node.myelin("portal", "accounts", "--unlink", "cat@example.com", environment=tool)
+    assert admin.get(path).json()["account"]["isLinked"] is False
+    assert me_at_provider(portal, provider, sub="2", email="cat@example.com", email_verified=None) == 403
+    browser = provider.sign_in(portal.address, "cat@example.com", sub="2")
+    Pages(portal.address, admin).submit("/accounts/cat%40example.com", "/accounts/cat%40example.com/unlink")
+    assert browser.get(f"{portal.address}/api/v1/me").status_code == 401
+    for route in ("DELETE /api/v1/accounts/{account}/sso-link", "/unlink"):
+        assert "cat@example.com" in portal.node.says(route)
 
 
 def test_user_info_completes_an_id_token_of_the_same_person(portal, provider):
@@ -114,7 +123,11 @@ def test_groups_give_roles_and_take_them_away(portal, provider):
     assert me["tenants"] == [{"tenant": "grouped", "role": "developer"}]
     assert owner.get("tenants/grouped/members").json()["items"][-1] == {
         "email": "group:/pay/dev", "role": "developer", "standing": "group", "accounts": ["eve@example.com"]}
-    assert me_at_provider(portal, provider, email="eve@example.com", groups=["staff"])["tenants"] == []
+    browser = provider.sign_in(portal.address, "eve@example.com", hasgroups=True)
+    assert browser.get(f"{portal.address}/api/v1/me").json()["tenants"] == me["tenants"]
+    for page in (browser.get(f"{portal.address}/account"), portal.administrator.get("notices")):
+        assert "above 200 groups" in page.text
+    assert me_at_provider(portal, provider, email="eve@example.com", groups="staff,/pay/Dev")["tenants"] == []
 
 
 def test_the_provider_is_asked_again_for_the_groups(portal, provider):
@@ -127,18 +140,11 @@ def test_the_provider_is_asked_again_for_the_groups(portal, provider):
     def refresh_token():
         return next(token for token, claims in provider.refresh_tokens.items() if claims.get("email") == email)
 
-    def make_due():
-        """Stores the portal's row as it would find it half an hour later."""
-        key = f"provider-session/{email}"
-        rows = portal.node.kcat("-C", "-t", "_portal", "-e", "-f", "%k %s\n").stdout.splitlines()
-        row = json.loads([line for line in rows if line.startswith(key)][-1].removeprefix(key))
-        portal.node.kcat("-P", "-t", "_portal", "-k", key, input=json.dumps(row | {"renewsAt": 0}))
-
     provider.refresh_tokens[refresh_token()]["groups"] = ["readers"]
-    make_due()
+    make_renewal_due(portal.node, email)
     until(lambda: browser.get(me).json()["tenants"] == [{"tenant": "renewed", "role": "viewer"}])
     del provider.refresh_tokens[refresh_token()]
-    make_due()
+    make_renewal_due(portal.node, email)
     until(lambda: browser.get(me).status_code == 401)
     assert not owner.get("tenants/renewed/members").json()["items"][-1].get("accounts")
 

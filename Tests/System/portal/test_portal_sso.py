@@ -230,7 +230,8 @@ def test_a_jwt_that_proves_nothing_is_refused_with_its_cause(portal: EnforcingPo
     forged = kubernetes.token(BOSS, key_name="sign-in", iss=portal.provider.url, aud=AUDIENCE)
     causes = {
         "wrong audience: the portal expects api://myelin": portal.jwt(BOSS, aud=CLIENT), "has expired": portal.jwt(BOSS, exp=1),
-        "no JWTs of this issuer": portal.jwt(BOSS, iss="https://other.example"), "wrong signature": nobody.with_token(forged),
+        'no JWTs of this issuer, "https://other.example"': portal.jwt(BOSS, iss="https://other.example"),
+        "version 1 token": portal.jwt(BOSS, iss="https://sts.windows.net/tenant/"), "wrong signature": nobody.with_token(forged),
         "nobody has signed in": portal.jwt("stranger@example.com"), "nor a signed JWT": nobody.with_token("opaque"),
         "bound to no team": nobody.with_token(kubernetes.token(BOSS, iss=KUBERNETES, aud=portal.address))}
     for cause, caller in causes.items():
