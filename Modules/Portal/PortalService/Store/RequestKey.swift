@@ -88,11 +88,6 @@ struct KeyedRequest: Tenancy.Row {
     static let kind = "keyed"
     static let lifeMilliseconds: Int64 = 24 * 3_600_000
 
-    /// Whether a request from that time has lost its receipt, so that a retry cannot be told from another request.
-    static func isForgotten(_ time: Timestamp, at now: Timestamp) -> Bool {
-        time.advanced(byMilliseconds: lifeMilliseconds) <= now
-    }
-
     var id: String
     var account: String
     var fingerprint: String

@@ -68,6 +68,16 @@ package struct RequestReceipts: Sendable {
         return try await store.read { try key.decision(type, in: $0, at: $0.now) }
     }
 
+    /// Checks what a handler has found under the id that it derives from a request's key.
+    ///
+    /// - Throws: `.reusedKey` if that is not what the request asks for, or has outlived its receipt, which alone tells
+    ///   a retry from another request.
+    func requireRetry(ofRequestAt time: Timestamp, isAlike: Bool) throws(RetryRefusal) {
+        guard isAlike, store.clock.now < time.advanced(byMilliseconds: KeyedRequest.lifeMilliseconds) else {
+            throw .reusedKey
+        }
+    }
+
     /// Deletes some of the receipts whose time is up.
     func expire() async throws {
         let limit = store.clock.expiryTime.advanced(byMilliseconds: -KeyedRequest.lifeMilliseconds)

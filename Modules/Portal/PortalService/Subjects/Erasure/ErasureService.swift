@@ -31,8 +31,10 @@ package struct ErasureService: SubjectService {
         let seed = key.map { "\(account.email) \(wish.topic) \($0)" } ?? Secret.random(count: 24)
         let id = String(Secret.hash(seed).filter { $0.isLetter || $0.isNumber }.prefix(16))
         let order = try await place(wish, id: id, in: environment, validateOnly: false, by: account)
-        let isForgotten = KeyedRequest.isForgotten(order.orderedAt, at: context.clock.now)
-        if key != nil, isForgotten || order.subjectCount != wish.subjects.count { throw RetryRefusal.reusedKey }
+        if key != nil {
+            try RequestReceipts(store: store).requireRetry(
+                ofRequestAt: order.orderedAt, isAlike: order.subjectCount == wish.subjects.count)
+        }
         memory.orders(in: environment) { $0[order.id] = order }
         var seen = Erasure(order, in: environment.name)
         seen.createdBy = account.email

@@ -18,19 +18,18 @@ package struct PrivacyService: SubjectService {
 
     private static let awaitedCountMax = 10
 
-    /// - Parameter key: Makes a repeated call return the first request.
+    /// - Parameter key: Makes a repeated call return the first request. After a day, such a call is refused.
     package func open(_ wish: PrivacyWish, key: String? = nil, by account: Account) async throws -> PrivacyItem {
         let seed = key.map { "\(account.email) \($0)" } ?? Secret.random(count: 24)
         let new = try request(String(Secret.hash(seed).prefix(12)), wish, by: account)
-        let (hashKey, now) = (UInt128.random(in: 0...UInt128.max), context.clock.now)
+        let hashKey = UInt128.random(in: 0...UInt128.max)
         let stored = try await store.change { draft in
             let request = try draft.privacy.open(new, subjects: wish.subjects, key: hashKey, by: account)
             let kept = try draft.find(PrivacySubjects.self, request.id)
-            let isForgotten = KeyedRequest.isForgotten(request.createdAt, at: now)
-            let isSame = try kept?.stands(for: wish.subjects) ?? !isForgotten
-            guard isSame, request.action == new.action, request.subjectCount == new.subjectCount else {
-                throw RetryRefusal.reusedKey
-            }
+            let isAlike =
+                try kept?.stands(for: wish.subjects) != false && request.action == new.action
+                && request.subjectCount == new.subjectCount
+            try RequestReceipts(store: store).requireRetry(ofRequestAt: request.createdAt, isAlike: isAlike)
             return request
         }
         return item(stored)
