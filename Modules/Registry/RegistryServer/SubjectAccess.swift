@@ -35,13 +35,14 @@ struct SubjectAccess: Sendable {
         guard allows(operation, subject) else { throw refusal(operation, subject) }
     }
 
-    func mayRead(_ version: SchemaVersion, in image: RegistryImage) -> Bool {
-        guard let (authorizer, hasTopic) = rules else { return true }
-        let rights = SchemaRights(hasTopic: hasTopic) { user, topic in
+    var rights: SchemaRights {
+        guard let (authorizer, hasTopic) = rules else { return .unrestricted }
+        return SchemaRights(hasTopic: hasTopic) { user, topic in
             authorizer.allows(client.standing(for: user), .describe, .topic, topic)
         }
-        return rights.mayRead(version, in: image)
     }
+
+    func mayRead(_ version: SchemaVersion, in image: RegistryImage) -> Bool { rights.mayRead(version, in: image) }
 
     /// The topics of a subject that the client reads only masked. A writer needs the exact text to find a schema's id.
     func maskedTopics(of subject: SubjectName, in image: RegistryImage) -> [String] {

@@ -142,6 +142,20 @@ def test_a_confidential_schema_stays_hidden(portal):
     assert other.account.get(owner.schemas).json()["versionCount"] == 1
 
 
+def test_the_keys_of_a_masked_object_stay_hidden_in_a_referenced_schema(portal: Portal) -> None:
+    owner, other = Team(portal, maskedFields=["diagnoses"]), Team(portal)
+    common = f"{owner.topic}-diagnoses"
+    body = {"schemaType": "JSON", "schema": json.dumps({"properties": {"influenza": {}}})}
+    assert requests.post(f"{portal.node.registry}/subjects/{common}/versions", json=body, timeout=PATIENCE).ok
+    visit = {
+        "schema": json.dumps({"properties": {"diagnoses": {"$ref": "diagnoses.json"}}}), "format": "JSON",
+        "references": [{"name": "diagnoses.json", "subject": common, "version": 1}]}
+    owner.register(**visit)
+    owner.let_in(other, "read", masked=True)
+    assert ["influenza" in Pages(portal.address, team.account).text(f"/schemas/{common}") for team in (owner, other)] == [True, False]
+    assert "which you may not see" in problem(other.account.post(f"{other.schemas}/versions", visit), 422)["detail"]
+
+
 def listed(pages: Pages, address: str) -> list[str]:
     """The subjects on all pages of a list."""
     text = pages.text(address)

@@ -9,6 +9,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
+import requests
 from confluent_kafka import Consumer, ShareConsumer, TopicCollection, TopicPartition
 from confluent_kafka.admin import (
     AclBindingFilter,
@@ -84,6 +85,24 @@ def test_a_consumer_reads_masked_avro_with_the_topics_schema_and_commits(
     assert [read(message.value(), context) for message in messages] == [{"sum": n, "card": None} for n in range(2_000)]
     assert links.committed(shop, topic, topic) == {0: 2_000}
     assert all(CARD.encode() in value for value in links.values(shop, topic))
+
+
+def test_the_keys_of_a_masked_object_stay_hidden_in_a_referenced_schema(shop: Shop, topic: str) -> None:
+    def register(subject: str, schema: dict, login: Any = None, **more: Any) -> requests.Response:
+        body = {"schemaType": "JSON", "schema": json.dumps(schema), **more}
+        return requests.post(f"{shop.registry}/subjects/{subject}/versions", json=body, auth=login, timeout=PATIENCE)
+
+    shop.offer(topic)
+    common, crm = f"common.{topic}", ("crm", PASSWORD)
+    references = [{"name": "card.json", "subject": common, "version": 1}]
+    card = register(common, {"type": "object", "properties": {"flu": {}}}).json()["id"]
+    assert register(f"{topic}-value", {"properties": {"card": {"$ref": "card.json"}}}, references=references).ok
+    for path in (f"subjects/{common}/versions/1", f"schemas/ids/{card}"):
+        shown = requests.get(f"{shop.registry}/{path}", auth=crm, timeout=PATIENCE).json()
+        assert json.loads(shown["schema"]) == {"type": "object"}
+    shop.myelin("acl", "allow", "--user", "crm", "--produce", "--topic", f"own.{topic}")
+    refusal = register(f"own.{topic}-value", {"$ref": "card.json"}, crm, references=references)
+    assert refusal.status_code == 403 and "is masked for" in refusal.text
 
 
 @pytest.mark.parametrize("fetch_bytes", [100_000, 50_000_000])

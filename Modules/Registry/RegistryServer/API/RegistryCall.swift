@@ -143,20 +143,43 @@ struct RegistryCall: Sendable {
         // Forcing a schema does what the level NONE would, and so takes the right to set that level.
         if request.isForced { try access.require(.alterConfigs, subject) }
         try access.requireReferences(of: request, in: image)
+        try requireAllKeys(inReferencesOf: request, in: image, budget)
         return request
+    }
+
+    /// Refuses references to schemas whose keys are hidden from the client. Its own schema would make them visible.
+    private func requireAllKeys(inReferencesOf request: Registration, in image: RegistryImage, _ budget: WorkBudget)
+        throws(RegistryRefusal)
+    {
+        guard request.definition.format == .json else { return }
+        var pending = request.definition.references.map { $0.key(in: request.subject.context) }
+        var seen: Set<VersionKey> = []
+        while let key = pending.popLast() {
+            guard seen.insert(key).inserted, let version = image.version(key, includingDeleted: true) else { continue }
+            guard definition(of: version, in: image, budget) == version.definition else {
+                throw .denied(
+                    "'\(key.subject)' describes an object that is masked for \(access.client.principal). Referring to "
+                        + "it needs full access to the topics that use it.")
+            }
+            pending += version.referencedKeys
+        }
     }
 
     // MARK: Answers
 
     /// A version's definition as the client may see it.
     func definition(of version: SchemaVersion, in image: RegistryImage, _ budget: WorkBudget) -> SchemaDefinition {
-        version.definition.withoutKeys(
-            maskedBy: access.maskedTopics(of: version.subject, in: image).flatMap(masks), budget)
+        image.definition(of: version, budget) { maskedFields(of: $0, in: image) }
+    }
+
+    /// Nil if the client has no right to the subject itself.
+    private func maskedFields(of subject: SubjectName, in image: RegistryImage) -> [String]? {
+        access.rights.mayRead(subject, in: image) ? access.maskedTopics(of: subject, in: image).flatMap(masks) : nil
     }
 
     /// The text of a version in the `format` that the query asks for.
     func text(of version: SchemaVersion, in image: RegistryImage) async throws(RegistryRefusal) -> String {
-        if version.definition.format == .json, !access.maskedTopics(of: version.subject, in: image).isEmpty {
+        if version.definition.format == .json, maskedFields(of: version.subject, in: image) != [] {
             return try await WorkLane.answer { definition(of: version, in: image, $0).text }
         }
         guard let format = self["format"]?.lowercased(), !format.isEmpty else { return version.definition.text }
@@ -178,7 +201,8 @@ struct RegistryCall: Sendable {
                 definition.references[index].subject = key.subject.rawValue
             }
         }
-        return version.json(showing: definition).adding(try await foundTags(of: version, in: image))
+        return version.json(showing: definition).adding(
+            try await foundTags(of: definition, in: version.subject.context, image))
     }
 }
 

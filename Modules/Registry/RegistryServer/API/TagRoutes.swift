@@ -23,11 +23,18 @@ extension Route {
 
 extension RegistryCall {
     /// The member `schemaTags` that the parameter `findTags` asks for; an empty object when nothing is asked or found.
-    func foundTags(of version: SchemaVersion, in image: RegistryImage) async throws(RegistryRefusal) -> JSONValue {
+    func foundTags(of definition: SchemaDefinition, in context: ContextName, _ image: RegistryImage)
+        async throws(RegistryRefusal) -> JSONValue
+    {
         // Java's client repeats the parameter on some paths and joins its values with commas on others.
         let wanted = Set(values("findTags").flatMap { [$0] + $0.split(separator: ",").map(String.init) })
         guard !wanted.isEmpty else { return [:] }
-        let found = try await WorkLane.answer { try image.parse(version, budget: $0).taggedEntities(withAnyOf: wanted) }
+        let found = try await WorkLane.answer { budget in
+            try ParsedSchema(
+                definition.format, image.source(of: definition, in: context, budget: budget), budget: budget
+            )
+            .taggedEntities(withAnyOf: wanted)
+        }
         return JSONValue(omittingEmpty: ["schemaTags": .array(found.map(\.json))])
     }
 

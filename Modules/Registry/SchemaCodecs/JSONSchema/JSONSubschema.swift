@@ -10,7 +10,7 @@ package struct JSONSubschema: Sendable {
     /// The enclosing subschema; nil for a document's root.
     package var parent: Int?
     /// The name or position that leads here from `parent`; nil for a part of the schema `parent`.
-    var step: PropertyName?
+    package var step: PropertyName?
     package var shape = Shape.anything
     package var defaultValue: JSONValue?
     /// Validation does not check it, but some clients do.

@@ -27,7 +27,7 @@ public struct SchemaRights: Sendable {
     }
 
     /// An association opens its subject to the topic's clients, but for no longer than to its sponsor.
-    private func mayRead(_ subject: SubjectName, in image: RegistryImage) -> Bool {
+    package func mayRead(_ subject: SubjectName, in image: RegistryImage) -> Bool {
         let home = subject.topic(where: hasTopic)
         return mayDescribe(nil, home)
             || image.associations(of: subject).contains { association in

@@ -8,6 +8,9 @@ extension RecordPart {
 }
 
 extension SubjectName {
+    /// Whether it names the keys or the values of a topic under the topic name strategy.
+    package var isOfRecordPart: Bool { RecordPart.allCases.contains { $0.subject(of: topic()).name == name } }
+
     /// The topic whose access rules apply to this subject: `orders` for `orders-value` and `orders-key`.
     ///
     /// Any other subject counts as a topic of its own name, which need not exist, so that prefixed rules cover it.

@@ -88,12 +88,9 @@ package struct VisibleRegistry: Sendable {
     /// keys inside masked objects.
     package func version(_ key: VersionKey, includingDeleted: Bool = false) async throws -> SchemaVersion {
         let version = try await storedVersion(key, includingDeleted: includingDeleted)
-        guard version.definition.format == .json, let topic = try await topic(of: version.subject),
-            !topic.maskedFields.isEmpty, try await !store.read({ try $0.showsMaskedKeys(of: topic, to: account) })
-        else { return version }
-        let shown = try await WorkLane.run { version.definition.withoutKeys(maskedBy: topic.maskedFields, $0) }
         return SchemaVersion(
-            version.key, id: version.id, shown, isDeleted: version.isDeleted, timestamp: version.timestamp)
+            version.key, id: version.id, try await shownDefinition(of: version), isDeleted: version.isDeleted,
+            timestamp: version.timestamp)
     }
 
     private func storedVersion(_ key: VersionKey, includingDeleted: Bool) async throws -> SchemaVersion {
@@ -116,7 +113,9 @@ package struct VisibleRegistry: Sendable {
             guard checked.count <= SchemaLimits().referenceCountMax else {
                 throw ParseError("The schema refers to more than \(SchemaLimits().referenceCountMax) others.")
             }
-            guard let version = try await visibleVersion(key) else {
+            guard let version = try await visibleVersion(key),
+                try await shownDefinition(of: version) == version.definition
+            else {
                 throw TenancyRefusal.invalid(
                     field: "references",
                     "needs version \(key.number) of '\(key.subject)', which does not exist or which you may not see",
@@ -277,10 +276,5 @@ extension StoredRows {
         if [.open, .internal].contains(topic.classification) { return true }
         return try role(of: account, in: topic.tenant) != nil
             || access(to: topic).contains { try $0.isInEffect && grants.isHeld($0, by: account) }
-    }
-
-    fileprivate func showsMaskedKeys(of topic: OwnedTopic, to account: Account) throws -> Bool {
-        try role(of: account, in: topic.tenant) != nil
-            || access(to: topic).contains { try !$0.isMasked && grants.isHeld($0, by: account) }
     }
 }

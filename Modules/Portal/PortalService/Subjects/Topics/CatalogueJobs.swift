@@ -140,7 +140,8 @@ extension ClusterTopics {
 
     private func latestSchemas() async throws -> [String: [SchemaVersion]] {
         let versions = try await cluster.schemas.registry.versions(isLatestOnly: true)
-        return Dictionary(grouping: versions.filter(\.subject.isOfRecordPart)) { $0.subject.topic() }
+            .filter { $0.subject.isOfRecordPart && $0.subject.context == .default }
+        return Dictionary(grouping: versions) { $0.subject.topic() }
     }
 
     /// The names of the fields, each with its documentation, as far as a schema has them in its own text. Those of its
@@ -169,10 +170,6 @@ extension ClusterTopics {
             return [:]
         }
     }
-}
-
-extension SubjectName {
-    fileprivate var isOfRecordPart: Bool { RecordPart.allCases.contains { $0.subject(of: topic()) == self } }
 }
 
 extension PortalWorker {
