@@ -109,6 +109,8 @@ def test_a_person_signs_in_gets_a_role_by_a_group_loses_it_and_leaves(company: C
     if "scim" in vector:
         leave_by_scim(company, boss)
     else:
+        # Also without a role that a group gives.
+        ann = company.sign_in("ann")
         provider.disable("ann")
         make_renewal_due(node, ANN)
         until(lambda: ann.get("me").status_code == 401)
