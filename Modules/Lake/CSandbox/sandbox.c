@@ -16,7 +16,6 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
-#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -82,6 +81,10 @@ static int restrict_calls(int may_write) {
         SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getrusage, SYS_sysinfo, SYS_uname, SYS_execve, SYS_exit, SYS_exit_group};
     static const unsigned writing[] = {SYS_openat, SYS_pwrite64, SYS_ftruncate, SYS_fsync, SYS_fdatasync};
     static const struct sock_filter last[] = {
+        // COPY opens its target even if that is the standard output. With the error number 0, the call opens nothing
+        // and returns the descriptor 0, which `become` has made a copy of the standard output.
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_openat, 0, 4), LOAD(args[2]),
+        BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, O_WRONLY, 0, 1), REFUSE(0), LOAD(nr),
         ALLOW_IF(SYS_openat, 2, O_ACCMODE | O_CREAT | O_TRUNC, O_RDONLY),
         ALLOW_IF(SYS_clone, 0, CLONE_THREAD, CLONE_THREAD), ALLOW_IF(SYS_prlimit64, 0, ~0u, 0),
         // The C library answers this error of a newer call, such as clone3, with the older one.
@@ -139,12 +142,14 @@ __attribute__((noinline, noreturn)) static void become(
     sigprocmask(SIG_SETMASK, &(sigset_t){0}, NULL);
     setpgid(0, 0);
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != parent) _exit(127);
+    // The input keeps its own descriptor, because `restrict_calls` needs 0 for the output.
     for (int number = 0; number < 3; number++) {
-        if (dup2(streams[number], number) < 0 || fcntl(number, F_SETFD, 0)) _exit(127);
+        if (dup2(streams[number ? number : 1], number) < 0 || fcntl(number, F_SETFD, 0)) _exit(127);
     }
     if (syscall(SYS_close_range, 3, ~0u, 4 /* CLOSE_RANGE_CLOEXEC, from Linux 5.11 on */)) {
         for (long number = sysconf(_SC_OPEN_MAX); number >= 3; number--) fcntl((int)number, F_SETFD, FD_CLOEXEC);
     }
+    if (fcntl(streams[0], F_SETFD, 0)) _exit(127);
     static const char own[] = "/proc/self/fd/";
     EACH(path, sandbox->readable) {
         if (!strncmp(path, own, sizeof own - 1) && fcntl(atoi(path + sizeof own - 1), F_SETFD, 0)) _exit(127);
@@ -170,10 +175,10 @@ int myelin_sandbox_start(
     const char *command, const char *readable, const char *writable, uint64_t mapped_bytes_max, int niceness,
     int layers, int streams[3]) {
     const myelin_sandbox sandbox = {command, readable, writable, mapped_bytes_max, niceness, layers};
-    char *arguments[16] = {NULL};
+    char *arguments[16] = {NULL}, input[32];
     size_t count = 0;
     EACH(argument, sandbox.arguments) {
-        if (count == COUNT(arguments) - 1) return -E2BIG;
+        if (count == COUNT(arguments) - 2) return -E2BIG;
         arguments[count++] = (char *)argument;
     }
     int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
@@ -181,20 +186,23 @@ int myelin_sandbox_start(
     sigset_t all, before;
     sigfillset(&all);
     pthread_sigmask(SIG_SETMASK, &all, &before);
-    // The parent can write to a socket without the risk of SIGPIPE.
-    if (!socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, in) && !pipe2(out, O_CLOEXEC) && !pipe2(err, O_CLOEXEC)) {
+    // The child opens its input by name, and so gets a description of it that blocks.
+    if (!pipe2(in, O_CLOEXEC | O_NONBLOCK) && !pipe2(out, O_CLOEXEC) && !pipe2(err, O_CLOEXEC)) {
+        snprintf(input, sizeof input, "/proc/self/fd/%d", in[0]);
+        arguments[count] = input;
         // Unlike fork, this neither copies a broker's page tables nor makes its threads fault on their next writes.
         child = vfork();
-        if (child == 0) become(&sandbox, arguments, (int[]){in[1], out[1], err[1]}, parent);
+        if (child == 0) become(&sandbox, arguments, (int[]){in[0], out[1], err[1]}, parent);
     }
     int result = child < 0 ? -errno : child;
+    sigaddset(&before, SIGPIPE);
     pthread_sigmask(SIG_SETMASK, &before, NULL);
-    close(in[1]), close(out[1]), close(err[1]);
-    if (child < 0) return close(in[0]), close(out[0]), close(err[0]), result;
+    close(in[0]), close(out[1]), close(err[1]);
+    if (child < 0) return close(in[1]), close(out[0]), close(err[0]), result;
     // When the machine runs out of memory, the kernel is to end the child, not the node.
     int score = open_in_proc(child, "oom_score_adj", O_WRONLY);
     if (score >= 0) (void)!write(score, "1000", 4), close(score);
-    streams[0] = in[0], streams[1] = out[0], streams[2] = err[0];
+    streams[0] = in[1], streams[1] = out[0], streams[2] = err[0];
     return result;
 }
 

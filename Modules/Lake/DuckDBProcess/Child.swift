@@ -11,7 +11,7 @@ final class Child: Sendable {
     /// Only the child's thread uses this.
     struct Process {
         fileprivate(set) var id: Int32
-        /// Its standard input, output and error; -1 once closed.
+        /// Its input, output and errors; -1 once closed.
         var streams: [pollfd]
         private(set) var status: Int32 = 0
 
@@ -24,10 +24,7 @@ final class Child: Sendable {
         ///
         /// - Returns: False if the process reads no more.
         func send(_ input: inout ArraySlice<UInt8>) -> Bool {
-            let flags = Int32(MSG_NOSIGNAL | MSG_DONTWAIT)
-            let count = unsafe input.withUnsafeBytes {
-                unsafe Glibc.send(streams[0].fd, $0.baseAddress, $0.count, flags)
-            }
+            let count = unsafe input.withUnsafeBytes { unsafe write(streams[0].fd, $0.baseAddress, $0.count) }
             guard count >= 0 else { return errno == EAGAIN }
             input = input.dropFirst(count)
             return true
@@ -95,7 +92,7 @@ final class Child: Sendable {
                 2 * min(memoryBytes, Int.max / 4) + (512 + 32 * sysconf(Int32(_SC_NPROCESSORS_CONF))) << 20
             var streams: [Int32] = [-1, -1, -1]
             let id = unsafe myelin_sandbox_start(
-                list([duckDB.path, "-no-init", "-batch", "-bail", "-list", "-noheader"]), list(readable),
+                list([duckDB.path, "-no-init", "-batch", "-bail", "-list", "-noheader", "-f"]), list(readable),
                 writable ?? "",
                 UInt64(mappedBytesMax), isQuery ? 10 : 0, SQLSandbox.layerBits(isRequired: duckDB.requiresSandbox),
                 &streams)

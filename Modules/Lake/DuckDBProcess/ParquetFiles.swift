@@ -76,24 +76,10 @@ public struct ParquetFiles: Sendable {
             guard case .structure = field.type else { return field }
             return IcebergField(id: field.id, name: field.name, type: .structure(inner))
         }
-        // These names cannot hide DuckDB's column `file_row_number`.
-        let fields = schema.fields.compactMap(chosen).map { IcebergField(id: $0.id, name: "c\($0.id)", type: $0.type) }
+        let fields = schema.fields.compactMap(chosen)
         guard !fields.isEmpty else { throw .failed("the table has none of the columns \(columns.sorted())") }
-        // DuckDB's shell holds the whole result of a statement in memory, so each row group gets a statement.
-        var script = self.script("", reading: files, of: schema)
-        script.statements = []
-        for file in files {
-            let sizes =
-                "SELECT any_value(row_group_num_rows) FROM parquet_metadata(\(SQL.literal(file.path))) "
-                + "GROUP BY row_group_id ORDER BY row_group_id"
-            let rows = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: [file.path], as: fields))"
-            var start = 0
-            for size in try await values(of: [sizes], reading: [file]) {
-                guard let count = Int(size.text) else { throw .failed("a row group has the size \(size.text)") }
-                script.statements.append("\(rows) WHERE file_row_number BETWEEN \(start) AND \(start + count - 1)")
-                start += count
-            }
-        }
+        var script = self.script([], reading: files, of: schema)
+        script.streamed = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: files.map(\.path), as: fields))"
         do {
             try await script.run(by: duckDB) { line in
                 read(try JSONValue(parsing: line, depthMax: 200))
@@ -105,9 +91,9 @@ public struct ParquetFiles: Sendable {
     }
 
     /// DuckDB needs some memory for each column however few rows there are, and a wide table has to be written too.
-    private func script(_ statement: String, reading files: [UnnamedFile], of schema: IcebergSchema) -> Script {
+    private func script(_ statements: [String], reading files: [UnnamedFile], of schema: IcebergSchema) -> Script {
         Script(
-            statements: [statement], readable: files.map(\.path),
+            statements: statements, readable: files.map(\.path),
             memoryBytes: max(memoryBytes, 144 << 20 + schema.allFields.count * 384 << 10),
             timeoutMilliseconds: timeoutMilliseconds)
     }
@@ -115,8 +101,7 @@ public struct ParquetFiles: Sendable {
     /// The lines of JSON that statements about a few columns print. Too many of them count as a lack of memory.
     func values(of statements: [String], reading files: [UnnamedFile]) async throws(DuckDBFault) -> [JSONValue] {
         defer { withExtendedLifetime(files) {} }
-        var script = script("", reading: files, of: IcebergSchema(fields: []))
-        script.statements = statements
+        var script = script(statements, reading: files, of: IcebergSchema(fields: []))
         script.outputBytesMax = max(memoryBytes / 16, 4 << 20)
         do { return try await script.values(by: duckDB) } catch { throw Self.fault(error) }
     }
@@ -131,8 +116,9 @@ public struct ParquetFiles: Sendable {
         let options =
             "FORMAT parquet,COMPRESSION zstd,COMPRESSION_LEVEL 1,ROW_GROUP_SIZE_BYTES \(memoryBytes / 10),"
             + "USE_TMP_FILE false,RETURN_STATS,FIELD_IDS {\(SQL.fieldIDs(schema.fields))}"
+        let copying = "COPY (\(rows)) TO \(SQL.literal(target.path)) (\(options))"
         var script = script(
-            "WITH written AS (COPY (\(rows)) TO \(SQL.literal(target.path)) (\(options))) SELECT to_json(written) FROM written",
+            ["WITH written AS (\(copying)) SELECT to_json(written) FROM written"],
             reading: files + [target], of: inputSchema ?? schema)
         script.writable = target.path
         do {

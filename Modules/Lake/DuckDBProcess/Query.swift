@@ -161,11 +161,12 @@ public final class Query: Sendable {
         let awaitsPlan = Atomic(skipsFiles)
         let query = "query(\(SQL.encoded(text)))"
         let limit = limits.rowCountMax == .max ? "" : " LIMIT \(limits.rowCountMax + (spool == nil ? 1 : 0))"
+        let header = "SELECT json_array(list(column_name),list(column_type)) FROM (DESCRIBE FROM \(query))"
+        let rows = "SELECT json_array(*COLUMNS(*)) FROM (FROM \(query)\(limit))"
+        // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
         let script = Script(
-            statements: planning + views + [
-                "SELECT json_array(list(column_name),list(column_type)) FROM (DESCRIBE FROM \(query))",
-                "SELECT json_array(*COLUMNS(*)) FROM (FROM \(query)\(limit))",
-            ], readable: tables.values.flatMap(\.files), memoryBytes: limits.memoryBytes,
+            statements: planning + views + [header] + (spool == nil ? [rows] : []), streamed: spool == nil ? nil : rows,
+            readable: tables.values.flatMap(\.files), memoryBytes: limits.memoryBytes,
             threadCount: limits.threadCount,
             timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax,
             printsPlan: skipsFiles, lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax)

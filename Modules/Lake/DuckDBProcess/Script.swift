@@ -13,7 +13,14 @@ struct Script: Sendable {
         var location: QuerySource.Location?
     }
 
+    /// Unlike `/dev/stdout`, this cannot be removed, as DuckDB removes the target of a COPY that fails.
+    private static let standardOutput = "/proc/self/fd/1"
+
     var statements: [String]
+    /// A last SELECT, which may have any number of rows. The shell keeps in memory all that it prints for one of
+    /// `statements`, so DuckDB writes these lines with COPY. The run then has one thread, since DuckDB would keep the
+    /// rows of further threads in memory until it is their turn.
+    var streamed: String?
     var readable: [String] = []
     /// The one of those files that the run may write.
     var writable: String?
@@ -65,9 +72,12 @@ struct Script: Sendable {
     }
 
     func input() throws(DuckDBFault) -> String {
-        let paths = readable.map(SQL.literal).joined(separator: ",")
+        let paths = (readable + (streamed == nil ? [] : [Self.standardOutput])).map(SQL.literal).joined(separator: ",")
+        let target = "'\(Self.standardOutput)' (FORMAT csv,HEADER false,QUOTE '',ESCAPE '',USE_TMP_FILE false)"
+        let statements = statements + (streamed.map { ["COPY (\($0)) TO \(target)"] } ?? [])
         // A run that writes a file streams the left side of each join, whatever DuckDB estimates.
         let optimizers = writable == nil ? "" : "join_order,build_side_probe_side,common_subplan"
+        let threadCount = streamed == nil ? threadCount : 1
         let settings = [
             "disabled_optimizers='\(optimizers)'",
             "errors_as_json=true", "autoinstall_known_extensions=false", "autoload_known_extensions=false",

@@ -185,7 +185,8 @@ def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, sho
 
         environment, descriptor_count, status = until(seen)
         assert environment == (f"LD_PRELOAD={clock_of_run()}\0" if clock_of_run() else "")
-        assert descriptor_count <= 4 and "NoNewPrivs:\t1" in status
+        # The three standard streams, its input as inherited and as opened, and a library that it may be loading.
+        assert descriptor_count <= 6 and "NoNewPrivs:\t1" in status
     until(lambda: audited(portal, "hash(range)"))
     until(lambda: not engines(portal))
 

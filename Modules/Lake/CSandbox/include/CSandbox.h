@@ -17,13 +17,15 @@ int myelin_sandbox_probe(int layer);
 /// A child that cannot be executed ends with status 127.
 ///
 /// - `command`: the executable and its arguments, each ended by a zero byte, and an empty string after the last.
+///   The child gets one more argument, which is the path of its input.
 /// - `readable`: the files and folders that it may read beside the system's libraries, in the same form. It inherits
 ///   the descriptors that are listed as `/proc/self/fd/NUMBER`.
 /// - `writable`: the one of those files that it may write; empty for none.
 /// - `mapped_bytes_max`: the limit of its private mappings, which include memory that it has not touched.
 /// - `layers`: the layers that confine it. If one of them fails, it ends with `MYELIN_SANDBOX_UNCONFINED`.
 ///
-/// Returns its id and the other ends of its standard input, output and error, or the negated errno.
+/// Returns its id and the other ends of its input, output and errors, or the negated errno. Writing to the input never
+/// blocks, and raises no SIGPIPE in the calling thread.
 int myelin_sandbox_start(
     const char *command, const char *readable, const char *writable, uint64_t mapped_bytes_max, int niceness,
     int layers, int streams[3]);

@@ -39,6 +39,27 @@ struct ResultSpoolTests {
         #expect(isSame && !isCutOff && spool.rowCount == 1_000)
     }
 
+    @Test("a result that is larger than the query's memory has all its rows")
+    func beyondMemory() async throws {
+        var limits = Fixture.limits
+        (limits.rowCountMax, limits.byteCountMax, limits.threadCount) = (.max, 1 << 30, 2)
+        let spool = try ResultSpool(in: fixture.path("cache"), sharing: ResultSpool.Room(byteCountMax: 1 << 30))
+        let text = "SELECT repeat('x', 2000) || range FROM range(80000)"
+        let result = try await Query(checking: text, by: fixture.duckDB, limits: limits)
+            .run(on: [:], into: spool, limits: limits)
+        #expect(spool.rowCount == 80_000 && !result.isCutOff)
+    }
+
+    @Test("no character of a value is quoted or escaped twice, and an error after many rows fails the query")
+    func asPrinted() async throws {
+        let special = try await spool(#"SELECT 'a,"b' || chr(10) || '#\é', NULL"#).rows
+        #expect(try rows(of: special) == [["a,\"b\n#\\é", .null]])
+        let fault = await #expect(throws: DuckDBFault.self) {
+            try await spool("SELECT if(range < 50000, range, error('late')) FROM range(60000)")
+        }
+        #expect(fault?.description.contains("late") == true)
+    }
+
     @Test("a limit of rows cuts nothing off, and a result beyond the room does")
     func limits() async throws {
         let first = try await spool("FROM range(9)", rowCountMax: 2)
