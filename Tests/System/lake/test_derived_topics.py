@@ -376,6 +376,19 @@ def test_a_filter_stops_instead_of_comparing_numbers_as_text(shop: Team) -> None
     assert derived.rows(2) == [{"price": 2}, {"price": 100}]
 
 
+def test_a_number_in_a_column_of_text_stops_only_the_query_that_compares_it(shop: Team) -> None:
+    topic, writer = shop.topic("plain", partitions=1), shop.application("writer")
+    assert not writer.write(topic, [{"value": '{"size":"small"}'}])
+    comparing = Derived(shop, "larger", f"SELECT size FROM {topic} WHERE size > '5'")
+    copying = Derived(shop, "known", f"SELECT size FROM {topic} WHERE size <> 'n/a'")
+    assert not writer.write(topic, [{"value": '{"size":10}'}])
+    cause = comparing.reaches("stopped")["cause"]
+    assert "offset 1" in cause and "compare 'size' as text" in cause and "TRY_CAST(size AS DOUBLE)" in cause
+    assert copying.rows(2) == [{"size": "small"}, {"size": 10}]
+    comparing.edit(f"SELECT size FROM {topic} WHERE TRY_CAST(size AS DOUBLE) > 5")
+    assert comparing.rows(2)[1] == {"size": 10}
+
+
 def test_an_output_with_a_schema_stops_when_its_input_outgrows_it(shop: Team) -> None:
     orders = Source(shop, "orders", {"id": "int"})
     orders.write([{"id": 1}])
@@ -400,3 +413,18 @@ def test_a_query_follows_the_wider_column_of_a_lookup(shop: Team) -> None:
     assert not writer.write(prices, [{"key": "2", "value": json.dumps({"id": 2, "price": 19.5})}])
     assert not writer.write(orders, [{"value": json.dumps({"id": 2})}])
     assert derived.rows(2)[1] == {"id": 2, "price": 19.5}
+
+
+@pytest.mark.long
+def test_a_query_stops_when_the_text_of_a_lookup_that_it_compares_gets_a_number(shop: Team) -> None:
+    sizes, orders, writer = shop.topic("sizes"), shop.topic("orders"), shop.application("writer")
+    assert not writer.write(sizes, [{"key": "1", "value": '{"id":1,"size":"small"}'}])
+    answered(shop.account.call("PUT", f"topics/{sizes}/table", {"lagSeconds": 1, "current": True, "infer": True}))
+    until(lambda: shop.account.post("sql", {"query": f"SELECT size FROM {sizes}_current"}).json().get("rows") == [["small"]])
+    assert not writer.write(orders, [{"value": '{"id":1}'}])
+    derived = Derived(shop, "larger", f"SELECT id, size > '5' AS large FROM {orders} JOIN {sizes}_current USING (id)")
+    derived.records(1)
+    assert not writer.write(sizes, [{"key": "2", "value": '{"id":2,"size":10}'}])
+    assert not writer.write(orders, [{"value": '{"id":2}'}])
+    assert "compare 'size' as text" in derived.reaches("stopped")["cause"]
+    assert len(derived.records(1)) == 1

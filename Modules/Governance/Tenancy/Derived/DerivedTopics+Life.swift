@@ -64,12 +64,13 @@ extension DerivedTopics<Draft> {
     /// Binds a running query to wider columns of its sources, unless it has been changed meanwhile.
     ///
     /// The lineage comes with it, so workers write no new column before the output has that column's masks.
-    public mutating func widen(_ seen: DerivedTopic, to definition: DerivedDefinition, lineage: QueryLineage) throws {
+    /// - Parameter lineage: Nil if no column has another type.
+    public mutating func widen(_ seen: DerivedTopic, to definition: DerivedDefinition, lineage: QueryLineage?) throws {
         guard var derived = try find(DerivedTopic.self, seen.id), derived == seen else { return }
         derived.definition = definition
         derived.revision += 1
         try noteSources(of: derived)
-        try draft.derivedLineage.widenCurrent(of: derived, to: lineage)
+        if let lineage { try draft.derivedLineage.widenCurrent(of: derived, to: lineage) }
         put(derived)
     }
 

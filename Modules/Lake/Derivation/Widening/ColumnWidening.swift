@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import DuckDBProcess
 package import Iceberg
 internal import LakeRows
 
@@ -49,7 +50,7 @@ package struct ColumnWidening {
         default: field.type = renumbered(needed).type
         }
         // A comment also says how the values are read.
-        if field.type != saved.type || saved.isProvisional { field.doc = needed.doc }
+        if field.type != saved.type || saved.isProvisional || needed.hasKinds(beyond: saved) { field.doc = needed.doc }
         return field
     }
 

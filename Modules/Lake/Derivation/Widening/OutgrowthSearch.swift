@@ -33,7 +33,8 @@ final class OutgrowthSearch {
     func first(in input: SliceInput, written: IcebergSchema) throws(DerivationFault) -> (Int, Outgrowth)? {
         // That writer passes over new fields, and widens a column for a schema's longer numbers, without an error.
         let doubtsAll = additions != .none || ColumnWidening(of: saved, to: written, adding: .none).schema != saved
-        let numbers = doubtsAll ? Array(input.records.indices) : input.lines.errors.keys.sorted()
+        let doubtful = input.lines.withNewKinds + input.lines.errors.keys
+        let numbers = doubtsAll ? Array(input.records.indices) : doubtful.sorted()
         guard !numbers.isEmpty else { return nil }
         let known = trial.take() ?? makeTrial()
         try give(numbers.map { input.records[$0].record }, to: known)

@@ -31,17 +31,23 @@ struct MarkedPlan {
     /// See `QueryOutline.casts`.
     let casts: Set<[Int?]>
     private var commonTables: [Int?: Outputs] = [:]
+    /// The marked columns that the correlated subquery at hand takes from its outer row. DuckDB itself groups and joins
+    /// by their text, which is exact.
+    private var correlated: Set<Int> = []
 
     private static let label = "myelin:marked:"
     private static let castName = "__cast"
+    /// Begins the name of the common table that has the distinct outer values of a correlated subquery.
+    private static let outerValuesName = "__duckdb_delim_dedup_"
     private static let equalities: Set = [
         "COMPARE_EQUAL", "COMPARE_NOTEQUAL", "COMPARE_IN", "COMPARE_NOT_IN", "COMPARE_DISTINCT_FROM",
         "COMPARE_NOT_DISTINCT_FROM",
     ]
-    /// DuckDB has several names for most functions, so these three sets have the words that the names are made of.
+    /// DuckDB has several names for most functions, so these four sets have the words that the names are made of.
     private static let orderWords: Set<Substring> = [
         "min", "max", "argmin", "argmax", "least", "greatest", "median", "quantile", "sort", "grade",
     ]
+    private static let groupWords: Set<Substring> = ["distinct", "unique", "mode", "histogram", "entropy"]
     private static let searchWords: Set<Substring> = ["contains", "has", "position", "indexof", "intersect"]
     private static let containerWords: Set<Substring> = ["list", "array", "map", "struct", "row", "element"]
 
@@ -62,6 +68,9 @@ struct MarkedPlan {
     mutating func outputs(of node: JSONValue) throws(Finding) -> Outputs {
         let type = (node["type"]?.stringValue ?? "").trimmingPrefix("LOGICAL_")
         var inputs: [Outputs] = []
+        let outer = correlated
+        defer { correlated = outer }
+        correlated.formUnion(outerValues(of: node).compactMap(typedValue).map(\.index))
         for child in node.list("children") {
             inputs.append(try outputs(of: child))
             if type == "MATERIALIZED_CTE", inputs.count == 1 { commonTables[node.integer("table_index")] = inputs[0] }
@@ -79,6 +88,7 @@ struct MarkedPlan {
         let others = SyntaxTree.parts(of: node, except: ["children", "conditions", "groups", "expressions"])
         _ = try values(of: others, input)
         let computed = try values(of: node.list("groups") + node.list("expressions"), input)
+        try group(by: values(of: node.list("groups") + node.list("distinct_targets"), input))
         switch type {
         case "PROJECTION", "AGGREGATE_AND_GROUP_BY":
             return Dictionary(uniqueKeysWithValues: zip(0..., computed)).compactMapValues(\.self)
@@ -96,6 +106,12 @@ struct MarkedPlan {
             if let value = lost.first(where: { !$0.isEnum }) { throw finding("read", value) }
             return keepsFirst ? first : [:]
         }
+    }
+
+    /// The expressions that a correlated subquery takes from its outer row, if the operator begins one.
+    private func outerValues(of node: JSONValue) -> [JSONValue] {
+        let hasTable = node["ctename"]?.stringValue?.hasPrefix(Self.outerValuesName) == true
+        return hasTable ? node.list("children").first?.list("groups") ?? [] : node.list("duplicate_eliminated_columns")
     }
 
     private static func input(_ outputs: Outputs) -> Input {
@@ -147,14 +163,12 @@ struct MarkedPlan {
                     + "decimal with its first fraction. Write trunc(a / b), or / to keep the fraction",
                 column: nil, offset: call.integer("query_location"))
         }
-        // 10 and 10.0 would count twice. The groups of GROUP BY at least show their spellings.
-        if call["aggregate_type"] == "DISTINCT" || call["distinct"] == true {
-            let spelled = values.compactMap(\.self).first { value in
-                columns[value.index].kinds?.isDisjoint(with: [.numbers, .times]) == false
-            }
-            if let spelled { throw finding("compare", spelled) }
-        }
         let words = Set(name.split(separator: "_"))
+        if call["aggregate_type"] == "DISTINCT" || call["distinct"] == true || !words.isDisjoint(with: Self.groupWords)
+        {
+            try group(by: values)
+        }
+        try group(by: self.values(of: call.list("partitions"), input))
         if type.hasPrefix("COMPARE_") {
             try compare(arguments, values, by: type)
         } else if !words.isDisjoint(with: Self.searchWords), case .list? = arguments.first.map(SQLType.init(of:)) {
@@ -184,6 +198,15 @@ struct MarkedPlan {
         return typedValue(of: call) ?? converted
     }
 
+    /// A number or a time has several spellings, so 10 and 10.0 would be two groups.
+    private func group(by values: [Value?]) throws(Finding) {
+        for case let value? in values where !correlated.contains(value.index) {
+            if columns[value.index].kinds?.isDisjoint(with: [.numbers, .times]) == false {
+                throw finding("group", value)
+            }
+        }
+    }
+
     private func compare(_ sides: [JSONValue], _ values: [Value?], by comparison: String) throws(Finding) {
         let marked = values.compactMap(\.self)
         guard let first = marked.first else { return }
@@ -192,7 +215,8 @@ struct MarkedPlan {
             // Deterministic ciphertext can be joined.
             if marked.allSatisfy({ columns[$0.index].kinds == nil }) { return }
             // This is how DuckDB returns the result of a correlated subquery to its outer row.
-            if comparison == "COMPARE_NOT_DISTINCT_FROM", marked.allSatisfy({ $0.index == first.index }) { return }
+            let isReturn = comparison == "COMPARE_NOT_DISTINCT_FROM" && correlated.contains(first.index)
+            if isReturn, marked.allSatisfy({ $0.index == first.index }) { return }
         }
         let others = zip(sides, values).filter { $1 == nil }.map(\.0)
         guard marked.count == 1, others.allSatisfy({ Self.isMeantAsText($0, beside: columns[first.index]) }) else {

@@ -28,6 +28,8 @@ struct InferredRow {
 
     /// Whether a value was left out for which the table could add or widen a column. It is only set for `Lack.report`.
     private(set) var lacksColumns = false
+    /// Whether a column of text has got a kind of value that its comment does not name.
+    private(set) var hasNewKind = false
     /// Whether columns are treated like declared ones. Those take numbers in strings and any kind of time, and round to
     /// doubles and microseconds.
     var converts = false
@@ -164,7 +166,9 @@ struct InferredRow {
 
     /// The column's comment has to name each kind of value that it has as text.
     private mutating func note(_ kind: ValueKinds) {
-        if !kinds.contains(kind), lack == .report, !isDeclared { lacksColumns = true }
+        guard !kinds.contains(kind), !isDeclared else { return }
+        hasNewKind = true
+        if lack == .report { lacksColumns = true }
     }
 
     /// It parses only what looks like a date, and nothing once the column is known to have times.

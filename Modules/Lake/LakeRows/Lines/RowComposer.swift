@@ -43,6 +43,8 @@ final class RowComposer {
     private(set) var rowFields: SourceSchema.RowFields?
     /// Whether the last record is whole in `_value`, and has a value that its inferred columns do not hold.
     private(set) var isMisfit = false
+    /// See `InferredRow.hasNewKind`. The caller resets it.
+    var hasNewKind = false
     let sampler: ShapeSampler
     private let line: LineBuffer
     private let plans: TablePlans
@@ -351,6 +353,7 @@ final class RowComposer {
             row.forgetValue()
             return false
         }
+        if walk.hasNewKind { hasNewKind = true }
         if walk.lacksColumns { sampler.lacking = document }
         return true
     }

@@ -11,6 +11,8 @@ package final class StreamLines {
     private var bounds = [0]
     /// By number, why a record has no line. No text quotes a value.
     package private(set) var errors: [Int: String] = [:]
+    /// The numbers of the lines that give a column of text a kind of value which its comment does not name.
+    package private(set) var withNewKinds: [Int] = []
     /// What is left of the capacity. A row counts at least a byte for each value, since nulls take memory in DuckDB.
     private var room: Int
 
@@ -36,8 +38,9 @@ package final class StreamLines {
         bounds.append(buffer.count)
     }
 
-    func append(_ row: Row) {
+    func append(_ row: Row, hasNewKind: Bool) {
         guard row.error == nil else { return skip(error: row.error) }
+        if hasNewKind { withNewKinds.append(recordCount) }
         buffer.append(contentsOf: row.line)
         buffer.rewind(to: buffer.count - "}\n".utf8.count)
         buffer.append(literal: ",\"0\":")

@@ -77,7 +77,7 @@ package final class StreamWriter {
                     continue
                 }
                 guard try composer.maybeCompose(asItIs: record) else { return end = .missingSchema }
-                lines.append(composer.row)
+                lines.append(composer.row, hasNewKind: exchange(&composer.hasNewKind, with: false))
             }
         }
         return end

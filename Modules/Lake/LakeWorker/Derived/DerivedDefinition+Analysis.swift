@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Derivation
 internal import DuckDBProcess
 internal import Iceberg
 internal import ServiceSettings
@@ -20,11 +21,33 @@ extension DerivedDefinition {
     }
 
     func analysis(by duckDB: DuckDB, _ tools: WorkerTools) async throws -> DerivedAnalysis {
-        let limits = QueryLimits(
+        try await DerivedQuery(parsing: query, by: duckDB, limits: Self.limits(tools))
+            .analyze(stream: input.tableName, schemas: schemas, starOmitsMetadata: starOmitsMetadata == true)
+    }
+
+    /// Why the portal would refuse the query on its columns of mixed types, with the remedies; nil if it would not.
+    func misuse(by duckDB: DuckDB, _ tools: WorkerTools) async throws -> String? {
+        let schemas = try schemas
+        guard schemas.values.contains(where: { !$0.mixedColumns.isEmpty }) else { return nil }
+        var tables: [TableName: ColumnRefusals.Table] = [:]
+        for source in sources {
+            tables[source.tableName] = schemas[source.tableName].map { .init(topic: source.topic, schema: $0) }
+        }
+        let limits = Self.limits(tools)
+        let check = try await DerivedQuery(parsing: query, by: duckDB, limits: limits).columnCheck
+        do {
+            try await ColumnRefusals(tables: tables, coversCiphertext: false).require(check, limits: limits)
+        } catch {
+            guard case .refused(let cause) = error else { throw error }
+            return cause
+        }
+        return nil
+    }
+
+    private static func limits(_ tools: WorkerTools) -> QueryLimits {
+        QueryLimits(
             timeoutMilliseconds: tools.settings[.sqlTimeoutMilliseconds],
             memoryBytes: tools.settings[.derivedMemoryBytes], threadCount: 1, rowCountMax: 10_000,
             byteCountMax: 8 << 20)
-        return try await DerivedQuery(parsing: query, by: duckDB, limits: limits)
-            .analyze(stream: input.tableName, schemas: schemas, starOmitsMetadata: starOmitsMetadata == true)
     }
 }

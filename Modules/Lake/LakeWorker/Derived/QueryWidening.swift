@@ -35,7 +35,7 @@ struct QueryWidening {
         }
     }
 
-    /// Returns only if no column that the lookup still has is of another type.
+    /// Returns only if no column that the lookup still has is of another type, or has further kinds of values.
     func follow(_ lookup: TableName, having columns: IcebergSchema) async throws {
         guard let saved = try derived.definition.schemas[lookup] else { return }
         let wider = ColumnWidening(of: saved, to: columns, adding: .none).schema
@@ -44,14 +44,16 @@ struct QueryWidening {
 
     /// - Parameter cause: What needs the columns, as the subject of a sentence.
     private func widen(_ table: TableName, to columns: IcebergSchema, for cause: String) async throws -> Never {
-        let change = Self.firstChange(from: try derived.definition.schemas[table]?.fields ?? [], to: columns.fields)
+        let former = try derived.definition.schemas[table] ?? IcebergSchema(fields: [])
+        let wider = definition(reading: table, as: columns)
+        guard Self.changesTypes(from: former, to: columns) else { try await noteKinds(in: wider, for: cause) }
+        let change = Self.firstChange(from: former.fields, to: columns.fields)
         let fact = "\(cause) " + (change.map { "widens '\($0.path)' to \($0.new)" } ?? "has the first value of a field")
         guard try await context.source.brokers.clusterInfo().supports(.derivedJSON) else {
             throw DerivedTrouble(.obstacle, "\(fact). That needs 'myelin cluster upgrade --finalize'.")
         }
         let cast = change?.cast.map { ", for example with TRY_CAST(\(change?.path ?? "") AS \($0))" } ?? ""
         do {
-            let wider = definition(reading: table, as: columns)
             let analysis = try await wider.analysis(by: duckDB, context.tools)
             if change != nil, try await !keepsMeaning(analysis) {
                 throw DerivedTrouble(
@@ -59,13 +61,34 @@ struct QueryWidening {
                     "\(fact), which would change what the query computes, or the text of its key. Edit it to name the "
                         + "type that you mean wherever it computes with such a field\(cast).")
             }
+            try await requireNoMisuse(in: wider, because: fact)
             try await store(wider, analysis, because: fact)
         } catch DerivedRefusal.invalid(let reason) {
             throw DerivedTrouble(.query, "\(fact), on which the query fails. Edit it\(cast). The error: \(reason)")
-        } catch TenancyRefusal.conflict(_, let reason), TenancyRefusal.invalid(_, let reason, _) {
-            throw DerivedTrouble(.query, "\(fact), which the query cannot take up by itself. Edit it: \(reason).")
         }
-        throw RoundEnd.overtaken
+    }
+
+    /// Columns of text get further kinds of values. That changes neither the plan nor the lineage, and workers of the
+    /// earlier release can run the result.
+    private func noteKinds(in wider: DerivedDefinition, for cause: String) async throws -> Never {
+        let fact = "\(cause) gives a column of text another kind of value"
+        try await requireNoMisuse(in: wider, because: fact)
+        try await store(wider, lineage: nil, because: fact)
+    }
+
+    private func requireNoMisuse(in wider: DerivedDefinition, because fact: String) async throws {
+        guard let misuse = try await wider.misuse(by: duckDB, context.tools) else { return }
+        let times =
+            wider.starOmitsMetadata == nil
+            ? " Version 0.6.0 has saved it with all times as text, so a column of times needs nothing more." : ""
+        throw DerivedTrouble(
+            .query, "\(fact), and the query's result would be wrong: \(misuse). Then save the query again.\(times)")
+    }
+
+    /// False if only the kinds of values in columns of text differ.
+    private static func changesTypes(from former: IcebergSchema, to new: IcebergSchema) -> Bool {
+        IcebergType.structure(former.fields).sqlName != IcebergType.structure(new.fields).sqlName
+            || former.allFields.map(\.isProvisional) != new.allFields.map(\.isProvisional)
     }
 
     private func definition(reading table: TableName, as columns: IcebergSchema) -> DerivedDefinition {
@@ -93,7 +116,9 @@ struct QueryWidening {
         return wider.operations.meanTheSame(as: former.operations)
     }
 
-    private func store(_ wider: DerivedDefinition, _ analysis: DerivedAnalysis, because fact: String) async throws {
+    private func store(_ wider: DerivedDefinition, _ analysis: DerivedAnalysis, because fact: String) async throws
+        -> Never
+    {
         var definition = wider
         definition.columns = analysis.definedColumns
         if definition.hasSchema, case let former = derived.definition.columns, definition.columns != former {
@@ -105,10 +130,19 @@ struct QueryWidening {
         }
         _ = try DerivationPlan(
             analysis, schemas: definition.schemas, key: definition.key, format: definition.format)
-        let lineage = try QueryLineage(analysis, of: definition, under: [:])
-        try await context.rows.change { [derived, definition] in
-            try $0.derived.widen(derived, to: definition, lineage: lineage)
+        try await store(definition, lineage: QueryLineage(analysis, of: definition, under: [:]), because: fact)
+    }
+
+    private func store(_ definition: DerivedDefinition, lineage: QueryLineage?, because fact: String) async throws
+        -> Never
+    {
+        do {
+            try await context.rows.change { [derived] in try $0.derived.widen(derived, to: definition, lineage: lineage)
+            }
+        } catch TenancyRefusal.conflict(_, let reason), TenancyRefusal.invalid(_, let reason, _) {
+            throw DerivedTrouble(.query, "\(fact), which the query cannot take up by itself. Edit it: \(reason).")
         }
+        throw RoundEnd.overtaken
     }
 
     /// The first field that has had values, and whose type differs. A type with fields is not spelled out, because
@@ -118,7 +152,8 @@ struct QueryWidening {
     {
         func name(of type: IcebergType) -> String? { type.children.isEmpty ? type.sqlName : nil }
         for field in former where !field.isProvisional {
-            guard let wider = new.first(where: { $0.name == field.name }), wider.type != field.type else { continue }
+            guard let wider = new.first(where: { $0.name == field.name }), wider.type.sqlName != field.type.sqlName
+            else { continue }
             guard case (.structure(let members), .structure(let widerMembers)) = (field.type, wider.type) else {
                 // A cast to the former type would round the fractions that have come, or may yet come.
                 let own: IcebergType =

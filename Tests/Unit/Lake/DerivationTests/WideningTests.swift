@@ -94,6 +94,23 @@ import Text
         #expect(rows.map(\.text) == records)
     }
 
+    @Test(
+        "a column of text is checked again before its first number or time",
+        arguments: [("10", "numbers and strings"), (#""2027-01-05T12:00:00Z""#, "times and strings")])
+    func newKinds(value: String, kinds: String) async throws {
+        let shop = try Shop(fields: nil)
+        let values = [#""a""#, #""b""#, value].map { SharedBytes(#"{"v":\#($0),"l":[{"p":\#($0)}],"unread":\#($0)}"#) }
+        let query = "SELECT v > 'a' AS a, l[1].p AS b FROM shop.orders"
+        let engine = shop.engine(try await shop.plan(query, samples: [InputBatches([values[0]])]))
+        #expect(try await engine.run([InputBatches(values)]).origins == [0, 1])
+        let rest = InputBatches(values, from: Offset(2))
+        let need = try await engine.outgrowth(in: rest)?.need
+        let wider = if case .columns(let schema)? = need { schema } else { IcebergSchema(fields: []) }
+        #expect(wider.mixedColumns.map(\.path) == [["v"], ["l", "p"]])
+        #expect(wider.mixedColumns.allSatisfy { $0.field.doc?.hasSuffix(kinds + ".") == true })
+        #expect(try await shop.engine(shop.plan(query, columns: wider, format: .avro)).run([rest]).origins == [2])
+    }
+
     @Test("a column that the query does not read keeps its type", arguments: ["a", "* EXCLUDE (b)"])
     func unread(columns: String) async throws {
         let shop = try Shop(fields: nil)

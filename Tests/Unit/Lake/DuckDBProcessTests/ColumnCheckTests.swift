@@ -26,14 +26,17 @@ struct ColumnCheckTests {
 
     private static let exact = [
         "SELECT *, coalesce(v, 'none'), {a: v}, 'nan'::DOUBLE FROM s.o WHERE name > 'a' ORDER BY id LIMIT 5",
-        "SELECT v, count(*), count(ts), arg_max(ts, id), string_agg(ts) FROM s.o GROUP BY v ORDER BY 2",
+        "SELECT v::VARCHAR, count(*), count(ts), arg_max(ts, id), string_agg(ts) FROM s.o GROUP BY 1 ORDER BY 2",
+        "SELECT DISTINCT ON (id) v, card FROM s.o", "SELECT card, count(DISTINCT v::DOUBLE) FROM s.o GROUP BY card",
+        "SELECT (SELECT count(*) FROM s.o b WHERE length(a.v) > b.id) FROM s.o a, unnest([a.ts])",
+        "SELECT (SELECT DISTINCT id FROM s.o b WHERE length(a.v) > b.id ORDER BY id LIMIT 1) FROM s.o a",
         "SELECT id FROM s.o WHERE v = 'n/a' OR v IN ('', 'NaN') OR ts <> '' OR v IS NULL OR 'x' IN l",
         "SELECT max(TRY_CAST(v AS DOUBLE)), sum(nullif(v, 'n/a')::DOUBLE), min(CAST(ts AS TIMESTAMPTZ)) FROM s.o",
         "SELECT v::VARCHAR AS t FROM s.o WHERE v LIKE '1%' AND length(v) > 1 AND (v->>'a') > 'a' ORDER BY t, upper(v)",
         "SELECT v::DOUBLE AS a, a + 1, ts::VARCHAR AS t, TRY_CAST(ts AS DATE) AS d FROM s.o WHERE a > 1 AND t > d::TEXT",
         "SELECT max(items[1].q), max(list_transform(l, lambda x: x::INT)) FROM s.o",
         "SELECT id FROM s.o a WHERE EXISTS (FROM s.o b WHERE b.id = a.id AND length(a.v) > 1)",
-        "SELECT lag(name) OVER (PARTITION BY v ORDER BY id) AS n FROM s.o, json_each(ts) ORDER BY n",
+        "SELECT lag(name) OVER (PARTITION BY v::DOUBLE ORDER BY id) AS n FROM s.o, json_each(ts) ORDER BY n",
         "SELECT v FROM s.o UNION ALL SELECT ts FROM s.o",
         "FROM (PIVOT (SELECT id, v FROM s.o) ON v IN ('a', 'b') USING count(*))",
         "SELECT a.card, length(a.card::VARCHAR) FROM s.o a JOIN s.o b USING (card) WHERE a.card IS NOT NULL",
@@ -45,20 +48,27 @@ struct ColumnCheckTests {
         ("SELECT w::DOUBLE AS w FROM (SELECT v AS w FROM s.o) WHERE w > '10'", "compare 'v'"),
         ("SELECT id::TEXT AS v FROM s.o WHERE v > '10'", "compare 'v'"),
         ("SELECT id FROM s.o WHERE v IN ('9', '10')", "compare 'v'"),
-        ("SELECT count(DISTINCT v) FROM s.o", "compare 'v'"),
+        ("SELECT count(DISTINCT v) FROM s.o", "group 'v'"), ("SELECT DISTINCT ts FROM s.o", "group 'ts'"),
+        ("SELECT v, count(*) FROM s.o GROUP BY ALL", "group 'v'"), ("SELECT mode(v) FROM s.o", "group 'v'"),
+        ("SELECT coalesce(v, '0'), count(*) FROM s.o GROUP BY ROLLUP (1)", "group 'v'"),
+        ("SELECT name FROM s.o UNION SELECT v FROM s.o", "group 'v'"),
+        ("SELECT count(*) OVER (PARTITION BY v) FROM s.o", "group 'v'"),
+        ("SELECT list_distinct(l) FROM s.o", "group 'l'"),
+        ("SELECT v FROM s.o a WHERE EXISTS (FROM s.o b WHERE length(a.v) > b.id) GROUP BY v", "group 'v'"),
+        ("SELECT a.id FROM s.o a JOIN s.o b ON a.v IS NOT DISTINCT FROM b.v", "compare 'v'"),
         ("SELECT id FROM s.o WHERE v = 12", "convert 'v'"),
         ("SELECT id FROM s.o WHERE ts = '2027-01-05 12:00'", "compare 'ts'"),
         ("SELECT id FROM s.o WHERE ts BETWEEN '2027' AND '2028'", "compare 'ts'"),
         ("SELECT max(V) FROM s.o", "order 'v'"), ("SELECT arg_min(id, v) FROM s.o", "order 'v'"),
         ("SELECT greatest(v, '0') FROM s.o", "order 'v'"), ("SELECT list_max(l) FROM s.o", "order 'l'"),
         ("FROM s.o ORDER BY 3", "order 'v'"), ("SELECT id FROM s.o x ORDER BY x", "order 'v'"),
-        ("SELECT c FROM s.o t(a, b, c) ORDER BY c", "order 'v'"), ("SUMMARIZE s.o", "order 'v'"),
+        ("SELECT c FROM s.o t(a, b, c) ORDER BY c", "order 'v'"), ("SUMMARIZE s.o", "'v' as text"),
         ("SELECT rank() OVER (ORDER BY ts) FROM s.o", "order 'ts'"),
         ("SELECT list(id ORDER BY ts) FROM s.o", "order 'ts'"),
         ("WITH t AS (SELECT v AS w FROM (FROM s.o)) SELECT min(w) FROM t", "order 'v'"),
         ("WITH t AS (SELECT coalesce(v, '0') AS w FROM s.o) SELECT w FROM t WHERE w < '5'", "compare 'v'"),
         ("SELECT name FROM s.o UNION ALL SELECT v FROM s.o ORDER BY 1", "order 'v'"),
-        ("SELECT CASE WHEN id > 1 THEN v ELSE '' END AS w FROM s.o GROUP BY w ORDER BY w", "order 'v'"),
+        ("SELECT CASE WHEN id > 1 THEN v ELSE '' END AS w FROM s.o ORDER BY w", "order 'v'"),
         ("SELECT max(item.p) FROM (SELECT unnest(items) AS item FROM s.o)", "order 'items.p'"),
         ("SELECT list_filter(l, lambda x: x > '5') FROM s.o", "compare 'l'"),
         ("SELECT a.id FROM s.o a JOIN s.o b ON a.name = b.v", "compare 'v'"),
@@ -75,7 +85,7 @@ struct ColumnCheckTests {
         "the columns of a result that have marked values are known",
         arguments: [
             ("SELECT id, v, v::VARCHAR, coalesce(v, 'x'), items FROM s.o ORDER BY name LIMIT 3", Set([1, 3, 4])),
-            ("WITH t AS (SELECT DISTINCT v AS w FROM s.o) SELECT 1, w FROM t UNION ALL SELECT 2, 'a'", Set([1])),
+            ("WITH t AS (SELECT DISTINCT ON (id) v AS w FROM s.o) SELECT 1, w FROM t UNION ALL SELECT 2, 'a'", Set([1])),
         ])
     func outputs(text: String, positions: Set<Int>) async throws {
         let query = try await Query(checking: text, by: try Fixture().duckDB, limits: Fixture.limits)
@@ -95,7 +105,7 @@ struct ColumnCheckTests {
     @Test("a query may select, count and cast a marked column, and pass it to a function of text", arguments: exact)
     func allowed(query: String) async throws { #expect(try await misuse(query)?.problem == nil) }
 
-    @Test("a query that compares, orders or joins it is refused, wherever it has passed it", arguments: wrong)
+    @Test("a query that compares, orders, groups or joins it is refused, wherever it has passed it", arguments: wrong)
     func refused(query: String, problem: String) async throws {
         let found = try #require(try await misuse(query))
         #expect(found.problem.contains(problem), "\(found.problem)")

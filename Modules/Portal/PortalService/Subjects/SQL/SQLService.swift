@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Derivation
 internal import DuckDBProcess
 internal import Iceberg
 internal import Logging

@@ -1,23 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import DuckDBProcess
-internal import Iceberg
+package import DuckDBProcess
+package import Iceberg
 internal import LakeRows
 internal import Text
 
 /// Refuses a query, for SQL or for a derived topic, that would silently misread a column of its tables.
-struct ColumnRefusals {
-    struct Table {
+package struct ColumnRefusals {
+    package struct Table {
         let topic: String
         let schema: IcebergSchema
+
+        package init(topic: String, schema: IcebergSchema) {
+            self.topic = topic
+            self.schema = schema
+        }
     }
 
-    let tables: [TableName: Table]
-    /// Whether a condition or a function on ciphertext is refused too. `PassedCiphertext` judges derived topics.
-    let coversCiphertext: Bool
+    private let tables: [TableName: Table]
+    private let coversCiphertext: Bool
+
+    /// - Parameter coversCiphertext: Whether a condition or a function on ciphertext is refused too. The portal judges
+    ///   those of derived topics by other rules.
+    package init(tables: [TableName: Table], coversCiphertext: Bool) {
+        self.tables = tables
+        self.coversCiphertext = coversCiphertext
+    }
 
     /// - Throws: `.refused` with the column, the cause and the remedies.
-    func require(_ check: ColumnCheck, limits: QueryLimits) async throws(DuckDBFault) {
+    package func require(_ check: ColumnCheck, limits: QueryLimits) async throws(DuckDBFault) {
         try requireDistinctNames(check)
         let marked = tables.flatMap { name, table in
             let mixed = table.schema.mixedColumns.map { MarkedColumn(table: name, path: $0, kinds: $1.mixedKinds) }
@@ -30,13 +41,13 @@ struct ColumnRefusals {
         throw .refused(([misuse.problem] + [misuse.column.map(advice)].compactMap(\.self)).joined(separator: ". "))
     }
 
-    static func isAboutMissingColumn(_ error: String) -> Bool {
+    package static func isAboutMissingColumn(_ error: String) -> Bool {
         let cause = error.prefix { $0 != "\n" }.lowercased()
         return ["not found", "does not have a column", "could not find key"].contains { cause.contains($0) }
     }
 
     /// The mask that explains why DuckDB has not found a column; nil for any other error.
-    static func mask(among masks: [String], missedIn error: String) -> String? {
+    package static func mask(among masks: [String], missedIn error: String) -> String? {
         guard isAboutMissingColumn(error) else { return nil }
         let cause = error.prefix { $0 != "\n" }.lowercased()
         return masks.first { cause.contains("\"\(($0.split(separator: ".").last ?? "").lowercased())\"") }
