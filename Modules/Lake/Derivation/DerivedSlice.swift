@@ -44,7 +44,7 @@ package struct DerivedRecord: Sendable {
     package let origin: InputRecord
     /// The key column as text or bytes. Without a key column, it is the key of the input record.
     package let key: SharedBytes?
-    /// Avro after a schema id, or plain JSON.
+    /// In the format of the output, after the id of its schema if it has one.
     package let value: SharedBytes
 
     /// Whether it stands for a tombstone. The value of a row is never empty.

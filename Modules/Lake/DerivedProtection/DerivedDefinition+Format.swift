@@ -5,5 +5,5 @@ package import Tenancy
 
 extension DerivedDefinition {
     /// That of the output's values; nil for plain JSON.
-    package var format: SchemaFormat? { hasSchema ? (isJSONSchema == true ? .json : .avro) : nil }
+    package var format: SchemaFormat? { hasSchema ? schemaType.flatMap(SchemaFormat.init(rawValue:)) ?? .avro : nil }
 }

@@ -35,8 +35,13 @@ extension QueryLineage {
         let columns = analysis.columns.map { column in
             let equated = column.revealed.subtracting(column.sources).sorted().map(field)
             let members = column.rewritten.sorted().map { field($0).anyMember }
-            // JSON has bytes in Base64, where no erasure would recognize them.
-            let isChanged = definition.format != .avro && column.type == .scalar("BLOB")
+            // No erasure would recognize bytes in JSON's Base64, or a value that Protobuf splits into fields.
+            let isChanged =
+                switch definition.format {
+                case .avro: false
+                case .protobuf: OutputType(column.type).protobufType?.file != nil
+                case .json, nil: column.type == .scalar("BLOB")
+                }
             return Column(
                 name: column.name, sources: column.sources.sorted().map(field), equated: equated + members,
                 copyOf: isChanged ? nil : column.copyOf.map(field))

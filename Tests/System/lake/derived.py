@@ -4,13 +4,20 @@
 import io
 import json
 import struct
+import tempfile
 from collections.abc import Iterable
 from contextlib import closing
 from functools import cached_property
+from pathlib import Path
 from typing import Any
 
 import fastavro
 from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Message, TopicPartition
+from confluent_kafka.schema_registry.confluent import meta_pb2
+from confluent_kafka.schema_registry.confluent.type import decimal_pb2
+from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, timestamp_pb2
+from google.type import date_pb2, timeofday_pb2
+from grpc_tools import protoc
 
 from harness.portal.tenant_clients import Application, Team, answered, numbers
 from harness.waiting import PATIENCE, briefly, turns_until, until
@@ -39,6 +46,22 @@ def read_all(application: Application, topic: str, isolation: str) -> list[Messa
             else:
                 records.append(record)
     return sorted(records, key=lambda record: (record.partition(), record.offset()))
+
+
+def message_class(schema: str) -> Any:
+    """What protoc makes of the first message of a schema, whose imports are those of Google's and Confluent's libraries."""
+    libraries = (descriptor_pb2, timestamp_pb2, date_pb2, timeofday_pb2, meta_pb2, decimal_pb2)
+    known = [descriptor_pb2.FileDescriptorProto.FromString(library.DESCRIPTOR.serialized_pb) for library in libraries]
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "known").write_bytes(descriptor_pb2.FileDescriptorSet(file=known).SerializeToString())
+        Path(folder, "value.proto").write_text(schema)
+        options = [f"-I{folder}", f"--descriptor_set_in={folder}/known", f"--descriptor_set_out={folder}/out"]
+        assert protoc.main(["protoc", *options, "value.proto"]) == 0, schema
+        [own] = descriptor_pb2.FileDescriptorSet.FromString(Path(folder, "out").read_bytes()).file
+    pool = descriptor_pool.DescriptorPool()
+    for file in [*known, own]:
+        pool.Add(file)
+    return message_factory.GetMessageClass(pool.FindFileByName(own.name).message_types_by_name[own.message_type[0].name])
 
 
 class Source:
@@ -118,5 +141,10 @@ class Derived:
         _, schema_id = struct.unpack_from(">bi", record.value())
         while schema_id not in self._schemas:
             version = self.team.get(f"topics/{self.topic}/schemas/value/versions/{len(self._schemas) + 1}")
-            self._schemas[version["id"]] = fastavro.parse_schema(json.loads(version["schema"]))
+            is_protobuf = version["format"] == "PROTOBUF"
+            self._schemas[version["id"]] = (message_class(version["schema"]) if is_protobuf
+                                            else fastavro.parse_schema(json.loads(version["schema"])))
+        if isinstance(kind := self._schemas[schema_id], type):
+            message = kind.FromString(record.value()[6:])
+            return dict.fromkeys(kind.DESCRIPTOR.fields_by_name) | {field.name: value for field, value in message.ListFields()}
         return fastavro.schemaless_reader(io.BytesIO(record.value()[5:]), self._schemas[schema_id])

@@ -4,16 +4,21 @@
 import json
 import time
 from contextlib import closing
+from decimal import Decimal
 
 import pytest
 import requests
+from confluent_kafka.schema_registry import SchemaRegistryClient
+from confluent_kafka.schema_registry.confluent.type.decimal_utils import from_proto_decimal
+from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
+from confluent_kafka.serialization import MessageField, SerializationContext
 
 from harness.portal.api import Portal
 from harness.portal.api_world import problem
 from harness.portal.tenant_clients import Team, answered
 from harness.today import this_month
 from harness.waiting import PATIENCE, until
-from lake.derived import Derived, Row, Source, committed
+from lake.derived import Derived, Row, Source, committed, message_class
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
 
@@ -326,6 +331,42 @@ def test_an_input_with_a_json_schema_gives_an_output_with_one(shop: Team) -> Non
     assert not writer.write(topic, [order])
     assert derived.rows(2)[1] == {"id": 1, "contact": "ANN@EXAMPLE.COM"}
     assert json.loads(shop.get(f"topics/{derived.topic}/records")["items"][0]["value"]) == {"id": 1, "contact": "•••"}
+
+
+def test_a_protobuf_input_gives_protobuf_that_old_and_new_consumers_read_after_an_edit(shop: Team) -> None:
+    topic, writer = shop.topic("orders"), shop.application("writer")
+    order = message_class("""syntax = "proto3"; import "google/protobuf/timestamp.proto";
+        message Order {
+          enum State { OPEN = 0; PAID = 1; }
+          message Line { string item = 1; sint32 count = 2; }
+          uint64 id = 1; State state = 2; google.protobuf.Timestamp at = 3; repeated Line lines = 4; map<string, double> rates = 5;
+          optional int32 cents = 6; bytes proof = 7;
+        }""")
+    sent = order(id=2**64 - 1, state=1, at={"seconds": -1, "nanos": 5000}, lines=[{"item": "é", "count": -2}], rates={"a": 0.5}, proof=b"\0")
+    serialize = ProtobufSerializer(order, SchemaRegistryClient(writer.registry))
+    record = {"value": serialize(sent, SerializationContext(topic, MessageField.VALUE))}
+    assert not writer.write(topic, [record])
+    more = '(-1.28)::DECIMAL(9,2) AS net, "at"::DATE AS day, TIME \'01:02:03\' AS due'
+    derived = Derived(shop, "copy", f'SELECT *, {more} FROM {topic} -- id: The "number" of the order')
+    derived.records(1)
+    assert "would become string" in derived.edit(f"SELECT id::VARCHAR AS id FROM {topic}", 422)["detail"]
+    derived.edit(f"SELECT 'new' AS note, state, id FROM {topic}")
+    assert not writer.write(topic, [record])
+
+    registry = SchemaRegistryClient(derived.reader.registry)
+    schemas = [registry.get_version(f"{derived.topic}-value", number).schema.schema_str for number in (1, 2)]
+    assert r'doc: "The \"number\" of the order"' in schemas[0]
+    # The client would answer the deserializers with the texts in its cache, and they need descriptors.
+    registry.clear_caches()
+    readers = [ProtobufDeserializer(message_class(schema), schema_registry_client=registry) for schema in schemas]
+    context = SerializationContext(derived.topic, MessageField.VALUE)
+    (first, second), (first_by_new, second_by_new) = ([read(own.value(), context) for own in derived.records(2)] for read in readers)
+    assert all((own.id, own.state) == (sent.id, "PAID") for own in (first, second, first_by_new, second_by_new))
+    assert (first.at.seconds, first.at.nanos, first.proof, dict(first.rates)) == (-1, 5000, b"\0", {"a": 0.5})
+    assert [(line.item, line.count) for line in first.lines] == [("é", -2)] and not first.HasField("cents")
+    assert from_proto_decimal(first.net) == Decimal("-1.28")
+    assert (first.day.year, first.day.month, first.day.day, first.due.hours, first.due.seconds) == (1969, 12, 31, 1, 3)
+    assert second_by_new.note == "new" and not first_by_new.HasField("note") and not second.HasField("at")
 
 
 def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team) -> None:

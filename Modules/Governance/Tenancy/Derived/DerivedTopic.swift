@@ -109,8 +109,8 @@ public struct DerivedDefinition: Codable, Hashable, Sendable {
     public var columns: [Column]
     /// The schema of the output's values; empty if they are plain JSON.
     public var schema: String
-    /// Nil if `schema` is Avro.
-    public var isJSONSchema: Bool?
+    /// The registry's name for the format of `schema`; nil for Avro.
+    public var schemaType: String?
     /// The types that were declared for the columns of the input's table when the query was saved, by path.
     public var columnTypes: [String: String]?
     /// Nil if the query meets no encrypted field.

@@ -39,11 +39,11 @@ package struct InputBatches: Sendable {
         self.start = start
     }
 
-    /// Whether one of the first values names its schema.
-    package func hasSchemaIDs() throws(DerivationFault) -> Bool {
+    /// The schemas that the first values name.
+    func schemaTags() throws(DerivationFault) -> [SchemaTag] {
         let limits = DerivationLimits()
         return try unpack(countMax: limits.inputCountMax, byteCountMax: limits.inputByteCountMax, using: Decompressor())
-            .records.contains { record in record.value.flatMap { MaskedTopic.tag(of: .value, $0, in: record) } != nil }
+            .records.compactMap { record in record.value.flatMap { MaskedTopic.tag(of: .value, $0, in: record)?.tag } }
     }
 
     func unpack(countMax: Int, byteCountMax: Int, using decompressor: Decompressor) throws(DerivationFault) -> Unpacked

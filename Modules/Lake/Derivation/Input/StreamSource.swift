@@ -3,6 +3,8 @@
 package import Iceberg
 package import LakeRows
 package import MaskedReading
+internal import RecordPrivacy
+package import SchemaRegistry
 
 /// The topic that a query reads, as the query's team sees it.
 package struct StreamSource: Sendable {
@@ -37,6 +39,19 @@ package struct StreamSource: Sendable {
             _ = try SliceInput(samples, by: writer, masking, DerivationLimits())
             guard try await maybeResolve() else { return writer.schema }
         }
+    }
+
+    /// The format of the schema that a sampled value names; nil if none names any, and Avro if it is unknown. Call
+    /// `columns(sampling:)` first.
+    package func format(of samples: [InputBatches]) throws(DerivationFault) -> SchemaFormat? {
+        let view = masking.view
+        for sample in samples {
+            guard let tag = try sample.schemaTags().last else { continue }
+            let reader = MaskedTopic(topic, fields: [], learnedMasks: [])
+            let schema = try? reader.schema(tagged: tag, of: .value, in: view.scope, view.registry)
+            return schema?.version.definition.format ?? .avro
+        }
+        return nil
     }
 
     func writer(of columns: IcebergSchema?, widens: Bool = false) -> StreamWriter {

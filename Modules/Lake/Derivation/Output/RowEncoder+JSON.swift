@@ -110,7 +110,7 @@ extension RowEncoder {
     /// JSON has no numbers that are not finite, so these become strings.
     private mutating func write(real: some BinaryFloatingPoint & CustomStringConvertible) {
         guard real.isFinite else {
-            hasNonFinite = true
+            misfit = "A number is NaN or infinite, which JSON Schema does not allow."
             return writer.writeUTF8(real.isNaN ? #""NaN""# : real < 0 ? #""-Infinity""# : #""Infinity""#)
         }
         let digits = real.description

@@ -13,8 +13,8 @@ struct EncodedRows {
         /// Places in `bytes`.
         let key: Range<Int>?
         let value: Range<Int>
-        /// False if it has a number that is not finite, which no JSON Schema allows.
-        let fitsSchema: Bool
+        /// Why the output's schema cannot hold the row, if it cannot.
+        let misfit: String?
     }
 
     var bytes = SharedBytes.empty
@@ -24,7 +24,7 @@ struct EncodedRows {
     subscript(place: Range<Int>) -> SharedBytes { bytes.slice(from: place.lowerBound, count: place.count) }
 }
 
-/// Turns the lines that a `ResidentQuery` prints into Avro's binary encoding, or into JSON.
+/// Turns the lines that a `ResidentQuery` prints into Avro, Protobuf or JSON.
 struct RowEncoder {
     typealias Malformed = PrintedCursor.Malformed
 
@@ -35,8 +35,8 @@ struct RowEncoder {
     var writer: ByteWriter
     /// The last string. It is reused to spare allocations.
     var text: [UInt8] = []
-    /// Whether the JSON of the present row has a string in the place of a number.
-    var hasNonFinite = false
+    /// Why a schema cannot hold the present row.
+    var misfit: String?
     /// The value of the present row's input record; nil if the output has a schema, whose types are fixed.
     var plainInput: SharedBytes?
 
@@ -80,7 +80,7 @@ struct RowEncoder {
         }
         try cursor.skip(",")
         let start = writer.count
-        hasNonFinite = false
+        misfit = nil
         plainInput = !plan.hasSchema && records.indices.contains(number) ? records[number].record.value : nil
         if plan.hasSchema {
             writer.writeUInt8(0)
@@ -88,6 +88,7 @@ struct RowEncoder {
         }
         switch plan.encoding {
         case .avro: try write(plan.query.fields)
+        case .protobuf(let schema): try write(plan.query.fields, by: schema)
         case .json(let members, _):
             // The key has the text of its field, and DuckDB spells numbers and times in other ways.
             if let place = try write(members, keyIndex: keyIndex), key != nil {
@@ -101,7 +102,7 @@ struct RowEncoder {
         try cursor.skip("]")
         try cursor.skip("\n")
         return EncodedRows.Row(
-            number: number, key: key, value: start..<writer.count, fitsSchema: !hasNonFinite || !plan.hasSchema)
+            number: number, key: key, value: start..<writer.count, misfit: plan.hasSchema ? misfit : nil)
     }
 
     private mutating func write(_ fields: [OutputType.Field]) throws(Malformed) {
@@ -163,16 +164,15 @@ struct RowEncoder {
         try cursor.skip("]")
     }
 
-    /// In two's complement, with as few bytes as keep the sign.
     private mutating func write(unscaled: Int128) {
-        let byteCount = (Int128.bitWidth - (unscaled < 0 ? ~unscaled : unscaled).leadingZeroBitCount) / 8 + 1
+        let byteCount = unscaled.signedByteCount
         writer.writeVarint64(Int64(byteCount))
         for index in (0..<byteCount).reversed() {
             writer.writeUInt8(UInt8(truncatingIfNeeded: unscaled >> (8 * index)))
         }
     }
 
-    private mutating func readBase64() throws(Malformed) {
+    mutating func readBase64() throws(Malformed) {
         try cursor.readString(into: &text)
         guard let bytes = Base64.decode(String(decoding: text, as: UTF8.self)) else { throw Malformed() }
         text = bytes
@@ -182,4 +182,9 @@ struct RowEncoder {
         writer.writeVarint64(Int64(text.count))
         writer.writeBytes(text)
     }
+}
+
+extension Int128 {
+    /// The fewest bytes that hold it in two's complement.
+    var signedByteCount: Int { (Self.bitWidth - (self < 0 ? ~self : self).leadingZeroBitCount) / 8 + 1 }
 }

@@ -46,9 +46,8 @@ struct SliceOutput {
                 failNext(error: UnmatchedRecords.error, reason: unmatched.reason)
             } else if rows.contains(where: { byteCount(of: $0) > limits.recordByteCountMax }) {
                 failNext(error: "RecordTooLarge", reason: "A row has more than \(limits.recordByteCountMax) bytes.")
-            } else if !rows.allSatisfy(\.fitsSchema) {
-                failNext(
-                    error: "ConversionError", reason: "A number is NaN or infinite, which JSON Schema does not allow.")
+            } else if let misfit = rows.lazy.compactMap(\.misfit).first {
+                failNext(error: "ConversionError", reason: misfit)
             } else {
                 addNext(rows, in: encoded)
             }

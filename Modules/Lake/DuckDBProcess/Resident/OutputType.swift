@@ -29,7 +29,7 @@ package indirect enum OutputType: Sendable {
     /// Printed as an array of its fields' values.
     case record([Field])
 
-    init(_ type: SQLType) {
+    package init(_ type: SQLType) {
         self =
             switch type {
             case .scalar(let name): Self.scalar(named: name)
@@ -58,6 +58,26 @@ package indirect enum OutputType: Sendable {
         case "BLOB": .bytes
         case "JSON": .json
         default: .string
+        }
+    }
+
+    /// The type of a single value in Protobuf, and the file that declares it if it is a message.
+    package var protobufType: (name: String, file: String?)? {
+        switch self {
+        case .boolean: ("bool", nil)
+        case .int: ("int32", nil)
+        case .long: ("int64", nil)
+        case .float: ("float", nil)
+        case .double: ("double", nil)
+        case .string, .uuid, .json: ("string", nil)
+        case .bytes: ("bytes", nil)
+        // A query reads a `uint64` as such a decimal.
+        case .decimal(precision: 20, scale: 0): ("uint64", nil)
+        case .decimal: (".confluent.type.Decimal", "confluent/type/decimal.proto")
+        case .date: (".google.type.Date", "google/type/date.proto")
+        case .time: (".google.type.TimeOfDay", "google/type/timeofday.proto")
+        case .localTimestamp, .timestamp: (".google.protobuf.Timestamp", "google/protobuf/timestamp.proto")
+        case .list, .map, .record: nil
         }
     }
 

@@ -144,6 +144,7 @@ actor LoadedQuery: SliceQuery {
                 .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
         }
         return try DerivationPlan(
-            analysis, schemas: definition.schemas, key: definition.key, format: definition.format)
+            analysis, schemas: definition.schemas, key: definition.key, format: definition.format,
+            present: definition.schema)
     }
 }

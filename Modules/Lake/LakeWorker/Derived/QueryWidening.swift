@@ -129,7 +129,8 @@ struct QueryWidening {
                     + "take the new type. Otherwise edit it to give that column a new name, or to cast it.")
         }
         _ = try DerivationPlan(
-            analysis, schemas: definition.schemas, key: definition.key, format: definition.format)
+            analysis, schemas: definition.schemas, key: definition.key, format: definition.format,
+            present: definition.schema)
         try await store(definition, lineage: QueryLineage(analysis, of: definition, under: [:]), because: fact)
     }
 

@@ -96,7 +96,7 @@ package struct DerivedCheck: APIBody {
     /// Current-state tables.
     package var lookups: [String]
     package var columns: [DerivedColumnView]
-    /// The Avro schema or JSON Schema of the output's values; empty if they are plain JSON.
+    /// The schema of the output's values, in Avro, Protobuf or JSON Schema; empty if they are plain JSON.
     package var schema: String
     /// What the query cannot do with encrypted fields; absent if there is nothing to tell.
     package var warnings: [String]?

@@ -36,7 +36,8 @@ import Text
         #expect(record.value.array.starts(with: [0, 0, 0, 0, 7]))
         let row = plan.row(of: record)
         for (index, (sql, expected)) in cases.enumerated() { #expect(row["c\(index)"]?.text == expected, "\(sql)") }
-        #expect(plan.schema(forTopic: "shop.1st-orders")?["namespace"] == "shop._1st_orders")
+        let schema = try JSONValue(parsing: #require(try plan.schema(forTopic: "shop.1st-orders")))
+        #expect(schema["namespace"] == "shop._1st_orders")
     }
 
     @Test("an output with a JSON Schema has its id, and only values that the schema allows")
@@ -54,7 +55,7 @@ import Text
             + #""m":{"k":true},"j":[1]}"#
         #expect(record.value.array == [0, 0, 0, 0, 7] + Array(expected.utf8))
         #expect(plan.row(of: record).text == expected)
-        let schema = try ParsedSchema(.json, SchemaSource(try #require(plan.schema(forTopic: "shop.shares")).text))
+        let schema = try ParsedSchema(.json, SchemaSource(#require(try plan.schema(forTopic: "shop.shares"))))
         _ = try schema.payload(of: plan.row(of: record), message: [0])
         #expect(throws: (any Error).self) { try schema.payload(of: ["l": [["a": 1]]], message: [0]) }
     }

@@ -92,7 +92,8 @@ final class Shop {
         try await plan(text, key: key, columns: source.columns(sampling: samples), format: format)
     }
 
-    func plan(_ text: String, key: String? = nil, columns: IcebergSchema, format: SchemaFormat?) async throws
+    func plan(_ text: String, key: String? = nil, columns: IcebergSchema, format: SchemaFormat?, present: String? = nil)
+        async throws
         -> DerivationPlan
     {
         let limits = QueryLimits(
@@ -100,7 +101,7 @@ final class Shop {
         let schemas = [Self.orders: columns, Self.customers: Self.customerColumns]
         let query = try await DerivedQuery(parsing: text, by: duckDB, limits: limits)
         let analysis = try await query.analyze(stream: Self.orders, schemas: schemas)
-        return try DerivationPlan(analysis, schemas: schemas, key: key, format: format)
+        return try DerivationPlan(analysis, schemas: schemas, key: key, format: format, present: present)
     }
 
     func engine(_ plan: DerivationPlan, countCPUTime: @escaping @Sendable (Duration) -> Void = { _ in })

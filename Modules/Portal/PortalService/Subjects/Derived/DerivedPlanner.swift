@@ -123,16 +123,16 @@ struct DerivedPlanner: SubjectService {
             try budget.require()
             return found
         }
-        let format = try await format(request, reading: input, passing: ciphertext)
-        let plan = try DerivationPlan(analysis, schemas: schemas, key: key, format: format)
+        let present = try await store.read { try $0.derived.writer(of: request.output, in: request.cluster.name) }
+        let format = try format(after: present?.definition, reading: input, passing: ciphertext)
+        let plan = try DerivationPlan(
+            analysis, schemas: schemas, key: key, format: format, present: present?.definition.schema)
         let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: ciphertext.tags)
-        let schema = plan.schema(forTopic: request.output).map {
-            format == .avro ? documentation.added(to: $0) : documentation.added(toJSONSchema: $0)
-        }
+        let schema = try plan.schema(forTopic: request.output, documentation)
         var definition = DerivedDefinition(
             query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
-            columns: analysis.definedColumns, schema: schema?.text ?? "")
-        definition.isJSONSchema = format == .json ? true : nil
+            columns: analysis.definedColumns, schema: schema ?? "")
+        definition.schemaType = format == .avro ? nil : format?.rawValue
         definition.columnTypes = input.columnTypes
         definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
@@ -167,29 +167,26 @@ struct DerivedPlanner: SubjectService {
         }
     }
 
-    /// An output keeps its format. A new one gets that of its input, but Avro in place of Protobuf.
+    /// An output keeps its format, and a new one gets that of its input.
     ///
     /// - Returns: Nil for plain JSON.
-    private func format(_ request: Request, reading input: BoundInput, passing ciphertext: PassedCiphertext)
-        async throws -> SchemaFormat?
-    {
+    private func format(
+        after present: DerivedDefinition?, reading input: BoundInput, passing ciphertext: PassedCiphertext
+    ) throws -> SchemaFormat? {
         // Only the rules of a schema let consumers decrypt, and `PassedCiphertext` makes them for Avro.
         let encrypted = ciphertext.encryption?.columns ?? []
-        guard
-            let present = try await store.read({ try $0.derived.writer(of: request.output, in: request.cluster.name) })
-        else {
+        guard let present else {
+            guard encrypted.isEmpty else { return .avro }
             let subject = RecordPart.value.subject(of: input.named.topic.name)
-            let versions = input.sample.masking.registry?.versions(of: subject) ?? []
-            if encrypted.isEmpty, versions.last?.definition.format == .json { return .json }
-            guard encrypted.isEmpty, versions.isEmpty else { return .avro }
-            return try input.sample.parts.contains { try $0.hasSchemaIDs() } ? .avro : nil
+            let latest = input.sample.masking.registry?.versions(of: subject).last
+            return try latest?.definition.format ?? input.source.format(of: input.sample.parts)
         }
-        guard present.definition.format == .avro || encrypted.isEmpty else {
+        guard present.format == .avro || encrypted.isEmpty else {
             throw DerivedRefusal.invalid(
-                "'\(encrypted[0])' is encrypted, and nobody could decrypt it in this output's JSON. Create another "
+                "'\(encrypted[0])' is encrypted, and nobody could decrypt it in this output's format. Create another "
                     + "derived topic, which then is Avro")
         }
-        return present.definition.format
+        return present.format
     }
 
     private func input(_ named: NamedSource, for request: Request) async throws -> BoundInput {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import DuckDBProcess
-internal import Iceberg
+package import DuckDBProcess
+package import Iceberg
 internal import LakeRows
 internal import Text
 
@@ -9,13 +9,17 @@ internal import Text
 ///
 /// A comment such as `-- address.city: Where it goes` describes that field. Without one, an unchanged copy of a field
 /// keeps that field's description.
-struct FieldDocumentation {
+package struct FieldDocumentation {
     /// By the dotted path of the output's field, in lower case.
-    private var texts: [String: String] = [:]
+    private(set) var texts: [String: String] = [:]
     private let tags: [String: [String]]
 
+    package init() { tags = [:] }
+
     /// - Parameter tags: Those of the output's fields, by the same paths as their descriptions.
-    init(query: String, _ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], tags: [String: [String]]) {
+    package init(
+        query: String, _ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], tags: [String: [String]]
+    ) {
         self.tags = tags
         let fields = schemas.mapValues { Dictionary($0.allFields.map { ($0.id, $0) }) { first, _ in first } }
         for column in analysis.columns {
