@@ -16,15 +16,27 @@ from kafka.errors import KafkaError as PythonKafkaError
 from kafka.net.sasl.oauth import AbstractTokenProvider
 
 from harness import needs
+from harness.protocol import wire
 from harness.waiting import PATIENCE, PATIENCE_MS, briefly, turns_until
 
 TOKEN = "OAUTHBEARER"
+SASL_HANDSHAKE, SASL_AUTHENTICATE, AUTHENTICATION_FAILED = 17, 36, 58
 
 
 def add_user(admin: AdminClient, name: str, secret: str) -> None:
     """Lets the user log in by SCRAM-SHA-256."""
     change = UserScramCredentialUpsertion(name, ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), secret.encode())
     admin.alter_user_scram_credentials([change])[name].result(PATIENCE)
+
+
+def present_token(connection: wire.Connection, token: str) -> int | None:
+    """The error code of a login; None if the node closes the connection, after which clients try again."""
+    assert connection.ask(SASL_HANDSHAKE, 1, wire.string(TOKEN)).int16() == 0
+    connection.send(connection.request(SASL_AUTHENTICATE, 1, wire.byte_string(f"n,,\1auth=Bearer {token}\1\1".encode())))
+    if (answer := connection.receive()) is None:
+        return None
+    assert answer.int32() == connection.correlation
+    return answer.int16()
 
 
 def librdkafka_settings(bootstrap, mechanism, user, secret, protocol="SASL_PLAINTEXT"):

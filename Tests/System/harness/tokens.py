@@ -72,11 +72,15 @@ class HTTPSServer:
 
 
 class KeyServer(HTTPSServer):
-    """Serves a provider's key set by HTTPS at /keys, and redirects to it at /moved."""
+    """Serves a provider's key set by HTTPS at /keys, and redirects to it at /moved. It answers 503 while `is_down`."""
 
     def __init__(self, provider, folder):
+        self.is_down, server = False, self
+
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self):
+                if server.is_down:
+                    return self.send_error(503)
                 self.send_response(200 if self.path == "/keys" else 302)
                 self.send_header("location", "/keys")
                 self.end_headers()

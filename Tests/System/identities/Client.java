@@ -11,7 +11,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Takes a properties file, and then `list`, `write TOPIC VALUE`, or `read TOPIC`, which prints the first value. */
+/**
+ * Takes a properties file, and then `list`, `write TOPIC VALUE`, `read TOPIC`, which prints the first value, or
+ * `follow TOPIC`, which prints all values until it is ended.
+ */
 public class Client {
     public static void main(String[] arguments) throws Exception {
         var settings = new Properties();
@@ -32,6 +35,14 @@ public class Client {
                     consumer.subscribe(List.of(arguments[2]));
                     // The test has the deadline.
                     System.out.println(consumer.poll(Duration.ofDays(1)).iterator().next().value());
+                }
+            }
+            case "follow" -> {
+                try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                    consumer.subscribe(List.of(arguments[2]));
+                    while (true) {
+                        consumer.poll(Duration.ofDays(1)).forEach(record -> System.out.println(record.value()));
+                    }
                 }
             }
             default -> throw new IllegalArgumentException(arguments[1]);

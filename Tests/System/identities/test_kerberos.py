@@ -119,22 +119,28 @@ def tickets(realm: Realm, topic: str, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setenv(name, value)
 
 
-def present(realm: Realm, token: bytes) -> int:
-    """The error code for a first message."""
+def present(realm: Realm, token: bytes) -> int | None:
+    """The error code for a first message; None if the node closes the connection, after which clients try again."""
     with wire.Connection(realm.port) as connection:
         assert connection.ask(SASL_HANDSHAKE, 1, wire.string("GSSAPI")).int16() == 0
-        return connection.ask(SASL_AUTHENTICATE, 1, wire.byte_string(token)).int16()
+        connection.send(connection.request(SASL_AUTHENTICATE, 1, wire.byte_string(token)))
+        if (answer := connection.receive()) is None:
+            return None
+        assert answer.int32() == connection.correlation
+        return answer.int16()
 
 
 @pytest.mark.usefixtures("tickets")
-def test_after_version_0_of_the_handshake_the_tokens_have_no_headers(realm: Realm) -> None:
+@pytest.mark.parametrize("has_handshake", [True, False])
+def test_after_version_0_of_the_handshake_or_none_the_tokens_have_no_headers(realm: Realm, has_handshake: bool) -> None:
     client = Initiator(BROKER)
     with wire.Connection(realm.port) as connection:
         def exchange(token: bytes) -> bytes:
             connection.send(wire.byte_string(token))
             return connection.receive().rest
 
-        assert connection.ask(SASL_HANDSHAKE, 0, wire.string("GSSAPI")).int16() == 0
+        # sarama before 1.46.1 begins with its ticket.
+        assert not has_handshake or connection.ask(SASL_HANDSHAKE, 0, wire.string("GSSAPI")).int16() == 0
         assert client.step(exchange(client.step())) == b""
         assert NO_LAYER in exchange(b"")
         # kafka-python appends the broker's name.
@@ -171,10 +177,24 @@ def test_a_refused_ticket_has_its_cause_in_the_metrics_the_audit_and_the_log(rea
         (used, "replayed_ticket", "replay"), (b"no ticket", "invalid_ticket", "not a GSSAPI token"), (b"", "malformed", "no ticket"),
         (Initiator("kafka/elsewhere").step(), "unknown_key", "kafka/elsewhere"),
     ]:
-        assert present(realm, token) == AUTHENTICATION_FAILED
+        # As on Kafka, a replay may be tried again, because two logins of one client can look like one.
+        assert present(realm, token) == (None if token is used else AUTHENTICATION_FAILED)
         assert realm.logins(cause) == 1
         realm.audits("Login", cause)
         assert "a Kerberos login from 127.0.0.1 is refused" in realm.site.says(words)
+
+
+@pytest.mark.usefixtures("tickets")
+def test_a_ticket_is_not_wrong_while_the_keytab_is_missing_or_empty(realm: Realm) -> None:
+    aside = realm.keytab.rename(realm.keytab.with_suffix(".aside"))
+    try:
+        assert present(realm, Initiator(BROKER).step()) is None
+        realm.keytab.touch()
+        assert present(realm, Initiator(BROKER).step()) is None
+    finally:
+        aside.replace(realm.keytab)
+    assert realm.logins("kerberos_unavailable") == 2
+    assert present(realm, Initiator(BROKER).step()) == 0
 
 
 def test_a_bad_keytab_or_rule_stops_the_start_with_its_cause(realm: Realm, tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ import requests
 
 from harness import links
 from harness.links import Site
-from harness.logins import TOKEN, librdkafka_settings
+from harness.logins import TOKEN, librdkafka_settings, present_token
 from harness.ports import free_ports
 from harness.protocol import wire
 from harness.tokens import Provider, openssl
@@ -23,7 +23,7 @@ from harness.waiting import PATIENCE, until
 pytestmark = pytest.mark.without_portal
 
 FIRST, FURTHER = "https://id.example", "https://k8s.example"
-METADATA, SASL_HANDSHAKE, SASL_AUTHENTICATE = 3, 17, 36
+METADATA = 3
 
 
 class Company:
@@ -111,8 +111,8 @@ class Secured(Site):
 
 
 def log_in(connection: wire.Connection, token: str | None) -> bool:
-    assert connection.ask(SASL_HANDSHAKE, 1, wire.string(TOKEN)).int16() == 0
-    return connection.ask(SASL_AUTHENTICATE, 1, wire.byte_string(f"n,,\1auth=Bearer {token}\1\1".encode())).int16() == 0
+    assert (code := present_token(connection, token)) is not None, "the node closed the connection"
+    return code == 0
 
 
 def is_served(connection: wire.Connection) -> bool:
@@ -171,8 +171,10 @@ def test_a_certificate_is_its_user_on_every_port(site: Secured, topic: str, uri:
     user, certificate = site.writer(topic), site.issue(topic, uri)
     name, tool = uri or f"CN={topic}, O=Shop", {"MYELIN_CA": site.authority, "MYELIN_CERTIFICATE": certificate}
     site.identity("add", user, "--certificate-name", name, "--issuer", "CN=Another CA")
-    assert site.statuses(topic, certificate=certificate) == [403] * 3
-    assert site.myelin("user", "list", environment=tool, check=False).returncode != 0
+    assert site.statuses(topic, certificate=certificate) == [401 if uri else 403] * 3
+    refusal = site.myelin("user", "list", environment=tool, check=False)
+    assert refusal.returncode != 0 and ("outside its chain" in " ".join(refusal.stderr.split())) == bool(uri)
+    site.identity("remove", user, "--certificate-name", name)
 
     with site.connect(certificate=certificate) as unbound:
         site.identity("add", user, "--certificate-name", name)

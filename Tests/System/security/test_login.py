@@ -18,7 +18,7 @@ from confluent_kafka.admin import (
 )
 from kafka.net.sasl import get_sasl_mechanism
 
-from harness.logins import CLIENTS, TOKEN, Librdkafka, kafka_python, kcat, librdkafka_settings
+from harness.logins import CLIENTS, TOKEN, Librdkafka, kafka_python, kcat, librdkafka_settings, present_token
 from harness.node import PATIENT, Node, free_ports
 from harness.producer import Producer
 from harness.protocol import wire
@@ -77,7 +77,7 @@ class Guarded:
     def takes(self, token):
         """Whether a client with this token gets in."""
         with wire.Connection(self.port) as connection:
-            return log_in(connection, TOKEN, f"n,,\1auth=Bearer {token}\1\1")[0] == 0
+            return present_token(connection, token) == 0
 
     def metric(self, name):
         """The sum of the lines that begin so."""
