@@ -62,6 +62,7 @@
   - guides/security.md
   - guides/field-encryption.md
   - guides/identities.md
+  - guides/workload-providers.md
   - guides/audit.md
   - guides/access-reviews.md
   - guides/masking.md

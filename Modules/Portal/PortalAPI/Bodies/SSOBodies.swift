@@ -85,6 +85,6 @@ package struct NewTokenBinding: APIBody {
     }
 
     package static let example = NewTokenBinding(
-        name: "deploy", issuer: "github", subject: "repo:acme/payments:ref:refs/heads/main", role: .developer)
+        name: "deploy", issuer: "github", subject: "repo:acme@65/payments@74:ref:refs/heads/main", role: .developer)
     package static let rules: [String: JSONValue] = ["name": .name, "subject": .text(500)]
 }

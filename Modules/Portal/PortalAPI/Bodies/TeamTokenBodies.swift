@@ -66,7 +66,8 @@ package struct TeamTokenView: APIBody {
     package static let example = TeamTokenView(
         tenant: "payments", name: "ci", principal: "token:payments.ci", role: .developer, createdBy: "ann@example.com",
         createdAt: .example, expires: .example, lastUsedAt: .example,
-        identity: "https://token.actions.githubusercontent.com repo:acme/payments:ref:refs/heads/main", isStopped: false
+        identity: "https://token.actions.githubusercontent.com repo:acme@65/payments@74:ref:refs/heads/main",
+        isStopped: false
     )
     package static let schemaName = "TeamToken"
 }

@@ -119,7 +119,7 @@ struct TenantTokenBind: ParsableCommand, PortalCommand {
             no stored secret. The binding is listed and revoked like any other token.
 
             EXAMPLES:
-              myelin tenant token bind payments deploy --issuer github --subject repo:acme/payments:ref:refs/heads/main
+              myelin tenant token bind payments deploy --issuer github --subject repo:acme@65/payments@74:ref:refs/heads/main
             """)
 
     @Argument(help: "Name of the tenant.", completion: .tenants)

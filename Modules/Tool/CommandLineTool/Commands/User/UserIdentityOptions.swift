@@ -20,7 +20,7 @@ struct UserIdentityOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Kerberos principal, with its realm.", valueName: "principal"))
     var kerberosPrincipal: String?
 
-    @Option(help: "Name or iss claim of the token's issuer, or subject of the issuing CA. Default: the only one.")
+    @Option(help: "Name or iss of the token's issuer, or a CA in the chain. Default: the only issuer or trusted root.")
     var issuer: String?
 
     @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
