@@ -169,7 +169,8 @@ public final class Query: Sendable {
             readable: tables.values.flatMap(\.files), memoryBytes: limits.memoryBytes,
             threadCount: limits.threadCount,
             timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax,
-            printsPlan: skipsFiles, lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax)
+            printsPlan: skipsFiles, lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax,
+            singleLineCount: spool == nil ? .max : skipsFiles ? 2 : 1)
         var runner = runner.withLock { $0.take() }
         if !script.readable.allSatisfy({ folders.contains(where: $0.hasPrefix) }) { runner = nil }
         let result = Mutex(QueryResult())

@@ -84,8 +84,9 @@ public final class ResultSpool: Sendable {
         }
     }
 
+    /// - Parameter lines: Without the last line break.
     /// - Throws: `ParseError` for a row that `read` would fail on, so that no reader gets a part of such a result.
-    func add(_ line: [UInt8], under header: QueryResult) throws {
+    func add(_ lines: [UInt8], under header: QueryResult) throws {
         let isFull = try state.withLock { state in
             if state.rowCount == 0 {
                 state.header = header
@@ -93,13 +94,16 @@ public final class ResultSpool: Sendable {
                     Self.nestedTypes.contains { type.firstRange(of: $0) != nil }
                 }
             }
-            if state.checksRows {
+            var unchecked = state.checksRows ? lines[...] : []
+            while !unchecked.isEmpty {
+                let end = unchecked.indexOfNewline ?? unchecked.endIndex
                 var trial = state.header
-                _ = try trial.add(line, rowCountMax: 1)
+                _ = try trial.add(Array(unchecked[..<end]), rowCountMax: 1)
+                unchecked = unchecked[end...].dropFirst()
             }
-            state.buffer += line
+            state.buffer += lines
             state.buffer.append(UInt8(ascii: "\n"))
-            state.rowCount += 1
+            state.rowCount += lines[...].newlines.count + 1
             return state.buffer.count >= Self.partByteCount
         }
         if isFull { try flush() }

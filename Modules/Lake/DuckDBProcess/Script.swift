@@ -35,6 +35,8 @@ struct Script: Sendable {
     var printsPlan = false
     /// Ends the run like `outputBytesMax`, and bounds its reader's memory where that one does not.
     var lineBytesMax = Int.max
+    /// After this many lines, the reader gets all that have arrived in one call, with the line breaks between them.
+    var singleLineCount = Int.max
 
     /// Runs the statements, and passes each line that they print to `read` until that returns false.
     ///
@@ -101,6 +103,7 @@ struct Script: Sendable {
         let deadline = ContinuousClock.now + .milliseconds(timeoutMilliseconds)
         var (input, line, errors) = (input[...], [UInt8](), [UInt8]())
         var isInPlan = printsPlan
+        var callCount = 0
         var room = isInPlan ? QueryPlan.byteCountMax : outputBytesMax
         var buffer = [UInt8](repeating: 0, count: 1 << 16)
         while process.streams.contains(where: { $0.fd >= 0 }) {
@@ -115,7 +118,8 @@ struct Script: Sendable {
                     errors += rest.prefix(buffer.count - errors.count)
                     continue
                 }
-                while let end = rest.indexOfNewline {
+                while let end = callCount < singleLineCount ? rest.indexOfNewline : rest.newlines.last {
+                    callCount += 1
                     room -= line.count + end + 1 - rest.startIndex
                     guard room >= 0, try read(line + rest[..<end]) else { return false }
                     if exchange(&isInPlan, with: false) { room = outputBytesMax }
@@ -158,6 +162,20 @@ extension ArraySlice<UInt8> {
         unsafe withUnsafeBytes { bytes in
             guard let first = bytes.baseAddress, let found = unsafe memchr(first, 10, bytes.count) else { return nil }
             return unsafe startIndex + first.distance(to: UnsafeRawPointer(found))
+        }
+    }
+
+    /// How many line breaks it has, and the index of the last one.
+    var newlines: (count: Int, last: Int?) {
+        unsafe withUnsafeBytes { bytes in
+            guard let first = bytes.baseAddress else { return (0, nil) }
+            let end = bytes.count
+            var (count, next) = (0, 0)
+            while let found = unsafe memchr(first + next, 10, end - next) {
+                count += 1
+                next = unsafe UnsafeRawPointer(found) - first + 1
+            }
+            return (count, count == 0 ? nil : startIndex + next - 1)
         }
     }
 }
