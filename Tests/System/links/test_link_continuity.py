@@ -341,6 +341,7 @@ def test_a_source_that_repeats_an_epoch_is_named_if_a_key_differs(source: Site, 
     assert drill(target, "epochs")["lack"] == ["history:forked"]
 
 
+@pytest.mark.long
 def test_a_restored_source_is_noticed_after_erasure_and_in_a_failback_after_compaction(
     source: Site, target: Site, tmp_path: Path,
 ) -> None:
