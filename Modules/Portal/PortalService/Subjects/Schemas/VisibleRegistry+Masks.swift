@@ -27,7 +27,10 @@ extension VisibleRegistry {
             guard try isVisible(subject, in: rows) else { return nil }
             let id = OwnedTopic.id(environment.name, try topic(of: subject, in: rows))
             guard let topic = try rows.find(OwnedTopic.self, id), !topic.maskedFields.isEmpty else { return [] }
-            return try rows.showsMaskedKeys(of: topic, to: account) ? [] : topic.maskedFields
+            let seesAll =
+                try rows.role(of: account, in: topic.tenant) != nil
+                || rows.access(to: topic).contains { try !$0.isMasked && rows.grants.isHeld($0, by: account) }
+            return seesAll ? [] : topic.maskedFields
         }
     }
 
@@ -54,12 +57,5 @@ extension VisibleRegistry {
         }
         try await follow { $0.referencedKeys }
         return found
-    }
-}
-
-extension StoredRows {
-    fileprivate func showsMaskedKeys(of topic: OwnedTopic, to account: Account) throws -> Bool {
-        try role(of: account, in: topic.tenant) != nil
-            || access(to: topic).contains { try !$0.isMasked && grants.isHeld($0, by: account) }
     }
 }
