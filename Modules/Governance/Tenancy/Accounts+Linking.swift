@@ -72,6 +72,7 @@ extension Accounts<Draft> {
                     + "user of SCIM has your id: have it verified there")
         }
         guard var account = existing else {
+            if person.identity.isPublic { try checkIsExpected(person, by: rules) }
             let name = String(
                 (person.name ?? "").unicodeScalars.filter { $0.value >= 32 && $0.value != 127 }.prefix(100))
             return try create(
@@ -96,6 +97,23 @@ extension Accounts<Draft> {
         try endCredentials(of: account.email)
         account.lastingIdentity = nil
         return try draft.members.setGroups([], of: account, by: rules)
+    }
+
+    /// A public provider's token does not tell that its holder belongs to the company.
+    private func checkIsExpected(_ person: ProviderPerson, by rules: SignInRules) throws {
+        let admins = rules.admins.map(Account.id)
+        if let domain = person.hostedDomain.map(Account.id), admins.contains(where: { $0.hasSuffix("@\(domain)") }) {
+            return
+        }
+        if let address = person.provedAddress,
+            try admins.contains(where: { $0.utf8.elementsEqual(address.utf8) })
+                || first(Invitation.self, matching: ["account": address]) != nil
+        {
+            return
+        }
+        throw TenancyRefusal.forbidden(
+            needs: "a team's invitation, because anybody can sign in at this provider, and you are not in the Google "
+                + "Workspace of an address in myelin.portal.admins")
     }
 
     private static func refusal(_ cause: String) -> TenancyRefusal {

@@ -19,6 +19,12 @@ public struct ProviderIdentity: Hashable, Sendable {
     /// The person's id at the provider.
     public var id: String { claim?.value ?? subject }
 
+    /// Whether anybody in the world can get tokens of the issuer: Google, or Microsoft's tenant of personal accounts.
+    var isPublic: Bool {
+        ["https://accounts.google.com", "https://login.microsoftonline.com/9188040d-6c67-4c5b-b112-36a304b66dad/v2.0"]
+            .contains(issuer)
+    }
+
     /// See `Account.identity`.
     var subjectKey: String { "\(issuer) \(subject)" }
     /// See `Account.lastingIdentity`.
@@ -47,6 +53,8 @@ public struct ProviderPerson: Sendable {
     public var email, name: String?
     /// Whether the address is the person's; nil if the provider does not say.
     public var isVerified: Bool?
+    /// The domain of the Google Workspace that manages the person. Anybody can have a private account at such a domain.
+    public var hostedDomain: String?
     public var groups: ProviderGroups
     /// The value of `myelin.portal.scim.claim`; nil unless that is set.
     public var externalID: String?

@@ -42,6 +42,28 @@ struct LinkingTests {
         #expect(try rows.accounts.account(of: Self.identity("api", oid: "1"))?.email == Self.ann)
     }
 
+    @Test("Google's people get an account only if they are named, invited, or in an administrator's Workspace")
+    mutating func publicProvider() throws {
+        func signIn(_ email: String, in domain: String? = nil, isVerified: Bool? = true) throws {
+            var person = ProviderPerson(
+                ProviderIdentity(issuer: "https://accounts.google.com", subject: email), email: email, name: nil,
+                isVerified: isVerified, groups: .listed([]))
+            person.hostedDomain = domain
+            _ = try rows.decide { [rules] in try $0.accounts.signIn(person, by: rules) }
+        }
+        for domain in [nil, "other.example", "ample.com"] {
+            #expect(throws: TenancyRefusal.self) { try signIn(Self.ann, in: domain) }
+        }
+        try signIn(Self.ann, in: "Example.com")
+        _ = try rows.decide { [boss] in try $0.tenants.create("pay", by: boss) }
+        try rows.decide { [boss] in try $0.members.setRole(.viewer, of: "guest@mail.example", in: "pay", by: boss) }
+        #expect(throws: TenancyRefusal.self) { try signIn("guest@mail.example", isVerified: nil) }
+        try signIn("guest@mail.example")
+        rules.admins = ["chief@mail.example"]
+        try signIn("chief@mail.example")
+        #expect(throws: TenancyRefusal.self) { try signIn("eve@mail.example") }
+    }
+
     @Test("neither the address nor the sub of an account opens it for another value of the claim")
     mutating func reuse() throws {
         try signIn("ann", oid: "1")

@@ -77,7 +77,7 @@ package struct IdentityProvider: Sendable {
         var person = ProviderPerson(
             identity, email: claims.filled("email"), name: claims.filled("name"), isVerified: claims.isAddressVerified,
             groups: groups ?? .listed([]))
-        person.refreshToken = tokens.refresh_token
+        (person.refreshToken, person.hostedDomain) = (tokens.refresh_token, claims.filled("hd"))
         if let name = settings.externalIDClaim {
             guard let id = claims.filled(name) else { throw SignInFault.refused("its ID token has no claim '\(name)'") }
             person.externalID = id
