@@ -6,10 +6,12 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing
 from pathlib import Path
 
+from confluent_kafka.admin import AdminClient
+
 from harness import links
 from harness.cluster import STEADY, Cluster
 from harness.tokens import KeyServer, Provider
-from harness.waiting import until
+from harness.waiting import PATIENCE, until
 
 BROKERS, PARTITIONS = (1, 2, 3), 3
 
@@ -21,7 +23,7 @@ def test_a_java_consumer_reads_through_rolling_restarts_while_the_provider_is_do
         cluster = stack.enter_context(closing(Cluster(controllers=1, secure=True, settings=STEADY | {
             "sasl.oauthbearer.jwks.endpoint.url": f"{server.url}/keys", "sasl.oauthbearer.expected.audience": "kafka",
             "myelin.oauth.jwks.truststores": f"default={server.certificate}"})))
-        cluster.start().create("orders", PARTITIONS)
+        cluster.start().myelin("topic", "create", "orders", "--partitions", str(PARTITIONS))
         cluster.myelin("acl", "allow", "--user", "billing", "--consume", "--topic", "orders", "--group", "billing")
         (token := tmp_path / "token").write_text(provider.token("billing", seconds=3_600))
         (properties := tmp_path / "client.properties").write_text("\n".join([
@@ -48,12 +50,16 @@ def test_a_java_consumer_reads_through_rolling_restarts_while_the_provider_is_do
                 links.produce(cluster, "orders", [value], partition)
             while_consumer_runs(lambda: set(output.read_text().split()) == written, "the consumer has read every record")
 
+        def is_in_sync() -> bool:
+            partitions = AdminClient(links.quiet(cluster)).list_topics("orders", PATIENCE).topics["orders"].partitions
+            return [len(partition.isrs) for partition in partitions.values()] == [len(BROKERS)] * PARTITIONS
+
         def restart(broker: int, keeps_keys: bool = True) -> None:
             cluster.stop("broker", broker)
             if not keeps_keys:
                 (Path(cluster.node("broker", broker)["data"]) / "token-keys-default.json").unlink()
             cluster.begin("broker", broker)
-            cluster.until_in_sync("orders")
+            until(is_in_sync, "every replica is in sync")
 
         reads_new_records()
         server.is_down = True

@@ -136,6 +136,7 @@ def follow(recipe: Recipe, node: Node, attempt: Callable[[], int | None], unboun
 
 
 @pytest.mark.without_portal
+@pytest.mark.long
 def test_a_pod_writes_with_the_right_of_its_namespace(tmp_path: Path) -> None:
     recipe = Recipe("Kubernetes service accounts")
     (tmp_path / "token").write_text("made-up")
@@ -202,6 +203,7 @@ def test_the_binding_of_a_spiffe_id_outlasts_the_ca(tmp_path: Path, has_upstream
         assert [attempt(), attempt(other)] == [WRITTEN, DENIED]
 
 
+@pytest.mark.long
 def test_a_workflow_of_github_acts_for_its_team(tmp_path: Path) -> None:
     recipe = Recipe("GitHub Actions")
     with ExitStack() as stack:
