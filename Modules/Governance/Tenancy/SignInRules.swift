@@ -10,7 +10,8 @@ public struct SignInRules: Sendable {
     public var privacyGroups: [String]
     /// For how long the portal relies on a sign-in through the provider, or on a directory that has fallen silent.
     public var groupDays: Int
-    public var hasProvider = false
+    /// The identity provider, and `myelin.portal.oidc.subject.claim`.
+    public var provider: (issuer: String, subjectClaim: String?)?
     /// Whether people cannot choose their address at the provider.
     public var trustsAddresses = false
     /// This portal's own setting. `Accounts.enforcesSSO` also knows those of the other portals.
@@ -30,6 +31,8 @@ public struct SignInRules: Sendable {
 }
 
 extension SignInRules {
+    public var hasProvider: Bool { provider != nil }
+
     /// The addresses and groups that the settings name as the platform's administrators.
     public var namedAdmins: [String] { admins + adminGroups }
 

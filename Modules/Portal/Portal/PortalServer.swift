@@ -127,7 +127,7 @@ extension SignInRules {
         self.init(
             admins: settings.admins, adminGroups: settings.adminGroups, privacyGroups: settings.privacyGroups,
             groupDays: settings.groupDays)
-        hasProvider = settings.identityProvider != nil
+        provider = settings.identityProvider.map { ($0.issuer, $0.subjectClaim) }
         trustsAddresses = settings.process?[.trustsPortalProviderEmail] == true
         allowsPasswords = settings.allowsPasswords
         sessionHours = settings.sessionHours

@@ -143,6 +143,22 @@ struct DirectoryTests {
         #expect(try world.signIn("robert", isProved: false, externalID: "2").email == "bob@pay.example")
     }
 
+    @Test("a deactivation reaches the account with the user's id, whatever its address", arguments: [true, false])
+    mutating func changedAddress(isSentAtOnce: Bool) throws {
+        let id = "5f0c7a52-0d0e-4c0b-9a53-c0ffee000de1"
+        world.rules.provider = ("idp", nil)
+        let person = ProviderPerson(
+            ProviderIdentity(issuer: "idp", subject: "pairwise", claim: .init(name: "oid", value: id)),
+            email: "hal@pay.example", name: nil, isVerified: true, groups: .listed([]))
+        try world.decide { try $0.accounts.signIn(person, by: $1) }
+        try world.addUser("married", isSentAtOnce ? #","externalId":"\#(id)""# : "")
+        try world.patchUser("married", #"{"op":"replace","path":"externalId","value":"\#(id)"}"#)
+        #expect(try (world.rows.find(Account.self, "married@pay.example") == nil) == isSentAtOnce)
+        #expect(try world.mayAct("hal"))
+        try world.setActive("married", false)
+        #expect(try world.account("hal").isDisabled)
+    }
+
     @Test(
         "a long id at the provider finds its user without a setting or an address, and a short one does not",
         arguments: [nil, "eve@pay.example"])

@@ -111,6 +111,19 @@ extension Directory<Draft> {
         return users.first
     }
 
+    /// The address of the enabled, unmanaged account to which the person with the user's `externalId` has signed in.
+    func linkedAccount(of user: DirectoryUser, by rules: SignInRules) throws -> String? {
+        guard let provider = rules.provider, let id = user.externalID, id.utf8.count >= Self.distinctiveIDLengthMin
+        else { return nil }
+        // Without the setting, only Entra ID's ID tokens identify people by another claim than `sub`.
+        let claim = ProviderIdentity.Claim(name: provider.subjectClaim ?? "oid", value: id)
+        let person = ProviderIdentity(issuer: provider.issuer, subject: id, claim: claim)
+        guard let account = try draft.accounts.account(of: person), !account.isDisabled,
+            try self.user(ofAccount: account.email) == nil
+        else { return nil }
+        return account.email
+    }
+
     /// Refuses a person who has a user's address, but whom the user's deactivation would not reach.
     private func checkMayStayUnmanaged(_ person: ProviderPerson) throws {
         guard let address = person.email.map(Account.id) else { return }

@@ -4,7 +4,7 @@ internal import Primitives
 package import Tenancy
 
 extension Directory<Draft> {
-    /// Takes over the account with the user's address, or creates one.
+    /// Takes over the account with the user's id at the provider or with its address, or creates one.
     package mutating func createUser(id: String, _ operations: [PatchOperation], by rules: SignInRules) throws
         -> DirectoryUser
     {
@@ -64,9 +64,9 @@ extension Directory<Draft> {
         (user.displayKey, user.externalID) = (user.profile.displayName.map(Account.id), user.profile.externalID)
         if user.profile != former.profile { user.modifiedAt = now }
         if user.nameKey != former.nameKey || user.address != former.address { try checkIsUnique(user) }
-        if user.account.isEmpty { user.account = try accountID(for: user) }
+        if user.account.isEmpty { user.account = try linkedAccount(of: user, by: rules) ?? accountID(for: user) }
         try tellOfTeamsWithoutAdministrator(among: updateAccount(of: &user, by: rules))
-        if former.profile.isActive, !user.profile.isActive { try seeOff(user) }
+        if former.profile.isActive, !user.profile.isActive { try seeOff(user, by: rules) }
         if !former.profile.isActive, user.profile.isActive, try find(Account.self, user.account)?.isDisabled == true {
             try tellOfBlockedReturn(of: user)
         }
@@ -99,9 +99,10 @@ extension Directory<Draft> {
         return account.email
     }
 
-    private mutating func seeOff(_ user: DirectoryUser) throws {
+    private mutating func seeOff(_ user: DirectoryUser, by rules: SignInRules) throws {
         try noteRevocation()
-        for email in Set([user.account, user.address]).sorted() {
+        for email in try Set([user.account, user.address, linkedAccount(of: user, by: rules) ?? user.account]).sorted()
+        {
             guard var account = try find(Account.self, email) else { continue }
             // After a change of address, the person may have a second account that the directory does not manage.
             if !account.isDisabled { try draft.accounts.shutOut(&account, by: nil) }
