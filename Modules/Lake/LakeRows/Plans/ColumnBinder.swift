@@ -4,6 +4,7 @@ internal import Iceberg
 internal import Primitives
 internal import RecordPrivacy
 internal import SchemaRegistry
+internal import Text
 
 /// Finds a column for each field of a schema, and adds or widens columns where the table has none that fits.
 ///
@@ -110,6 +111,10 @@ struct ColumnBinder {
                 continue
             }
             claimed.insert(found)
+            // Each of Protobuf's decimals has its own scale. The mark keeps SQL from comparing them as text.
+            if case .scaledNumber = plan.nodes[draft.innermost.node].kind, !isClosed, fields[found].mixedKinds == nil {
+                fields[found].mixedKinds = .numbers
+            }
             members[index].node = bind(draft, to: &type, at: path + [own])
             members[index].key = plan.text("\(fields[found].id)", suffix: ":")
             fields[found].type = type ?? .string

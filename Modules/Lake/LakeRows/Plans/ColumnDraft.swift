@@ -37,12 +37,14 @@ struct ColumnDraft {
         }
     }
 
-    /// The form of the values within its lists and maps.
-    var innermostForm: Form {
+    /// The values within its lists and maps.
+    var innermost: ColumnDraft {
         let content = content
         return content.form == .list || content.form == .map
-            ? content.children.last?.innermostForm ?? .absent : content.form
+            ? content.children.last?.innermost ?? ColumnDraft(node: node, form: .absent) : content
     }
+
+    var innermostForm: Form { innermost.form }
 
     /// Whether a column of this type takes the values, as it is or widened.
     ///
