@@ -262,7 +262,7 @@ struct CSVLoadingTests {
             ("a,b\nx,1\n\"y,2\n", "line 3 has a quotation mark that is not closed"),
             ("a,b\n\"x\"y,1\n", "line 2 has a quoted cell with text after"),
             ("a;b\nx;1.234\n", "the decimal mark is unclear: line 2 has '1.234'"),
-            ("a,b\nx,\"1,234\"\n", "the decimal mark is unclear: line 2 has '1,234'"),
+            ("a,b\nx,\"1,234\"\n", "the decimal mark is unclear: line 2 has '1,234' in column 'b'"),
             ("a;b\n1.5;2,5\n", "the decimal mark is unclear: line 2 has '1.5' in column 'a', but line 2 has '2,5'"),
             ("a,b\nx,2\ny,\"2,2\"\n", "line 3 has '2,2' in column 'b', which can be a number with a decimal comma"),
             ("a;b,c\nx;y,z\n", "both ',' and ';' could separate"),

@@ -193,10 +193,11 @@ struct ColumnPlan {
             decimalMark = .comma
             notes.append("numbers are read with a decimal comma, because \(comma)")
         case (nil, nil):
-            let doubts = numeric.compactMap(\.profile.ambiguous)
-            guard let doubt = doubts.first(where: { $0.text.contains(",") || hasSemicolons }) else { return }
+            let doubts = numeric.compactMap { source in source.profile.ambiguous.map { (cell: $0, column: source.name) }
+            }
+            guard let doubt = doubts.first(where: { $0.cell.text.contains(",") || hasSemicolons }) else { return }
             throw Failure(
-                "the decimal mark is unclear: \(doubt), which can be read in two ways",
+                "the decimal mark is unclear: \(doubt.cell) in column '\(doubt.column)', which can be read in two ways",
                 advice: advice + ["If it is a list: --text-column NAME"])
         }
     }
