@@ -85,7 +85,7 @@ struct ColumnCheckTests {
         "the columns of a result that have marked values are known",
         arguments: [
             ("SELECT id, v, v::VARCHAR, coalesce(v, 'x'), items FROM s.o ORDER BY name LIMIT 3", Set([1, 3, 4])),
-            ("WITH t AS (SELECT DISTINCT ON (id) v AS w FROM s.o) SELECT 1, w FROM t UNION ALL SELECT 2, 'a'", Set([1])),
+            ("WITH t AS (SELECT DISTINCT ON (id) v w FROM s.o) SELECT 1, w FROM t UNION ALL SELECT 2, 'a'", Set([1])),
         ])
     func outputs(text: String, positions: Set<Int>) async throws {
         let query = try await Query(checking: text, by: try Fixture().duckDB, limits: Fixture.limits)
