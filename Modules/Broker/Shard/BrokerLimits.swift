@@ -11,6 +11,8 @@ package struct BrokerLimits: Sendable {
     var transactions = TransactionLimits()
     /// Its `burstByteCount` is for all shards together.
     package var journal: JournalLimits
+    /// How many neighbouring partitions of a topic share a shard. See `ShardMap`.
+    package var partitionRunLength = 16
     /// The longest long poll. A fetch that asks to wait longer gets an empty response after this time.
     package var fetchWaitMillisecondsMax: Int64 = 60_000
     /// Most record bytes in one fetch response, a first batch excepted (`fetch.max.bytes`).

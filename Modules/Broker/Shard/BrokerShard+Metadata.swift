@@ -71,6 +71,7 @@ extension BrokerShard {
         let (wasRegistered, topicsBefore) = (isRegistered, image.catalog)
         replicas.noteHistory(publication.image.history, endingAt: publication.nextOffset, after: image.history)
         image = publication.image
+        shardMap.follow(image)
         imageOffset = publication.nextOffset
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
         brokerEpoch = image.broker(node.id)?.epoch ?? brokerEpoch

@@ -38,6 +38,7 @@ package final class BrokerShard {
     package internal(set) var image = MetadataImage()
     package internal(set) var imageOffset = Offset.zero
     package internal(set) var configs: EffectiveConfigs
+    var shardMap: ShardMap
     var brokerEpoch = BrokerEpoch(-1)
     /// Whether the node is stopping. Waiting requests are then answered with whatever is available.
     package private(set) var isDraining = false
@@ -150,6 +151,7 @@ package final class BrokerShard {
         self.logger = logger
         duties = index == Self.controllerShard ? NodeDuties() : nil
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
+        shardMap = ShardMap(shardCount: node.shardCount, runLength: limits.partitionRunLength)
         authorizer = node.settings.accessPolicy.map { Authorizer($0) }
         outboxes = Array(repeating: Outbox(), count: node.shardCount)
         var source = secrets ?? entropy
@@ -187,11 +189,8 @@ package final class BrokerShard {
 // MARK: Asking other shards
 
 extension BrokerShard {
-    /// The shard that owns a partition. Consecutive partitions go to consecutive shards, which spreads a topic evenly.
-    package func shard(of partition: PartitionID) -> Int {
-        let mixed = (partition.topic.low ^ partition.topic.high) &* 0x9e37_79b9_7f4a_7c15
-        return Int((mixed >> 32 &+ UInt64(UInt32(bitPattern: partition.index.rawValue))) % UInt64(node.shardCount))
-    }
+    /// The shard that owns a partition.
+    package func shard(of partition: PartitionID) -> Int { shardMap.shard(of: partition) }
 
     /// Puts a question to a shard; `continuation` gets the answer here, in this round when the shard is this one.
     ///

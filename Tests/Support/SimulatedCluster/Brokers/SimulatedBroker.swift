@@ -75,6 +75,8 @@ final class SimulatedBroker {
         var limits = BrokerLimits(settings)
         // A scene has few partitions, and some of them should have to wait for their roll.
         limits.rollCountMax = 1
+        // Those few should also lie on several shards.
+        limits.partitionRunLength = 1
         // Every other broker buffers its writes from the start.
         if id.rawValue.isMultiple(of: 2) { limits.busyWriteCount = 0 }
         limits.guardsLoop = true

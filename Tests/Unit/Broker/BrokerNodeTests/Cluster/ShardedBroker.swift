@@ -13,29 +13,34 @@ import Settings
 import Shard
 import Simulation
 
-/// One broker of three shards, without controllers: the test writes the metadata and moves the clock.
+/// One broker of several shards, without controllers: the test writes the metadata and moves the clock.
 final class ShardedBroker {
     private(set) var now = Instant(nanoseconds: 0)
     private(set) var shards: [BrokerShard] = []
     /// How many messages each shard has received from the others.
-    var messageCounts = [0, 0, 0]
+    var messageCounts: [Int]
     /// The shard whose messages wait.
     var delayedShard: Int?
     private var mail: [(shard: Int, work: [ShardWork])] = []
     private var topicCount: UInt64 = 0
 
-    /// - Parameter isGuarded: Whether the broker checks access rules.
-    init(isGuarded: Bool = false) throws {
+    /// - Parameters:
+    ///   - isGuarded: Whether the broker checks access rules.
+    ///   - hasRuns: Whether neighbouring partitions share a shard, as in production. If not, a small topic lies on all.
+    init(isGuarded: Bool = false, shardCount: Int = 3, hasRuns: Bool = false) throws {
+        messageCounts = Array(repeating: 0, count: shardCount)
         let flags = ["authorizer.class.name": "StandardAuthorizer", "myelin.audit.enable": "false"]
         let settings = try BrokerSettings(SettingLayers(flags: isGuarded ? flags : [:]))
         let incarnation = IncarnationID(high: 1, low: 1)
         let identity = BrokerIdentity(
-            id: NodeID(1), clusterID: "sharded", incarnation: incarnation, rack: nil, shardCount: 3,
+            id: NodeID(1), clusterID: "sharded", incarnation: incarnation, rack: nil, shardCount: shardCount,
             dataDirectory: "simulated", hasAdvertisedListeners: true, settings: settings, stoppedInOrder: true)
         let shared = KafkaService.Shared()
-        for index in 0..<3 {
+        var limits = BrokerLimits(settings)
+        if !hasRuns { limits.partitionRunLength = 1 }
+        for index in 0..<shardCount {
             let shard = BrokerShard(
-                index: index, node: identity, limits: BrokerLimits(settings), disk: SimulatedDisk(seed: 1),
+                index: index, node: identity, limits: limits, disk: SimulatedDisk(seed: 1),
                 driver: Driver(broker: self), entropy: Entropy(seed: 1), logger: .silent)
             KafkaService.serve(on: shard, shared: shared)
             shards.append(shard)
