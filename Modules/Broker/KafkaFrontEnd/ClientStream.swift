@@ -26,10 +26,20 @@ package protocol ClientStream: AnyObject {
     func close()
 }
 
-extension FrameConnection: ClientStream {
+/// A stream that can go on with a new `KafkaConnection` on another shard.
+package protocol MovableStream: ClientStream {
+    /// See `FrameConnection.move`.
+    func move(toShard index: Int, handover: () -> ClientHandover) -> Bool
+}
+
+extension FrameConnection: MovableStream {
     package var peerHost: String { peer.host }
     package var peerPort: Int { peer.port }
     package var localHost: String { local.host }
     package var localPort: Int { local.port }
     package var isRPC: Bool { false }
+
+    package func move(toShard index: Int, handover: () -> ClientHandover) -> Bool {
+        move(toLoop: index) { handover() }
+    }
 }

@@ -3,6 +3,7 @@
 package import ClusterSecurity
 internal import DequeModule
 package import KafkaProtocol
+internal import Metadata
 package import Primitives
 internal import Settings
 package import Shard
@@ -77,7 +78,7 @@ package final class KafkaConnection: FrameHandler {
     private var isDraining = false
     private var mutedUntil: Instant?
     private var muteTimer: TimerID?
-    /// Frames that were already read when the connection was muted. They are processed when it is unmuted.
+    /// Frames that were already read when the connection was muted or began to leave its shard.
     private var heldBack: Deque<SharedBytes> = []
     /// Present while the client is throttled, and for a short time after that.
     private var turnBudget: TurnBudget?
@@ -111,6 +112,13 @@ package final class KafkaConnection: FrameHandler {
     private var knownAccount: ResponseAccount?
     var login: Login
     private var loginTimer: TimerID?
+    /// Nil if the connection cannot move, or the broker has one shard.
+    private var affinity: ShardAffinity?
+    private var seat: ShardSeats.Seat?
+    /// A seat on the shard to which the connection moves when its next request comes.
+    private var nextSeat: ShardSeats.Seat?
+    /// Present while requests are held back for that move.
+    private var moveTimer: TimerID?
 
     package init(shard: BrokerShard, listener: KafkaListener? = nil) {
         self.shard = shard
@@ -123,10 +131,12 @@ package final class KafkaConnection: FrameHandler {
 
     var kafka: KafkaService { .of(shard) }
     var isOpen: Bool { stream != nil }
+    private var isHoldingBack: Bool { mutedUntil != nil || moveTimer != nil }
 
     // MARK: Requests
 
     package func opened(_ connection: FrameConnection) {
+        if let handover = connection.handover as? ClientHandover { return arrived(on: connection, with: handover) }
         opened(on: connection)
         if !login.isProved {
             connection.distrust()
@@ -152,6 +162,9 @@ package final class KafkaConnection: FrameHandler {
     /// - Parameter client: The client's identity, if it is already authenticated.
     package func opened(on stream: any ClientStream, by client: ClientIdentity? = nil) {
         self.stream = stream
+        if shard.node.shardCount > 1, stream is any MovableStream {
+            affinity = ShardAffinity(shardCount: shard.node.shardCount)
+        }
         self.client = client ?? ClientIdentity(host: stream.peerHost, listener: listener?.name ?? "")
         rack.nameOfSubnet = shard.node.rackSubnets.rack(of: self.client.host)
         selectGroups()
@@ -162,7 +175,8 @@ package final class KafkaConnection: FrameHandler {
         guard stream != nil, !isDraining else { return }
         guard !kafka.refusesClients else { return reject(.restoring) }
         guard !shard.isIsolated || listener == nil else { return reject(.isolated) }
-        guard mutedUntil == nil else { return heldBack.append(frame) }
+        if nextSeat != nil, !isHoldingBack, heldBack.isEmpty { prepareMove() }
+        guard !isHoldingBack else { return heldBack.append(frame) }
         if knownAccount == nil { receiving(frame) }
         slots.append(Slot(byteCount: frame.count))
         unansweredByteCount += frame.count
@@ -209,6 +223,13 @@ package final class KafkaConnection: FrameHandler {
 
     package func closed(_ reason: CloseReason) {
         guard let stream else { return }
+        if moveTimer != nil, reason != .closedHere {
+            // A producer with acks=0 may close right after its last request, which a move must not lose.
+            affinity = nil
+            stay()
+        }
+        if let moveTimer = moveTimer.take() { shard.cancel(moveTimer) }
+        (affinity, seat, nextSeat) = (nil, nil, nil)
         let setAside = slots.reduce(0) { $0 + ($1.isSetAside ? $1.byteCount : 0) }
         if setAside > 0 { kafka.storeRequests.release(setAside) }
         stream.hold(setAside - unansweredByteCount)
@@ -247,7 +268,7 @@ package final class KafkaConnection: FrameHandler {
     }
 
     private func resumeIfPossible() {
-        guard isPaused, mutedUntil == nil, heldBack.isEmpty, slots.count <= Self.unansweredCountMax / 2,
+        guard isPaused, !isHoldingBack, heldBack.isEmpty, slots.count <= Self.unansweredCountMax / 2,
             unansweredByteCount <= shard.limits.connectionRequestByteCountMax / 2
         else { return }
         isPaused = false
@@ -356,8 +377,12 @@ package final class KafkaConnection: FrameHandler {
         muteTimer = nil
         kafka.mutedConnections[ObjectIdentifier(self)] = nil
         guard stream != nil else { return heldBack = [] }
+        serveHeldBack()
+    }
+
+    private func serveHeldBack() {
         // Any of these requests may mute the connection again, for its quota or because its turn ends.
-        while mutedUntil == nil, let frame = heldBack.popFirst() { received(frame) }
+        while !isHoldingBack, let frame = heldBack.popFirst() { received(frame) }
         resumeIfPossible()
     }
 
@@ -387,6 +412,7 @@ package final class KafkaConnection: FrameHandler {
             send(next, charge, on: stream)
         }
         if isDraining, slots.isEmpty { return stream.close() }
+        if moveTimer != nil, slots.isEmpty { scheduleMove(afterMilliseconds: 0) }
         takeTurns()
         if isPaused, stream.pendingOutputByteCount < shard.limits.resumeOutputByteCount { resumeIfPossible() }
     }
@@ -432,5 +458,70 @@ package final class KafkaConnection: FrameHandler {
             }
         }
         stream.write(whole.slice(from: sent, count: whole.count - sent))
+    }
+}
+
+// MARK: Moving to another shard
+
+extension KafkaConnection {
+    /// The longest that requests are held back until the earlier ones are answered. The connection then stays.
+    private static let moveMillisecondsMax: Int64 = 250
+
+    /// Notes the shards that own the partitions of one Produce or Fetch. Repeats do not matter.
+    func noteOwners(_ owners: some Sequence<Int>) {
+        if affinity?.count(owners) == true { chooseShard() }
+    }
+
+    private func chooseShard() {
+        let seat = seat ?? kafka.shared.seats.take(on: shard.index)
+        self.seat = seat
+        guard let best = affinity?.choose(from: shard.index), nextSeat == nil, mayMove else { return }
+        nextSeat = kafka.shared.seats.reserve(on: best, leaving: seat)
+    }
+
+    /// Share sessions hold records in this shard's name, and forwarded batches keep their order by this shard's lanes.
+    private var mayMove: Bool { login.isSettled && !isDraining && shareSessions.isEmpty && forwardOrigin == nil }
+
+    /// A connection moves only while it has no unanswered request, so that no append or answer can overtake another.
+    private func prepareMove() {
+        scheduleMove(afterMilliseconds: slots.isEmpty ? 0 : Self.moveMillisecondsMax)
+        pause()
+    }
+
+    private func scheduleMove(afterMilliseconds milliseconds: Int64) {
+        if let moveTimer { shard.cancel(moveTimer) }
+        moveTimer = shard.schedule(afterMilliseconds: milliseconds) { [self] in
+            guard slots.isEmpty, mutedUntil == nil, mayMove, let nextSeat, let stream = stream as? any MovableStream,
+                stream.move(toShard: nextSeat.shard, handover: { handover(to: nextSeat) })
+            else { return stay() }
+        }
+    }
+
+    private func stay() {
+        if let moveTimer = moveTimer.take() { shard.cancel(moveTimer) }
+        nextSeat = nil
+        serveHeldBack()
+    }
+
+    private func handover(to seat: ShardSeats.Seat) -> ClientHandover {
+        ClientHandover(
+            client: client, loginExpiresAt: login.expiresAt, software: software, decisions: decisions.withoutAnswers,
+            steeringPausedUntil: steeringPausedUntil, turnBudget: turnBudget,
+            fetchSession: fetchSession.flatMap { kafka.sessions.take($0) }, affinity: affinity, seat: seat,
+            frames: exchange(&heldBack, with: []))
+    }
+
+    /// Continues a connection of another shard, in place of `opened`.
+    package func arrived(on stream: any MovableStream, with handover: ClientHandover) {
+        opened(on: stream, by: handover.client)
+        login.succeed(until: handover.loginExpiresAt)
+        software = handover.software
+        (decisions, steeringPausedUntil) = (handover.decisions, handover.steeringPausedUntil)
+        (turnBudget, affinity, seat) = (handover.turnBudget, handover.affinity, handover.seat)
+        // Neither shard has reviewed the login while the connection was on its way.
+        guard client.proof == .none || !shard.image.security.hasEnded(loginOf: client) else { return logOut() }
+        fetchSession = handover.fetchSession.flatMap { kafka.sessions.adopt($0, at: shard.now) }
+        heldBack = handover.frames
+        serveHeldBack()
     }
 }

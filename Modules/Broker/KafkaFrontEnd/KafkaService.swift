@@ -20,6 +20,7 @@ package final class KafkaService: ShardFrontEnd {
     /// What the services of all shards of a broker have in common.
     package struct Shared: Sendable {
         let rates = RateTable()
+        let seats = ShardSeats()
         let shareSessions = ShareSessionCount()
         package let clientMetrics = ClientMetricsBoard()
         /// Verifies passwords and tokens. Nil in a node without threads.

@@ -104,6 +104,7 @@ extension ProduceHandler {
             charge(frame.count, to: route.rates, of: connection)
             if route.usesStore { connection.setAsideLatest() }
             let id = PartitionID(topic: route.topic, index: PartitionIndex(match.index))
+            connection.noteOwners(CollectionOfOne(shard.shard(of: id)))
             shard.append(ProducedRecords(match.records, to: .known(id), route.terms), to: id, place: place)
             _ = route.rates?.request?.use(Double(shard.now.nanoseconds - arrival.nanoseconds), at: shard.now)
             return true

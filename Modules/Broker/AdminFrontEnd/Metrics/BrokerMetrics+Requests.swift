@@ -68,6 +68,10 @@ extension BrokerMetrics {
             help: "Connections let in later than they came (max.connection.creation.rate)."
         ).reading(each: \.shards) { $0.transport.delayedCount },
         Metric(
+            "myelin_connections_moved_total", .counter,
+            help: "Moves of a client's connection or a leader's link to the shard that owns its partitions."
+        ).reading(each: \.shards) { $0.transport.movedCount },
+        Metric(
             "myelin_certificate_left_seconds", .gauge, .seconds, ["listener"],
             help: "Time until the certificate ends that a listener with TLS shows now."
         ).readingSeries { scrape, series in

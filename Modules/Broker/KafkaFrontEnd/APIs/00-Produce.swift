@@ -37,6 +37,7 @@ struct ProduceHandler {
 
     private func append(_ parts: [ProducedRecords], of request: ProduceRequest, _ context: RequestContext) {
         let connection = context.connection
+        connection.noteOwners(parts.lazy.compactMap { $0.resolved.id.map(shard.shard(of:)) })
         if kafka.storeRequests.include(parts, on: shard) {
             connection.setAsideLatest()
             if parts.first?.isUrgent == true { warnOfBypass(by: context) }

@@ -42,6 +42,7 @@ struct FetchHandler {
             var resolved = request
             resolved.rackID = context.resolve(rackID: request.rackID)
             LongPoll(resolved, context, in: session, on: shard).begin()
+            context.connection.noteOwners(session.parts.indices.lazy.filter { session.parts[$0] != nil })
         } catch {
             refuseFetch(error.kafkaCode, context)
         }

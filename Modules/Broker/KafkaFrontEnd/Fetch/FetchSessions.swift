@@ -8,8 +8,8 @@ package import Shard
 /// The incremental fetch sessions of one shard (KIP-227). A client that polls hundreds of partitions sends only what
 /// changed, and receives only the partitions that have something new.
 ///
-/// A session belongs to the shard of the connection that created it. A client that reconnects to another shard is told
-/// that the session is unknown and starts a new one, as the protocol provides.
+/// A session belongs to the shard of the connection that uses it, and moves with it. A client that reconnects to another
+/// shard is told that the session is unknown and starts a new one, as the protocol provides.
 package struct FetchSessions {
     package struct Limits: Sendable {
         /// Sessions kept at once; Kafka's `max.incremental.fetch.session.cache.slots`.
@@ -112,6 +112,34 @@ package struct FetchSessions {
             evictionCount += 1
         }
         return true
+    }
+}
+
+extension FetchSessions {
+    /// What the client knows of a session that moves to another shard. The next response there names every partition.
+    struct Moved: Sendable {
+        fileprivate let id: Int32
+        fileprivate let epoch: Int32
+        fileprivate let usesTopicIDs: Bool
+        fileprivate let targets: [FetchTarget]
+    }
+
+    /// Removes a session, unless it has no id or another connection is using it.
+    mutating func take(_ session: FetchSession) -> Moved? {
+        guard let entry = sessions[session.id], entry.session === session, !session.isBusy else { return nil }
+        close(session.id)
+        return Moved(id: session.id, epoch: entry.epoch, usesTopicIDs: entry.usesTopicIDs, targets: session.targets)
+    }
+
+    /// Continues a session of another shard, if there is room.
+    mutating func adopt(_ moved: Moved, at now: Instant) -> FetchSession? {
+        guard sessions[moved.id] == nil, makeRoom(for: moved.targets.count, at: now) else { return nil }
+        let session = FetchSession(id: moved.id)
+        session.replace(with: moved.targets)
+        partitionCount += session.count
+        sessions[moved.id] = Entry(
+            session: session, usesTopicIDs: moved.usesTopicIDs, epoch: moved.epoch, lastUsed: now)
+        return session
     }
 }
 

@@ -30,6 +30,13 @@ struct AccessDecisions {
         return answer
     }
 
+    /// A copy for another shard, which numbers the changes of the rules in its own way.
+    var withoutAnswers: AccessDecisions {
+        var copy = AccessDecisions()
+        copy.allowedTopics = allowedTopics
+        return copy
+    }
+
     /// Whether the client was allowed to do anything with the topic, now or earlier.
     func hasAllowed(topic: String) -> Bool { allowedTopics.contains(Question.Name(topic)) }
 }

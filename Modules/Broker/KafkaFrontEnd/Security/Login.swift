@@ -36,6 +36,9 @@ struct Login {
 
     var isChecking: Bool { if case .checking = exchange { true } else { false } }
 
+    /// Whether the client has logged in, or need not, and is not logging in again.
+    var isSettled: Bool { isProved && !isBare && !isUnderWay && !isChecking }
+
     var isKerberos: Bool { if case .kerberos = exchange { true } else { false } }
 
     /// Whether the client may send the next message of an exchange.

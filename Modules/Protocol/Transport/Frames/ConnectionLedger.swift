@@ -17,6 +17,9 @@ final class ConnectionLedger: Sendable {
         var limits: ConnectionLimits
         var openCount = 0
         var openCountByAddress: [String: Int] = [:]
+        /// How many channels of each address are about to close although their sockets stay open.
+        var movingCountByAddress: [String: Int] = [:]
+        var isClosing = false
         /// The earliest time at which each address may connect again.
         var nextByAddress: [String: Instant] = [:]
         /// When the next connection of the listener may begin.
@@ -24,7 +27,7 @@ final class ConnectionLedger: Sendable {
         var rates = AddressRates()
     }
 
-    // A lock, because connections end on any loop; it is taken twice in a connection's life.
+    // A lock, because connections end on any loop; it is taken only when a connection opens, moves or closes.
     private let state: Mutex<State>
     /// The limits of each connection, which never change.
     let limits: ConnectionLimits
@@ -36,6 +39,11 @@ final class ConnectionLedger: Sendable {
     }
 
     var openCount: Int { state.withLock { $0.openCount } }
+
+    /// Whether the listener is ending its connections.
+    var isClosing: Bool { state.withLock { $0.isClosing } }
+
+    func beginClosing() { state.withLock { $0.isClosing = true } }
 
     /// Counts a new connection from `host`, unless that would exceed a limit.
     ///
@@ -81,9 +89,16 @@ final class ConnectionLedger: Sendable {
         }
     }
 
-    /// Records that an admitted connection has closed.
+    /// Has the next `leave` of `host` change no count, because a socket moves from one channel to another.
+    func keepPlace(of host: String) { state.withLock { $0.movingCountByAddress[host, default: 0] += 1 } }
+
+    /// Records that the channel of an admitted connection has closed.
     func leave(_ host: String) {
         state.withLock { state in
+            if let movingCount = state.movingCountByAddress[host] {
+                state.movingCountByAddress[host] = movingCount == 1 ? nil : movingCount - 1
+                return
+            }
             guard let openCount = state.openCountByAddress[host] else {
                 preconditionFailure("a connection from \(host) left that never came")
             }

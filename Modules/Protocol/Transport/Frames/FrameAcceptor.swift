@@ -25,14 +25,20 @@ final class FrameAcceptor: Sendable {
     }
 
     /// Called on the channel's own loop, before it is registered.
-    func setUp(_ channel: any Channel) throws {
-        let loop = shardLoop(of: channel.eventLoop)
+    ///
+    /// - Parameter moved: Present if the channel continues a connection of another loop.
+    func setUp(_ channel: any Channel, continuing moved: MovedConnection? = nil) throws {
+        let (loop, limits) = (shardLoop(of: channel.eventLoop), ledger.limits)
+        try channel.syncOptions?.setOption(
+            .writeBufferWaterMark, value: .init(low: limits.outputLowWatermark, high: limits.outputHighWatermark))
         let connection = FrameConnection(
-            id: .next(), loop: loop,
-            peer: NetworkAddress(channel.remoteAddress) ?? .unknown,
+            id: moved?.id ?? .next(), loop: loop,
+            peer: moved?.peer ?? NetworkAddress(channel.remoteAddress) ?? .unknown,
             local: NetworkAddress(channel.localAddress) ?? .unknown, ledger: ledger)
-        let receiver = FrameReceiver(loop: loop)
-        try connection.attach(to: channel, receiver, tls: tls, role: .server)
+        let receiver = FrameReceiver(loop: loop, bringing: moved?.begunFrame)
+        connection.origin = (self, receiver)
+        (connection.hasMoved, connection.handover) = (moved != nil, moved?.handover)
+        try connection.attach(to: channel, receiver, tls: tls, role: .server, continuing: moved?.socket.session)
         let handler = FrameChannelHandler(connection: connection, receiver: receiver, makeHandler: makeHandler)
         try channel.pipeline.syncOperations.addHandler(handler)
     }
@@ -53,11 +59,14 @@ extension ConnectionID {
 
 extension FrameConnection {
     /// Has `channel` deliver its bytes in the buffers of `receiver`, through TLS if there is a context.
-    func attach(to channel: any Channel, _ receiver: FrameReceiver, tls context: TLSContext?, role: TLSRole) throws {
+    func attach(
+        to channel: any Channel, _ receiver: FrameReceiver, tls context: TLSContext?, role: TLSRole,
+        continuing session: TLSSession? = nil
+    ) throws {
         // Encrypted and decrypted bytes need separate buffers, so with TLS the socket gets its own receiver.
         try channel.syncOptions?.setOption(.recvAllocator, value: context == nil ? receiver : FrameReceiver(loop: loop))
         guard let context else { return }
-        let handler = TLSHandler(context, role: role, receiver: receiver)
+        let handler = TLSHandler(context, role: role, receiver: receiver, continuing: session)
         tls = handler
         try channel.pipeline.syncOperations.addHandler(handler)
     }

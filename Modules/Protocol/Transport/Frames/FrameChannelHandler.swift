@@ -34,14 +34,16 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
 
     func channelActive(context: ChannelHandlerContext) {
         connection.open(context, handler: makeHandler(connection))
+        guard connection.hasMoved, connection.isOpen else { return }
+        connection.noteRead(begunByteCount: receiver.begunFrame?.readableBytes ?? 0, completedSome: true)
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        receiver.readCompleted()
+        var buffer = unwrapInboundIn(data)
+        receiver.readCompleted(&buffer)
         guard !receiver.hasLostBytes else { return connection.cut(.failed(errno: 0)) }
         guard connection.isOpen else { return }
         connection.activeAt = connection.loop.coarseNow
-        var buffer = unwrapInboundIn(data)
         let scan = deliverFrames(of: buffer)
         if let size = scan.invalidSize { return connection.refuse(size: size) }
         guard connection.isOpen else { return }

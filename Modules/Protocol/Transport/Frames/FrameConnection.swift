@@ -38,6 +38,13 @@ public final class FrameConnection: @unchecked Sendable {
     /// The peer's certificate, known once the connection is open; nil if the peer presented none.
     public var certificate: PeerCertificate? { tls?.certificate }
 
+    /// What a move needs; nil unless a listener has accepted the connection.
+    var origin: (acceptor: FrameAcceptor, receiver: FrameReceiver)?
+    /// Whether the connection comes from another loop.
+    var hasMoved = false
+    /// What the handler on that loop has passed to `move`. It is present during `FrameHandler.opened`.
+    package internal(set) var handover: (any Sendable)?
+
     let limits: ConnectionLimits
     private let ledger: ConnectionLedger
     /// Nil before `opened` and after `closed`.
@@ -57,7 +64,7 @@ public final class FrameConnection: @unchecked Sendable {
     private var received: FrameProgress
     /// Whether the ledger's `sockets` have this connection.
     private var isListed = false
-    private(set) var closeReason: CloseReason?
+    var closeReason: CloseReason?
     private var handler: (any FrameHandler)?
     private var output = ByteBuffer()
     private var isWaitingForFlush = false
@@ -367,6 +374,7 @@ extension FrameConnection {
         loop.add(self)
         loop.counters.openCount += 1
         handler.opened(self)
+        handover = nil
         loop.roundHasWork()
     }
 

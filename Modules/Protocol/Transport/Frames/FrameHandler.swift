@@ -40,7 +40,7 @@ extension FrameHandler {
 public enum CloseReason: Hashable, Sendable {
     /// The peer closed it normally.
     case peerClosed
-    /// `close` or `abort` was called.
+    /// `close`, `abort` or `move` was called.
     case closedHere
     /// The size prefix was negative, or outside the limits for a frame.
     case frameSizeInvalid(Int32)

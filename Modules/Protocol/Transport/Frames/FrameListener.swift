@@ -43,7 +43,8 @@ public enum ListenerFault: Error, Hashable, Sendable, CustomStringConvertible {
 /// Accepts connections that carry length-prefixed frames and spreads them over the loops of a group, in turn.
 ///
 /// One socket, accepted on one loop, connections dealt out round robin: Kafka clients hold few connections for
-/// long, and the kernel's hashing (SO_REUSEPORT) leaves loops idle when there are few.
+/// long, and the kernel's hashing (SO_REUSEPORT) leaves loops idle when there are few. A handler can then move its
+/// connection to the loop where its work is.
 /// - SeeAlso: docs/contributing/decisions/0009-edge.md
 public final class FrameListener: Sendable {
     /// The state of the listening socket.
@@ -59,18 +60,13 @@ public final class FrameListener: Sendable {
     public let address: NetworkAddress
     private let door: Mutex<Door>
     private let group: ShardLoopGroup
-    private let limits: ConnectionLimits
     private let acceptor: FrameAcceptor
     private let ledger: ConnectionLedger
 
-    private init(
-        _ port: ReservedPort, group: ShardLoopGroup, limits: ConnectionLimits, acceptor: FrameAcceptor,
-        ledger: ConnectionLedger
-    ) {
+    private init(_ port: ReservedPort, group: ShardLoopGroup, acceptor: FrameAcceptor, ledger: ConnectionLedger) {
         address = port.address
         door = Mutex(.reserved(port))
         self.group = group
-        self.limits = limits
         self.acceptor = acceptor
         self.ledger = ledger
     }
@@ -103,7 +99,7 @@ public final class FrameListener: Sendable {
         let ledger = other?.ledger ?? ConnectionLedger(limits: limits)
         let acceptor = FrameAcceptor(loops: group.loops, ledger: ledger, tls: tls, makeHandler: makeHandler)
         let reserved = try ReservedPort(NetworkAddress(host: host, port: port))
-        return FrameListener(reserved, group: group, limits: limits, acceptor: acceptor, ledger: ledger)
+        return FrameListener(reserved, group: group, acceptor: acceptor, ledger: ledger)
     }
 
     /// Starts accepting connections. Does nothing if the listener is already open or has been closed.
@@ -141,9 +137,6 @@ public final class FrameListener: Sendable {
             }
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.maxMessagesPerRead, value: 1)
-            .childChannelOption(
-                .writeBufferWaterMark, value: .init(low: limits.outputLowWatermark, high: limits.outputHighWatermark)
-            )
             .childChannelInitializer { [acceptor] channel in
                 channel.eventLoop.makeCompletedFuture { try acceptor.setUp(channel) }
             }
@@ -184,6 +177,7 @@ public final class FrameListener: Sendable {
     /// left after `milliseconds`. Returns when no connection is open.
     public func drain(withinMilliseconds milliseconds: Int64) async {
         await stopAccepting()
+        ledger.beginClosing()
         for loop in group.loops {
             loop.execute { for connection in loop.connections.all { connection.drain(of: self.ledger) } }
         }

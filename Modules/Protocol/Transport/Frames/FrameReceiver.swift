@@ -33,8 +33,19 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     private var hasLentPartial = false
     /// Whether a read dropped the partial frame's buffer by returning nothing. The stream is unusable after that.
     private(set) var hasLostBytes = false
+    /// The partial frame that a moved connection has brought. It cannot be the first buffer, which NIO keeps.
+    private var brought: ByteBuffer?
 
-    init(loop: ShardLoop, trustsSizes: Bool = false) { (self.loop, self.trustsSizes) = (loop, trustsSizes) }
+    init(loop: ShardLoop, trustsSizes: Bool = false, bringing partial: ByteBuffer? = nil) {
+        (self.loop, self.trustsSizes) = (loop, trustsSizes)
+        brought = partial
+    }
+
+    /// The bytes that have been read and belong to no complete frame.
+    var begunFrame: ByteBuffer? { partial ?? brought }
+
+    /// Whether `begunFrame` has all those bytes.
+    var isAtRest: Bool { !hasLentPartial && !hasLostBytes }
 
     func buffer(allocator: ByteBufferAllocator) -> ByteBuffer {
         if hasLentPartial { hasLostBytes = true }
@@ -58,8 +69,14 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     /// How many of a read's bytes are new, and not the beginning of a frame that came before.
     func newByteCount(of buffer: ByteBuffer) -> Int { buffer.readableBytes - lentByteCount }
 
-    /// Records that NIO has returned the buffer. The handler now owns its bytes.
-    func readCompleted() { hasLentPartial = false }
+    /// Records that NIO has returned `buffer`, and makes it begin with a frame. The handler now owns its bytes.
+    func readCompleted(_ buffer: inout ByteBuffer) {
+        hasLentPartial = false
+        guard var whole = brought.take() else { return }
+        lentByteCount = whole.readableBytes
+        whole.writeImmutableBuffer(buffer)
+        buffer = whole
+    }
 
     /// Takes back the result of `buffer(allocator:)` after a read that added nothing to it.
     func takeBack(_ buffer: consuming ByteBuffer) {

@@ -13,6 +13,8 @@ public struct TransportCounters: Hashable, Sendable {
     public var rejectedByTLSCount: UInt64 = 0
     /// Connections that were delayed by the listener's rate limit.
     public var delayedCount: UInt64 = 0
+    /// Connections that have left this loop for another.
+    public var movedCount: UInt64 = 0
     /// Failed `accept` calls, usually because no descriptor was free.
     public var acceptFailureCount: UInt64 = 0
     public var frameCount: UInt64 = 0

@@ -46,6 +46,8 @@ final class TLSHandler: ChannelDuplexHandler {
     /// Supplies the buffers; if nil, the channel's allocator does.
     private let receiver: FrameReceiver?
     private var session: TLSSession?
+    /// The session that a moved socket has brought, until the channel is active.
+    private var movedSession: TLSSession?
     private var isOpen = false
     /// Ends the handshake, and later the connection of a client whose certificate has expired.
     private var deadline: Scheduled<Void>?
@@ -54,7 +56,8 @@ final class TLSHandler: ChannelDuplexHandler {
     private var isSending = false
     private var wasWritable = true
 
-    init(_ tls: TLSContext, role: TLSRole, receiver: FrameReceiver? = nil) {
+    init(_ tls: TLSContext, role: TLSRole, receiver: FrameReceiver? = nil, continuing session: TLSSession? = nil) {
+        movedSession = session
         self.tls = tls
         self.role = role
         self.receiver = receiver
@@ -62,6 +65,15 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// Bytes that are not encrypted yet.
     var waitingByteCount: Int { output.byteCount }
+
+    /// Whether the handshake is complete, and no byte waits in this handler in either direction.
+    var isAtRest: Bool { isOpen && !isSending && output.byteCount == 0 && session?.hasInput == false }
+
+    /// Gives the session away, so that closing the channel does not end it.
+    func takeSession() -> TLSSession? {
+        defer { forget() }
+        return session
+    }
 
     // MARK: Life
 
@@ -71,7 +83,8 @@ final class TLSHandler: ChannelDuplexHandler {
 
     private func begin(_ context: ChannelHandlerContext) {
         guard session == nil else { return }
-        session = tls.makeSession(role)
+        // A moved session finds its handshake complete, and `open` checks its certificate again.
+        session = movedSession.take() ?? tls.makeSession(role)
         let bound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         tls.remember(ObjectIdentifier(self)) { [eventLoop = context.eventLoop] change in
             eventLoop.execute { bound.value.0.heard(change, bound.value.1) }
