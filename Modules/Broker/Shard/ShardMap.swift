@@ -27,6 +27,14 @@ package struct ShardMap {
         return Int((first + UInt64(run)) % UInt64(shardCount))
     }
 
+    /// The one shard of a follower that owns all partitions of a leader's shard; nil if they lie on several.
+    package static func shard(following leaderShard: Int, of leaderShardCount: Int, among shardCount: Int) -> Int? {
+        guard leaderShard >= 0, leaderShard < leaderShardCount, leaderShardCount.isMultiple(of: shardCount) else {
+            return nil
+        }
+        return leaderShard % shardCount
+    }
+
     /// Call it before anything else uses `image`.
     mutating func follow(_ image: MetadataImage) {
         for topic in [InternalTopic.consumerOffsets, .transactionState] {

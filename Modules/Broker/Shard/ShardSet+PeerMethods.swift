@@ -9,6 +9,10 @@ extension ShardSet {
     /// Registers the methods that other brokers call. They run on the loop of their connection, without a task.
     package func registerPeerMethods(in service: inout RPCService) {
         service.rawForBrokers(Replicas.push) { [self] call in PushCall.begin(call, shards: self) }
+        service.preferredLoops[Replicas.push.id] = { [shardCount = loops.count] request in
+            guard let opening = try? request.decoded(as: Replicas.PushRequest.self) else { return nil }
+            return ShardMap.shard(following: Int(opening.shard), of: Int(opening.shardCount), among: shardCount)
+        }
         register(Replicas.fetchLog, in: &service) { shard, request, call in
             shard.repairer.serve(request) { answer in
                 call.respond(Payload(answer.response, attachments: answer.batches.isEmpty ? [] : [answer.batches]))

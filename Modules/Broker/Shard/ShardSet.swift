@@ -43,7 +43,7 @@ package final class ShardSet: @unchecked Sendable {
                 shard.peerCalls = RPCPeerCalls(loop: loop, hello: hello)
                 shard.eventCalls = RPCPeerCalls(loop: loop, hello: hello)
                 shard.forwardCalls = RPCPeerCalls(loop: loop, hello: hello)
-                shard.replicator.links = RPCReplicaLinks(loop: loop, hello: hello) { event in
+                shard.replicator.links = RPCReplicaLinks(loop: loop, shardCount: loops.count, hello: hello) { event in
                     self[index].replicator.happened(event)
                 }
                 shard.repairer.reader = RPCReplicaReader(loop: loop, hello: hello)

@@ -14,14 +14,16 @@ final class RPCReplicaLinks: ReplicaLinks {
     }
 
     private let loop: ShardLoop
+    private let shardCount: Int
     private let hello: Hello
     private let onEvent: (ReplicaLinkEvent) -> Void
     private var links: [NodeID: Link] = [:]
     private var lastNumber: UInt64 = 0
 
     /// - Parameter onEvent: Called on `loop`.
-    init(loop: ShardLoop, hello: Hello, onEvent: @escaping (ReplicaLinkEvent) -> Void) {
+    init(loop: ShardLoop, shardCount: Int, hello: Hello, onEvent: @escaping (ReplicaLinkEvent) -> Void) {
         self.loop = loop
+        self.shardCount = shardCount
         self.hello = hello
         self.onEvent = onEvent
     }
@@ -31,8 +33,10 @@ final class RPCReplicaLinks: ReplicaLinks {
         lastNumber += 1
         let number = lastNumber
         let client = RPCClient(address: NetworkAddress(host: host, port: port), hello: hello, loop: loop)
-        let stream = client.openRaw(Replicas.push, Payload(Replicas.PushRequest.with { $0.recipient = broker })) {
-            [weak self] event in
+        let request = Replicas.PushRequest.with {
+            ($0.recipient, $0.shard, $0.shardCount) = (broker, Int32(loop.index), Int32(shardCount))
+        }
+        let stream = client.openRaw(Replicas.push, Payload(request)) { [weak self] event in
             self?.happened(event, on: number, to: broker)
         }
         links[broker] = Link(client: client, stream: stream, number: number)

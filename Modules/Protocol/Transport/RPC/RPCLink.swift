@@ -52,11 +52,11 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
     var peerAddress: NetworkAddress? { context?.channel.remoteAddress.flatMap { NetworkAddress($0) } }
 
     /// The peer's certificate, if it presented one.
-    var certificate: PeerCertificate? {
-        if case .encrypted(let tls) = carrier { tls.certificate } else { nil }
-    }
+    var certificate: PeerCertificate? { tls?.certificate }
 
-    var isEncrypted: Bool { if case .encrypted = carrier { true } else { false } }
+    var isEncrypted: Bool { tls != nil }
+
+    private var tls: TLSHandler? { if case .encrypted(let tls) = carrier { tls } else { nil } }
 
     /// Runs `body` on the connection, then hands out events and schedules the write.
     func perform<Result>(_ body: (inout RPCConnection) throws(RPCError) -> Result) throws(RPCError) -> Result {
@@ -78,6 +78,22 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         last.channel.closeFuture.assumeIsolated().whenComplete { _ in done() }
         flush()
         cut()
+    }
+
+    /// Gives up the socket and the state of the connection, so that a link on another loop can continue them.
+    ///
+    /// - Parameter placeholder: Takes the place of that state, of which no second copy may exist.
+    /// - Returns: Nil if the link cannot move now, for example because output is waiting.
+    func detach(
+        from host: String, in ledger: ConnectionLedger, leaving placeholder: RPCConnection
+    ) -> (MovingSocket, RPCConnection)? {
+        flush()
+        guard isUsable, connection.unflushedByteCount == 0, let context, context.channel.isActive,
+            let socket = MovingSocket(of: context, tls: tls, from: host, in: ledger)
+        else { return nil }
+        release()
+        loop.counters.movedCount += 1
+        return (socket, exchange(&connection, with: placeholder))
     }
 
     // MARK: Channel

@@ -8,7 +8,7 @@ public import WireProtocol
 
 /// Answers the framed RPC on one port, over the loops of a group.
 ///
-/// A connection stays on the loop that it was given. Its handlers are called there.
+/// A connection's handlers are called on the loop that it was given, unless `RPCService.preferredLoops` names another.
 public final class RPCServer: Sendable {
     /// Where it listens; the real port when 0 was asked for.
     public let address: NetworkAddress
@@ -102,6 +102,7 @@ public final class RPCServer: Sendable {
             channel.close(promise: nil)
             channel.closeFuture.whenComplete { _ in done.resume() }
         }
+        ledger.beginClosing()
         connections.forEach { $0.leave(reason: reason) }
         await waitUntilEmpty(withinMilliseconds: milliseconds)
         connections.forEach { $0.link?.cut() }
@@ -183,22 +184,59 @@ final class RPCServerConnections: Sendable {
         }
         let host = (NetworkAddress(channel.remoteAddress) ?? .unknown).host
         guard case .admitted = ledger.admit(host) else { throw ChannelError.operationUnsupported }
-        let loop = loops[index]
-        let server = RPCServerLink(service: service, security: security, host: host)
-        let link = RPCLink(loop: loop, connection: makeConnection(loop.now), owner: server)
+        channel.closeFuture.whenComplete { _ in ledger.leave(host) }
+        if let tls = security.tls {
+            try channel.pipeline.syncOperations.addHandler(
+                security.isRequired ? TLSHandler(tls, role: .server) : TLSDetector(tls))
+        }
+        let server = RPCServerLink(of: self, host: host, in: ledger, holding: nil)
+        try add(server, to: channel, onLoop: index, makeConnection(loops[index].now))
+    }
+
+    private func add(
+        _ server: RPCServerLink, to channel: any Channel, onLoop index: Int, _ connection: RPCConnection
+    ) throws {
+        let link = RPCLink(loop: loops[index], connection: connection, owner: server)
         server.link = link
         let key = ObjectIdentifier(server)
         links[index].all[key] = server
-        channel.closeFuture.assumeIsolated().whenComplete { [self] _ in
-            ledger.leave(host)
-            links[index].all[key] = nil
-        }
-        let pipeline = channel.pipeline.syncOperations
-        if let tls = security.tls {
-            try pipeline.addHandler(security.isRequired ? TLSHandler(tls, role: .server) : TLSDetector(tls))
-        }
-        try pipeline.addHandler(link)
+        channel.closeFuture.assumeIsolated().whenComplete { [self] _ in links[index].all[key] = nil }
+        try channel.pipeline.syncOperations.addHandler(link)
         link.armTimer()
+    }
+
+    /// A connection on its way to another loop.
+    private final class Move: @unchecked Sendable {
+        // Proof of @unchecked: the old loop only makes it, and the new loop alone uses it.
+        var connection: RPCConnection?
+        var server: RPCServerLink?
+
+        init(_ connection: RPCConnection) { self.connection = connection }
+    }
+
+    /// Continues the connection of `link` on another loop, which begins with `events`.
+    ///
+    /// - Returns: False if the connection stays.
+    func move(
+        _ link: RPCLink, from host: String, in ledger: ConnectionLedger, toLoop index: Int,
+        holding events: [RPCConnection.Event]
+    ) -> Bool {
+        guard let (socket, connection) = link.detach(from: host, in: ledger, leaving: makeConnection(link.loop.now))
+        else { return false }
+        let move = Move(connection)
+        socket.send(to: loops[index]) { [self] channel in
+            guard let connection = move.connection.take() else { preconditionFailure("a connection arrives twice") }
+            try channel.syncOptions?.setOption(.recvAllocator, value: .rpc)
+            if let tls = security.tls, let session = socket.session {
+                try channel.pipeline.syncOperations.addHandler(TLSHandler(tls, role: .server, continuing: session))
+            }
+            let server = RPCServerLink(of: self, host: host, in: ledger, holding: events)
+            move.server = server
+            try add(server, to: channel, onLoop: index, connection)
+        } arrived: {
+            if let server = move.server.take(), let link = server.link { server.resume(on: link) }
+        }
+        return true
     }
 
     func links(onLoop index: Int) -> [RPCServerLink] { Array(links[index].all.values) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
+internal import NIOCore
 internal import Primitives
 internal import WireProtocol
 
@@ -9,8 +10,10 @@ final class RPCServerLink: RPCLinkOwner {
     /// The time that a caller has to log in, if authentication is required.
     private static let loginMilliseconds: Int64 = 10_000
 
-    private let service: RPCService
-    private let security: RPCServerSecurity
+    private let connections: RPCServerConnections
+    private let ledger: ConnectionLedger
+    private var service: RPCService { connections.service }
+    private var security: RPCServerSecurity { connections.security }
     weak var link: RPCLink?
     private var calls: [StreamID: RPCCall] = [:]
     /// The caller's identity, as far as it is authenticated.
@@ -19,14 +22,51 @@ final class RPCServerLink: RPCLinkOwner {
     var exchange: SaslServer?
     /// Ends the connection of a caller that does not log in, or whose login has expired.
     private var loginTimer: ShardTimer?
+    /// Only the first call can move the connection, because calls and logins belong to their loop.
+    private var mayMove: Bool
+    /// Present while the connection is moving. The caller's credit bounds it.
+    private var heldEvents: [RPCConnection.Event]?
 
-    init(service: RPCService, security: RPCServerSecurity, host: String) {
-        self.service = service
-        self.security = security
+    /// - Parameter heldEvents: For a connection that has moved, what `resume` begins with.
+    init(
+        of connections: RPCServerConnections, host: String, in ledger: ConnectionLedger,
+        holding heldEvents: [RPCConnection.Event]?
+    ) {
+        (self.connections, self.ledger, self.heldEvents) = (connections, ledger, heldEvents)
+        mayMove = heldEvents == nil
         client = ClientIdentity(host: host, listener: "RPC")
     }
 
     func link(_ link: RPCLink, didReport event: RPCConnection.Event) {
+        if case .requestReceived(_, let method, let request, _) = event, Swift.exchange(&mayMove, with: false),
+            let index = service.preferredLoops[method]?(request), index != link.loop.index
+        {
+            heldEvents = []
+            // The read that has brought the request must end first.
+            link.loop.execute { [confined = NIOLoopBound(self, eventLoop: link.loop.eventLoop)] in
+                confined.value.move(link, toLoop: index)
+            }
+        }
+        if heldEvents == nil { handle(event, on: link) } else { heldEvents?.append(event) }
+    }
+
+    private func move(_ link: RPCLink, toLoop index: Int) {
+        guard let peer = link.connection.peer, let heldEvents else { preconditionFailure("a move without a call") }
+        // The other loop identifies the caller again, so that no change of the rules is missed on the way.
+        let events = [.handshakeCompleted(peer: peer)] + heldEvents
+        if !connections.move(link, from: client.host, in: ledger, toLoop: index, holding: events) { resume(on: link) }
+    }
+
+    /// Handles the held events, and those that this causes, in their order.
+    func resume(on link: RPCLink) {
+        while let events = heldEvents, !events.isEmpty {
+            heldEvents = []
+            for event in events { handle(event, on: link) }
+        }
+        heldEvents = nil
+    }
+
+    private func handle(_ event: RPCConnection.Event, on link: RPCLink) {
         switch event {
         case .handshakeCompleted(let peer): identify(peer, on: link)
         case .requestReceived(let id, let method, let request, let deadline):

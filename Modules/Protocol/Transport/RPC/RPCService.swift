@@ -16,6 +16,9 @@ public struct RPCService: Sendable {
     private(set) var handlers: [MethodID: (handler: Handler, method: MethodDescriptor)] = [:]
     /// The `async` handlers of unary methods, which need no connection.
     private(set) var unary: [MethodID: @Sendable (Payload, RPCContext) async throws -> Payload] = [:]
+    /// For a method here, gives the index of the loop that should serve a request, or nil for any loop. If that is the
+    /// first call of a connection, the connection moves there before the handler is called.
+    package var preferredLoops: [MethodID: @Sendable (Payload) -> Int?] = [:]
     /// The methods that have a handler.
     public var methods: [MethodDescriptor] { handlers.values.map(\.method).sorted { $0.id < $1.id } }
 

@@ -11,6 +11,8 @@ extension Replicas {
         public var brokerEpoch: Int64 = 0  // field 2
         /// The sender's shard, from 0.
         public var shard: Int32 = 0  // field 3
+        /// How many shards the sender has; 0 if it does not say which of them sends.
+        public var shardCount: Int32 = 0  // field 4 since 2 ignorable
         public init() {}
     }
 
