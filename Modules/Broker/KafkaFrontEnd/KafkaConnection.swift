@@ -75,6 +75,7 @@ package final class KafkaConnection: FrameHandler {
     private var inTurn: [UInt64: () -> Void] = [:]
     private var isTakingTurns = false
     private var isPaused = false
+    private var isWritable = true
     private var isDraining = false
     private var mutedUntil: Instant?
     private var muteTimer: TimerID?
@@ -212,6 +213,7 @@ package final class KafkaConnection: FrameHandler {
     }
 
     package func writabilityChanged(_ isWritable: Bool) {
+        self.isWritable = isWritable
         // Stop reading requests from a client that does not read its responses.
         if isWritable { resumeIfPossible() } else { pause() }
     }
@@ -383,7 +385,7 @@ package final class KafkaConnection: FrameHandler {
     private func serveHeldBack() {
         // Any of these requests may mute the connection again, for its quota or because its turn ends.
         while !isHoldingBack, let frame = heldBack.popFirst() { received(frame) }
-        resumeIfPossible()
+        if isWritable { resumeIfPossible() }
     }
 
     // MARK: Answers

@@ -204,15 +204,15 @@ def test_a_fetch_session_over_a_hundred_partitions(node, topic):
 
 def test_a_waiting_fetch_is_answered_when_its_time_is_up(node, topic):
     """A consumer at the end of one partition still reaches the other ones, whichever shard they are on."""
-    create(node, topic, partitions=2)
+    create(node, topic, partitions=17)
     consumer = Consumer({
         "bootstrap.servers": node.bootstrap, "group.id": topic, "enable.auto.commit": False,
         "fetch.wait.max.ms": 7, "statistics.interval.ms": 0})
     consumer.assign([TopicPartition(topic, 0, 0)])
     # Each round of 7 ms is a wait that must end; all of them stay within the deadline only if none hangs.
     assert consumer.poll(briefly(3)) is None
-    consumer.incremental_assign([TopicPartition(topic, 1, 0)])
-    produce(node, topic, ["late"], partition=1)
+    consumer.incremental_assign([TopicPartition(topic, 16, 0)])
+    produce(node, topic, ["late"], partition=16)
     message = consumer.poll(PATIENCE)
     assert message is not None and message.value() == b"late"
     consumer.close()

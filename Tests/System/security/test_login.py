@@ -11,6 +11,7 @@ import pytest
 import requests
 from confluent_kafka.admin import (
     AdminClient,
+    NewTopic,
     ScramCredentialInfo,
     ScramMechanism,
     UserScramCredentialDeletion,
@@ -93,7 +94,7 @@ def provider(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def guarded(provider):
-    guarded = Guarded(provider)
+    guarded = Guarded(provider, **{"num.network.threads": 2})
     # So that the log has a refused login, whichever tests of this file run.
     with wire.Connection(guarded.port) as connection:
         assert log_in(connection, "PLAIN", f"\0{guarded.add_user()[0]}\0wrong-{CANARY}")[0] != 0
@@ -342,6 +343,20 @@ def test_a_connection_stays_its_first_users(guarded):
             assert log_in(connection, "PLAIN", f"\0{first}\0{secret}")[0] == 0
         connection.ask(wire.METADATA, 1, wire.array([]))
         assert log_in(connection, "PLAIN", f"\0{second}\0{second_secret}")[0] == AUTHENTICATION_FAILED
+        assert connection.receive() is None
+
+
+def test_a_login_moves_to_another_shard_with_its_connection_and_ends_there(guarded, topic):
+    guarded.admin.create_topics([NewTopic(topic, 17, 1)])[topic].result(PATIENCE)
+    user, secret = guarded.add_user()
+    moves = guarded.metric("myelin_connections_moved_total")
+    with wire.Connection(guarded.port) as connection:
+        assert log_in(connection, "PLAIN", f"\0{user}\0{secret}")[0] == 0
+        # One of the two partitions is on the other shard.
+        for partition in [0] * 8 + [16] * 9:
+            assert wire.produce(connection, topic, wire.batch([wire.record(b"x")]), partition, acks=1)[0] == 0
+        assert guarded.metric("myelin_connections_moved_total") > moves
+        guarded.remove_user(user)
         assert connection.receive() is None
 
 

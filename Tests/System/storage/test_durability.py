@@ -49,20 +49,21 @@ def test_the_end_of_a_partition_does_not_go_back_with_a_crash(own_node, topic):
 def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, topic, mechanism, shards, later_shards):
     """The node comes back with another number of shards, as after a change of its CPU limit."""
     node = own_node(settings={"myelin.disk.mechanism": mechanism, "num.network.threads": shards})
-    create(node, topic, 3)
+    create(node, topic, 33)
+    partitions = [0, 16, 32]  # Each of three shards owns one of them.
     producer = Producer({"bootstrap.servers": node.bootstrap, "acks": "all", "linger.ms": 0})
     # One record at a time: the first of each partition goes to its own file, and the others to the journal.
     for number in range(30):
-        producer.produce(topic, str(number), partition=number % 3)
+        producer.produce(topic, str(number), partition=partitions[number % 3])
         assert producer.flush(PATIENCE) == 0
     node.kill()
-    for segment in node.data.glob(f"{topic}-*/*.log"):
+    for segment in [path for partition in partitions for path in node.data.glob(f"{topic}-{partition}/*.log")]:
         length = int.from_bytes(segment.read_bytes()[8:12])
         os.truncate(segment, 12 + length)
     node.settings["num.network.threads"] = later_shards
     node.start()
     node.says("bytes were restored from the journal")
-    for partition in range(3):
-        assert [int(value) for _, value in read_all(node, topic, partition)] == list(range(partition, 30, 3))
+    for first, partition in enumerate(partitions):
+        assert [int(value) for _, value in read_all(node, topic, partition)] == list(range(first, 30, 3))
     node.stop()
     assert not [*node.data.glob("*.journal"), *node.data.glob("*/*.key")]

@@ -193,7 +193,7 @@ private final class FollowerEnd: PushStream {
 }
 
 /// A client that takes whatever comes.
-final class HandDrivenClient: ClientStream {
+class HandDrivenClient: ClientStream {
     /// While this is false, the responses still count as unsent.
     var reads = true { didSet { if reads { unread = [] } } }
     private var unread: [AnyObject] = []

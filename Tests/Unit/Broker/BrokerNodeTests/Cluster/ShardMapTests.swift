@@ -41,6 +41,20 @@ struct ShardMapTests {
         #expect(counts.allSatisfy { (900...1_100).contains($0) })
     }
 
+    @Test("tell a follower which of its shards owns the partitions of a leader's shard", arguments: 1...8, 1...8)
+    func follower(leaderShardCount: Int, shardCount: Int) {
+        let maps = [leaderShardCount, shardCount].map { ShardMap(shardCount: $0, runLength: 16) }
+        var entropy = Entropy(seed: 1)
+        for index in Int32(0)..<200 {
+            let id = PartitionID(topic: .random(using: &entropy), index: PartitionIndex(index))
+            let found = ShardMap.shard(following: maps[0].shard(of: id), of: leaderShardCount, among: shardCount)
+            #expect(found == (leaderShardCount.isMultiple(of: shardCount) ? maps[1].shard(of: id) : nil))
+        }
+        for (shard, count) in [(0, 0), (-1, shardCount), (shardCount, shardCount)] {
+            #expect(ShardMap.shard(following: shard, of: count, among: shardCount) == nil)
+        }
+    }
+
     @Test("are all shards for a coordinator's topic", arguments: [InternalTopic.consumerOffsets, .transactionState])
     func coordinators(topic: InternalTopic) throws {
         let broker = try ShardedBroker(shardCount: 8, hasRuns: true)

@@ -12,6 +12,7 @@ import RecordBatch
 import Settings
 import Shard
 import Simulation
+import Transport
 
 /// One broker of several shards, without controllers: the test writes the metadata and moves the clock.
 final class ShardedBroker {
@@ -131,17 +132,30 @@ final class ShardedBroker {
 
     /// A connection to the first shard that sends one kind of request.
     final class Client<Request: ProtocolRequest> {
-        let client = HandDrivenClient()
+        let client: HandDrivenClient
         private let broker: ShardedBroker
-        private let connection: KafkaConnection
+        private(set) var connection: KafkaConnection
+        /// The shards to which the connection has moved.
+        private(set) var moves: [Int] = []
         private let version: Int16
         private let clientID: String
         private var readByteCount = 0
 
-        init(to broker: ShardedBroker, version: Int16 = 11, as identity: ClientIdentity? = nil, id: String = "hand") {
+        init(
+            to broker: ShardedBroker, version: Int16 = 11, as identity: ClientIdentity? = nil, id: String = "hand",
+            over client: HandDrivenClient = HandDrivenClient()
+        ) {
+            self.client = client
             (self.broker, self.version, clientID) = (broker, version, id)
             connection = KafkaConnection(shard: broker.shards[0])
             connection.opened(on: client, by: identity)
+            guard let movable = client as? MovableClient else { return }
+            movable.arrive = { [unowned self, unowned movable] index, handover in
+                connection.closed(.closedHere)
+                connection = KafkaConnection(shard: broker.shards[index])
+                moves.append(index)
+                connection.arrived(on: movable, with: handover)
+            }
         }
 
         func send<Sent: ProtocolRequest>(_ request: Sent) {
@@ -176,6 +190,17 @@ final class ShardedBroker {
             broker.run(rounds: 10)
             return try responses()
         }
+    }
+}
+
+/// A stream that follows its connection to other shards, as a socket does.
+final class MovableClient: HandDrivenClient, MovableStream {
+    fileprivate var arrive: ((Int, ClientHandover) -> Void)?
+
+    func move(toShard index: Int, handover: () -> ClientHandover) -> Bool {
+        guard reads, let arrive else { return false }
+        arrive(index, handover())
+        return true
     }
 }
 
