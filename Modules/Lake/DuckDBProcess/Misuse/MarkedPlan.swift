@@ -31,9 +31,12 @@ struct MarkedPlan {
     /// See `QueryOutline.casts`.
     let casts: Set<[Int?]>
     private var commonTables: [Int?: Outputs] = [:]
-    /// The marked columns that the correlated subquery at hand takes from its outer row. DuckDB itself groups and joins
-    /// by their text, which is exact.
-    private var correlated: Set<Int> = []
+    /// The marked columns that a correlated subquery takes from its outer row, as far as the rows at hand carry them.
+    ///
+    /// DuckDB adds each of them once to every grouping of such rows, and to every join of two such inputs. That is
+    /// exact on their text. Any further use of the same column is the author's.
+    private var correlated: [Int] = []
+    private var correlatedInTables: [Int?: [Int]] = [:]
 
     private static let label = "myelin:marked:"
     private static let castName = "__cast"
@@ -68,27 +71,39 @@ struct MarkedPlan {
     mutating func outputs(of node: JSONValue) throws(Finding) -> Outputs {
         let type = (node["type"]?.stringValue ?? "").trimmingPrefix("LOGICAL_")
         var inputs: [Outputs] = []
-        let outer = correlated
-        defer { correlated = outer }
-        correlated.formUnion(outerValues(of: node).compactMap(typedValue).map(\.index))
+        var carried: [[Int]] = []
+        let outer = beginSubquery(at: node)
         for child in node.list("children") {
             inputs.append(try outputs(of: child))
-            if type == "MATERIALIZED_CTE", inputs.count == 1 { commonTables[node.integer("table_index")] = inputs[0] }
+            carried.append(correlated)
+            guard type == "MATERIALIZED_CTE", inputs.count == 1 else { continue }
+            commonTables[node.integer("table_index")] = inputs[0]
+            correlatedInTables[node.integer("table_index")] = correlated
+        }
+        if let outer { correlatedInTables[outer.table] = outer.correlated }
+        switch type {
+        case "CTE_REF": correlated = correlatedInTables[node.integer("cte_index")] ?? []
+        case "MATERIALIZED_CTE": correlated = outer?.correlated ?? carried.last ?? []
+        default: correlated = carried.max { $0.count < $1.count } ?? []
         }
         let first = inputs.first ?? [:]
         let input = Self.input(first)
+        var joined = carried.min { $0.count < $1.count } ?? []
         for condition in node.list("conditions") {
             guard let left = condition["left"], let right = condition["right"] else {
                 _ = try value(of: condition, input)
                 continue
             }
             let values = [try value(of: left, input), try value(of: right, Self.input(inputs.last ?? [:]))]
-            try compare([left, right], values, by: condition["comparison"]?.stringValue ?? "")
+            let comparison = condition["comparison"]?.stringValue ?? ""
+            let isReturn = comparison == "COMPARE_NOT_DISTINCT_FROM" && values[0]?.index == values[1]?.index
+            if isReturn, Self.maybeTake(values[0], from: &joined) { continue }
+            try compare([left, right], values, by: comparison)
         }
         let others = SyntaxTree.parts(of: node, except: ["children", "conditions", "groups", "expressions"])
         _ = try values(of: others, input)
         let computed = try values(of: node.list("groups") + node.list("expressions"), input)
-        try group(by: values(of: node.list("groups") + node.list("distinct_targets"), input))
+        try group(by: values(of: node.list("groups") + node.list("distinct_targets"), input), besides: correlated)
         switch type {
         case "PROJECTION", "AGGREGATE_AND_GROUP_BY":
             return Dictionary(uniqueKeysWithValues: zip(0..., computed)).compactMapValues(\.self)
@@ -108,10 +123,22 @@ struct MarkedPlan {
         }
     }
 
-    /// The expressions that a correlated subquery takes from its outer row, if the operator begins one.
-    private func outerValues(of node: JSONValue) -> [JSONValue] {
-        let hasTable = node["ctename"]?.stringValue?.hasPrefix(Self.outerValuesName) == true
-        return hasTable ? node.list("children").first?.list("groups") ?? [] : node.list("duplicate_eliminated_columns")
+    /// If the operator begins a correlated subquery, this notes the values that it takes from the table of outer rows.
+    ///
+    /// - Returns: That table, and what its rows carry outside of the subquery.
+    private mutating func beginSubquery(at node: JSONValue) -> (table: Int?, correlated: [Int])? {
+        guard node["ctename"]?.stringValue?.hasPrefix(Self.outerValuesName) == true,
+            let distinct = node.list("children").first,
+            let table = distinct.list("children").first?.integer("cte_index")
+        else { return nil }
+        let taken = distinct.list("groups").compactMap(typedValue).map(\.index)
+        return (table, correlatedInTables.updateValue(taken, forKey: table) ?? [])
+    }
+
+    private static func maybeTake(_ value: Value?, from columns: inout [Int]) -> Bool {
+        guard let position = value.flatMap({ columns.firstIndex(of: $0.index) }) else { return false }
+        columns.remove(at: position)
+        return true
     }
 
     private static func input(_ outputs: Outputs) -> Input {
@@ -168,7 +195,7 @@ struct MarkedPlan {
         {
             try group(by: values)
         }
-        try group(by: self.values(of: call.list("partitions"), input))
+        try group(by: self.values(of: call.list("partitions"), input), besides: correlated)
         if type.hasPrefix("COMPARE_") {
             try compare(arguments, values, by: type)
         } else if !words.isDisjoint(with: Self.searchWords), case .list? = arguments.first.map(SQLType.init(of:)) {
@@ -199,8 +226,9 @@ struct MarkedPlan {
     }
 
     /// A number or a time has several spellings, so 10 and 10.0 would be two groups.
-    private func group(by values: [Value?]) throws(Finding) {
-        for case let value? in values where !correlated.contains(value.index) {
+    private func group(by values: [Value?], besides exempt: [Int] = []) throws(Finding) {
+        var exempt = exempt
+        for case let value? in values where !Self.maybeTake(value, from: &exempt) {
             if columns[value.index].kinds?.isDisjoint(with: [.numbers, .times]) == false {
                 throw finding("group", value)
             }
@@ -211,13 +239,8 @@ struct MarkedPlan {
         let marked = values.compactMap(\.self)
         guard let first = marked.first else { return }
         guard Self.equalities.contains(comparison) else { throw finding("compare", first) }
-        if marked.count == sides.count {
-            // Deterministic ciphertext can be joined.
-            if marked.allSatisfy({ columns[$0.index].kinds == nil }) { return }
-            // This is how DuckDB returns the result of a correlated subquery to its outer row.
-            let isReturn = comparison == "COMPARE_NOT_DISTINCT_FROM" && correlated.contains(first.index)
-            if isReturn, marked.allSatisfy({ $0.index == first.index }) { return }
-        }
+        // Deterministic ciphertext can be joined.
+        if marked.count == sides.count, marked.allSatisfy({ columns[$0.index].kinds == nil }) { return }
         let others = zip(sides, values).filter { $1 == nil }.map(\.0)
         guard marked.count == 1, others.allSatisfy({ Self.isMeantAsText($0, beside: columns[first.index]) }) else {
             throw finding("compare", first)
