@@ -177,6 +177,23 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     assert [json.loads(line).get("value") for line in download.content.splitlines()] == ["behind", "committed", huge, None, binary["value"]]
 
 
+def test_a_download_loads_back_with_its_headers_or_is_refused(portal: Portal) -> None:
+    team, copy = Team(portal), Team(portal).topic
+    producer = Producer(team.key["clientConfig"])
+
+    def load(form: str) -> str:
+        assert producer.flush(PATIENCE) == 0
+        text = team.account.get(f"topics/{team.topic}/records/download", params={"format": form}).content.decode()
+        return portal.node.myelin("topic", "produce", copy, "--input", form, input=text, check=False).stderr
+
+    producer.produce(team.topic, b'{"n":1}', b"k", headers=[("z", b"1"), ("a", None), ("z", b"2")])
+    said = load("csv")
+    sent, loaded = (json.loads(portal.node.myelin("topic", "consume", topic, "--output", "json").stdout) for topic in (team.topic, copy))
+    assert all(sent[part] == loaded[part] for part in ("key", "value", "headers", "timestamp")), said
+    producer.produce(team.topic, b"\xff")
+    assert "--input records" in load("csv") and "--input records" in load("jsonl")
+
+
 def test_a_download_has_all_records(portal: Portal) -> None:
     team, count = Team(portal), 16_000
     producer = Producer(team.key["clientConfig"])

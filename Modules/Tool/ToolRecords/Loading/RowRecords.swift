@@ -59,6 +59,11 @@ package struct RowRecords {
                     "To store each line as it stands, leave out --input.",
                 ])
         }
+        if isFirstRow, PrintedRecord.isDownloaded(bytes.slice(rows[0].range)) {
+            throw Failure(
+                "\(noun) \(rows[0].number) is a whole record as the portal shows it, without its bytes",
+                advice: [ExportedRecord.exactCopyAdvice, "To store each line as it stands, leave out --input."])
+        }
         isFirstRow = false
         return try rows.map { row throws(Failure) in
             do throws(Failure) {

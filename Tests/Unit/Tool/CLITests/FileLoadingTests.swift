@@ -207,6 +207,39 @@ struct CSVLoadingTests {
         #expect(records[0].headers.map(\.value) == [SharedBytes("v")])
     }
 
+    @Test("a download keeps repeated headers in their order, and a text with a backslash")
+    func downloadedHeaders() throws {
+        let cells = [#"[{"key":"h","value":"b"},{"key":"h","value":null}]"#, #"{"z":null,"a":""}"#]
+        let rows = cells.map { #"-,0,7,C:\x,,\#(CSVWriter.cell($0))\#r\#n"# }.joined()
+        let file = try LoadedFile("\u{feff}_timestamp,_partition,_offset,_key,_value,_headers\r\n" + rows)
+        let headers = file.records.flatMap(\.record.headers)
+        #expect(headers.map(\.key) == ["h", "h", "z", "a"].map { SharedBytes($0) })
+        #expect(headers.map(\.value) == [SharedBytes("b"), nil, nil, SharedBytes("")])
+        #expect(file.records[0].record.key == SharedBytes(#"C:\x"#))
+    }
+
+    @Test(
+        "a download that cannot give its records back is refused, with the option that copies them",
+        arguments: [
+            (#"_key,_value,_headers\#n-,0,7,\xff,v,"#, "has bytes"),
+            (#"_key,_value,_headers\#n-,0,7,k,a\x00,"#, "has bytes"),
+            (#"_key,_value,_headers\#n-,0,7,k,v,"{""h"":""\\x80""}""#, "has bytes"),
+            ("_key,_operation,id,op,source.connector,_value,_headers\n-,0,7,k,insert,1,c,mysql,,", "is a change event"),
+            ("_key,payload.op,payload.source.connector,_value,_headers\n-,0,7,k,c,mysql,,", "is a change event"),
+        ])
+    func lossyDownload(rest: String, cause: String) {
+        let failure = #expect(throws: Failure.self) { try LoadedFile("\u{feff}_timestamp,_partition,_offset," + rest) }
+        #expect(failure?.message.hasPrefix("line 2 \(cause)") == true)
+        #expect(failure?.advice.first?.contains("--input records") == true)
+    }
+
+    @Test("the JSON lines of a download do not load as values")
+    func downloadedLines() {
+        let line = #"{"partition":0,"offset":7,"timestamp":"t","timestampMilliseconds":1,"value":"v","headers":{}}"#
+        let failure = #expect(throws: Failure.self) { try LoadedFile(line, as: .jsonl) }
+        #expect(failure?.advice.first?.contains("--input records") == true)
+    }
+
     @Test(
         "the export of whole rows gives each value as it was sent, unless a cell has another",
         arguments: [

@@ -112,9 +112,15 @@ package final class RecordExport: Sendable {
 
 extension SeenRecord {
     fileprivate func line(in csv: RecordCSV) -> String {
-        let headers = joinedHeaders.sorted(by: <).map { JSONMember($0, .string($1)) }
-        return csv.line(
+        csv.line(
             time: TimeText.format(timestamp), partition: partition, offset: offset, key: exportedKey,
-            value: exportedValue, fields: fields, headers: headers.isEmpty ? nil : JSONValue.object(headers).text)
+            value: exportedValue, fields: fields, headers: headers.isEmpty ? nil : exportedHeaders.text)
+    }
+
+    /// Few programs read an object with a repeated name whole, so such headers are a list, as in a table.
+    private var exportedHeaders: JSONValue {
+        let members = headers.map { JSONMember($0.name, $0.value.map(JSONValue.string) ?? .null) }
+        guard Set(headers.map(\.name)).count < headers.count else { return .object(members) }
+        return .array(members.map { ["key": .string($0.name), "value": $0.value] })
     }
 }

@@ -20,8 +20,10 @@ struct ExportedRecord {
     private static let assigned = [
         "_partition", "_offset", "_type", "_error", "_key_hash", "_subject_hashes", "_generation",
     ]
-    private static let exactCopyAdvice =
+    static let exactCopyAdvice =
         "To copy records with their bytes, give the output of `topic consume --output json` to --input records."
+
+    private static let hexDigits = Array("0123456789abcdef".utf8)
 
     /// The metadata columns that the file has.
     let columns: Set<String>
@@ -49,7 +51,9 @@ struct ExportedRecord {
         guard case .object(let cells)? = try? JSONValue(record: row) else { throw Failure("is nested too deeply") }
         let own = JSONValue.object(cells.filter { columns.contains($0.name) && $0.value != .null })
         let headers = Self.headers(in: own["_headers"])
-        guard let headers, own["_value_bytes"] == nil, own["_key_bytes"] == nil || own["_key"] != nil else {
+        guard let headers, own["_value_bytes"] == nil, own["_key_bytes"] == nil || own["_key"] != nil,
+            !isDownload || !Self.hasEscapedBytes(own)
+        else {
             throw Failure("has bytes that are not text", advice: [Self.exactCopyAdvice])
         }
         record.headers = headers + record.headers
@@ -68,6 +72,33 @@ struct ExportedRecord {
         }
         let fields = cells.filter { !columns.contains($0.name) }.map { JSONMember(field(of: $0.name), $0.value) }
         record.value = own["_tombstone"] == true ? nil : value(of: fields, original: own["_value"]?.stringValue)
+        if isDownload, let value = record.value, Self.isChangeEvent(value) {
+            throw Failure(
+                "is a change event, to which a download adds the columns of its row", advice: [Self.exactCopyAdvice])
+        }
+    }
+
+    /// A download shows bytes that are not text in printable ASCII, with `\xNN` for all others and for a backslash.
+    /// Nothing tells that from a text which is spelled so.
+    private static func hasEscapedBytes(_ value: JSONValue) -> Bool {
+        switch value {
+        case .array(let elements): return elements.contains(where: hasEscapedBytes)
+        case .object(let members):
+            return members.contains { hasEscapedBytes(.string($0.name)) || hasEscapedBytes($0.value) }
+        case .string(let text):
+            let parts = text.utf8.split(separator: UInt8(ascii: "\\"), omittingEmptySubsequences: false)
+            return parts.count > 1 && text.utf8.allSatisfy { (0x20..<0x7f).contains($0) }
+                && parts.dropFirst().allSatisfy {
+                    $0.first == UInt8(ascii: "x") && $0.dropFirst().prefix(2).count(where: hexDigits.contains) == 2
+                }
+        case .null, .boolean, .number: return false
+        }
+    }
+
+    /// Whether the value has the fields by which the portal knows Debezium's envelope.
+    private static func isChangeEvent(_ value: SharedBytes) -> Bool {
+        guard let document = try? JSONValue(record: value) else { return false }
+        return [document, document["payload"]].contains { $0?["op"] != nil && $0?["source"]?["connector"] != nil }
     }
 
     /// A field that is named like a metadata column has a prefix in a download, and a number in a table.
@@ -84,7 +115,7 @@ struct ExportedRecord {
         switch cell {
         case nil: return []
         case .object(let members)?: return members.map { header($0.name, $0.value) }
-        case .array(let list)? where list.allSatisfy({ $0["bytes"] == .null }):
+        case .array(let list)? where list.allSatisfy({ ($0["bytes"] ?? .null) == .null && $0["key"] != nil }):
             return list.map { header($0["key"]?.stringValue ?? "", $0["value"]) }
         default: return nil
         }
