@@ -93,6 +93,13 @@ package struct DerivationPlan: Sendable {
     /// Whether the query names `_tombstone`. It then reads a compacted input as a log, and deals with deletions itself.
     package var readsTombstones: Bool { valuePlaces.contains(.tombstone) }
 
+    /// The paths of the stream's fields from which the result gets a timestamp that the query does not truncate.
+    var passedTimes: [[String]] {
+        zip(query.fields, query.analysis.columns).filter { field, _ in field.type.holdsTimestamp }
+            .flatMap { _, column in column.untruncated }
+            .filter { $0.table == query.analysis.stream }.map(\.path)
+    }
+
     /// The columns to write for each record. The writer needs all its own, whose comments have its rules.
     var writtenColumns: IcebergSchema {
         let stream = query.analysis.stream
@@ -130,6 +137,17 @@ package struct DerivationPlan: Sendable {
         }
         guard isRecognized else {
             throw .invalid("masks cannot hide a key of the type of '\(key.name)'; cast it to VARCHAR")
+        }
+    }
+}
+
+extension OutputType {
+    fileprivate var holdsTimestamp: Bool {
+        switch self {
+        case .timestamp, .localTimestamp: true
+        case .list(let inner), .map(let inner): inner.holdsTimestamp
+        case .record(let fields): fields.contains(where: \.type.holdsTimestamp)
+        default: false
         }
     }
 }

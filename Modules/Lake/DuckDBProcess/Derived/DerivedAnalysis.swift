@@ -49,6 +49,8 @@ public struct DerivedColumn: Hashable, Sendable {
     /// The revealed fields that a function has cut or changed. If one holds a document, any of its members may be in
     /// the column, without its name.
     public let rewritten: Set<SourceField>
+    /// The fields that its value is made from without `date_trunc` or `time_bucket`.
+    package let untruncated: Set<SourceField>
     /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
     public let copyOf: SourceField?
 }

@@ -87,7 +87,7 @@ public struct DerivedQuery: Sendable {
                 name: column["name"]?.stringValue ?? "", typeName: column["type"]?.stringValue ?? "",
                 type: lineage.types[index], sources: lineage.uses.sources(of: origin),
                 revealed: lineage.uses.revealed(by: origin), rewritten: lineage.uses.rewritten(in: origin),
-                copyOf: origin.copied)
+                untruncated: lineage.uses.untruncated(in: origin), copyOf: origin.copied)
         }
         return DerivedAnalysis(
             stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,

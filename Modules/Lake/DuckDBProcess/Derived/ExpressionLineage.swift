@@ -18,6 +18,8 @@ struct ExpressionLineage {
         "struct_pack", "list_value", "list", "first", "min", "max", "count", "OPERATOR_COALESCE", "OPERATOR_IS_NULL",
         "OPERATOR_IS_NOT_NULL",
     ]
+    /// These functions drop the last digits of a time, because the author has asked for that.
+    private static let truncating: Set = ["date_trunc", "datetrunc", "time_bucket"]
 
     func origins(of expressions: [JSONValue]) throws(DerivedRefusal) -> [Origin] { try expressions.map(origin) }
 
@@ -50,8 +52,9 @@ struct ExpressionLineage {
         let type = call["type"]?.stringValue ?? ""
         let keepsWhole = keepingWhole.contains(function) || keepingWhole.contains(type) || type.hasPrefix("COMPARE_")
         if keepsWhole || function == "__cast" && !SQLType(of: call).mayHoldDocument { return Origin(from: arguments) }
-        return Origin(
+        let result = Origin(
             from: zip(call.list("children"), arguments).map { SQLType(of: $0).mayHoldDocument ? $1.rewritten : $1 })
+        return truncating.contains(function) ? result.truncated : result
     }
 
     private static func part(pickedBy call: JSONValue, from arguments: [Origin]) -> Origin? {

@@ -50,7 +50,14 @@ struct FieldUses {
 
     func revealed(by origin: Origin) -> Set<SourceField> { Self.real(withEquated(origin)) }
 
-    func rewritten(in origin: Origin) -> Set<SourceField> { withEquated(origin).filter(\.isRewritten) }
+    func rewritten(in origin: Origin) -> Set<SourceField> {
+        withEquated(origin).filter { $0.isRewritten && !$0.isTruncated }
+    }
+
+    func untruncated(in origin: Origin) -> Set<SourceField> {
+        let truncated = origin.sources.filter(\.isTruncated)
+        return Self.real(origin.sources).filter { field in !truncated.contains { $0.contains(field) } }
+    }
 
     /// All fields that a result with these columns depends on.
     func all(with columns: [Origin]) -> Set<SourceField> {
@@ -69,7 +76,7 @@ struct FieldUses {
     }
 
     private static func real(_ fields: Set<SourceField>) -> Set<SourceField> {
-        fields.filter { $0.table != listed && !$0.isRewritten }
+        fields.filter { $0.table != listed && !$0.isRewritten && !$0.isTruncated }
     }
 
     private static func closure(of fields: Set<SourceField>, next: (SourceField) -> [SourceField]) -> Set<SourceField> {

@@ -24,10 +24,15 @@ enum Origin: Equatable {
     var copied: SourceField? { if case .copy(let field, _) = self { field } else { nil } }
 
     /// The origin of what an unknown function makes of this value.
-    var rewritten: Origin {
+    var rewritten: Origin { marking(\.isRewritten) }
+
+    /// The origin of this time without its last digits.
+    var truncated: Origin { marking(\.isTruncated) }
+
+    private func marking(_ mark: WritableKeyPath<SourceField, Bool>) -> Origin {
         var fields = sources
         for var field in sources {
-            field.isRewritten = true
+            field[keyPath: mark] = true
             fields.insert(field)
         }
         return .computed(fields)

@@ -11,6 +11,8 @@ public struct SourceField: Hashable, Sendable, Comparable, CustomStringConvertib
     public var jsonPath: [String]
     /// Marks a second entry for a field, which says that a function may have cut a part out of its text, or changed it.
     var isRewritten = false
+    /// Marks a second entry for a field, which says that a function has dropped the last digits of its time.
+    var isTruncated = false
 
     public init(table: TableName, id: Int, path: [String], jsonPath: [String] = []) {
         self.table = table

@@ -24,6 +24,10 @@ final class Row {
     var error: String?
     private(set) var cellCount = 0
     var paths: [[String?]] = []
+    /// For each of `paths`, the names of the columns that lead to it. A list or a map adds none.
+    var columnPaths: [[String]] = []
+    /// The `columnPaths` of the times that have more digits than their columns.
+    private(set) var cutTimes: [[String]] = []
     /// The index in `paths` of the column at hand, and whether the walk is within its JSON text.
     private var column: Int?
     private(set) var isText = false
@@ -45,6 +49,7 @@ final class Row {
         (error, column) = (nil, nil)
         if !positions.isEmpty { positions.removeAll(keepingCapacity: true) }
         if !entries.isEmpty { entries.removeAll(keepingCapacity: true) }
+        if !cutTimes.isEmpty { cutTimes.removeAll(keepingCapacity: true) }
     }
 
     @inline(__always)
@@ -134,7 +139,9 @@ final class Row {
         }
         guard !isText else { return line.append(verbatim: text) }
         line.append(integer: seconds * 1_000_000 + nanoseconds / 1_000)
-        if nanoseconds % 1_000 != 0, keepsDigits { keep(text) }
+        guard nanoseconds % 1_000 != 0 else { return }
+        if let column, cutTimes.last != columnPaths[column] { cutTimes.append(columnPaths[column]) }
+        if keepsDigits { keep(text) }
     }
 
     /// - Parameter bytes: The digits as an integer in two's complement, most significant byte first.

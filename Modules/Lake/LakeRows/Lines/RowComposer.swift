@@ -386,7 +386,7 @@ final class RowComposer {
         do { bound = try plans.plan(of: value.source, variant: value.variant) } catch { throw .refusal(error) }
         if let field = bound.retypedField { row.error = "'\(field)' has another type than its column." }
         if !value.isAssumed { write(typeOf: bound, isDoubtful: false) }
-        row.paths = bound.plan.paths
+        (row.paths, row.columnPaths) = (bound.plan.paths, bound.plan.columnPaths)
         rowFields = value.source.rowFields
         let start = line.count
         if bound.isRecord {

@@ -21,6 +21,8 @@ struct ColumnBinder {
     var isClosed = false
     /// The path of a field that was skipped although a column of another type has its name.
     private(set) var retypedField: String?
+    /// The names of the columns that lead to the one at hand. An alias or a clash makes them differ from the fields'.
+    private var columnPath: [String] = []
 
     init(_ plan: RowPlan, lastID: Int) {
         self.plan = plan
@@ -64,6 +66,7 @@ struct ColumnBinder {
         }
         let made = plan.add(node.kind, members)
         plan.paths.append(path)
+        plan.columnPaths.append(columnPath)
         plan.nodes[made].column = plan.paths.count - 1
         plan.nodes[made].cellCount = type.map(Self.cellCount) ?? 1
         return made
@@ -115,7 +118,9 @@ struct ColumnBinder {
             if case .scaledNumber = plan.nodes[draft.innermost.node].kind, !isClosed, fields[found].mixedKinds == nil {
                 fields[found].mixedKinds = .numbers
             }
+            columnPath.append(fields[found].name)
             members[index].node = bind(draft, to: &type, at: path + [own])
+            columnPath.removeLast()
             members[index].key = plan.text("\(fields[found].id)", suffix: ":")
             fields[found].type = type ?? .string
         }

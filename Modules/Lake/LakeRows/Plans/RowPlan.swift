@@ -88,6 +88,8 @@ struct RowPlan {
     var constants: [SharedBytes] = []
     /// The names that lead to each column, with nil for a position in a list or map.
     var paths: [[String?]] = []
+    /// See `Row.columnPaths`.
+    var columnPaths: [[String]] = []
     /// For the objects of a JSON Schema, by `members.lowerBound`: the position of each member.
     var positions: [Int: [PropertyName: Int]] = [:]
 
