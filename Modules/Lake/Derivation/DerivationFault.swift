@@ -18,12 +18,14 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
     case queryFails(String)
     /// Record after record exceeds the limit of time or memory.
     case tooCostly
+    /// The input's subject has no version, and its records name only schemas that cannot be read.
+    case unknownFormat
 
     /// Whether a later attempt may succeed although nobody has changed the query.
     package var mayPass: Bool {
         switch self {
         case .duckDB, .registry, .corruptBatch: true
-        case .maskedColumns, .outgrown, .lookupChanged, .lookupsTooLarge, .queryFails, .tooCostly: false
+        case .maskedColumns, .outgrown, .lookupChanged, .lookupsTooLarge, .queryFails, .tooCostly, .unknownFormat: false
         }
     }
 
@@ -47,6 +49,9 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
         case .lookupsTooLarge: "The lookup tables do not fit into the query's memory. Use fewer of their columns."
         case .queryFails(let cause): "The query fails even without input records: \(cause)"
         case .tooCostly: "The query exceeds its limit of CPU time or memory even for single records. Simplify it."
+        case .unknownFormat:
+            "The input's records name a schema that the registry cannot give for this topic, so the output's format is "
+                + "unknown. Register or import that schema first."
         }
     }
 }

@@ -41,16 +41,20 @@ package struct StreamSource: Sendable {
         }
     }
 
-    /// The format of the schema that a sampled value names; nil if none names any, and Avro if it is unknown. Call
-    /// `columns(sampling:)` first.
+    /// The format of the schema that a sampled value names; nil if none names any. Call `columns(sampling:)` first.
+    ///
+    /// - Throws: `.unknownFormat` if values name schemas, and none of those can be read.
     package func format(of samples: [InputBatches]) throws(DerivationFault) -> SchemaFormat? {
         let view = masking.view
+        let reader = MaskedTopic(topic, fields: [], learnedMasks: [])
+        var tried: Set<SchemaTag> = []
         for sample in samples {
-            guard let tag = try sample.schemaTags().last else { continue }
-            let reader = MaskedTopic(topic, fields: [], learnedMasks: [])
-            let schema = try? reader.schema(tagged: tag, of: .value, in: view.scope, view.registry)
-            return schema?.version.definition.format ?? .avro
+            for tag in try sample.schemaTags().reversed() where tried.insert(tag).inserted {
+                let schema = try? reader.schema(tagged: tag, of: .value, in: view.scope, view.registry)
+                if let schema { return schema.version.definition.format }
+            }
         }
+        guard tried.isEmpty else { throw .unknownFormat }
         return nil
     }
 

@@ -4,6 +4,7 @@ import Derivation
 import Iceberg
 import Primitives
 import RecordBatch
+import SchemaRegistry
 import Synchronization
 import TestDuckDB
 import Testing
@@ -89,6 +90,17 @@ import Text
         let shop = try Shop()
         let input = InputBatches([nil] + (try shop.orders(notes: [""])))
         #expect(try await shop.engine(try await shop.plan(query)).run([input]).origins == offsets)
+    }
+
+    @Test("the input's format is that of a sampled schema, and is not guessed if none can be read")
+    func format() async throws {
+        let shop = try Shop(fields: nil)
+        shop.register(SchemaDefinition(.json, #"{"type":"object"}"#))
+        let (known, unknown): (SharedBytes, SharedBytes) = (try shop.order([:]), [0, 0, 0, 0, 9, 2])
+        _ = try await shop.source.columns(sampling: [InputBatches([known, unknown])])
+        #expect(try shop.source.format(of: [InputBatches([known, unknown])]) == .json)
+        #expect(try shop.source.format(of: [InputBatches([SharedBytes("{}")])]) == nil)
+        #expect(throws: DerivationFault.unknownFormat) { try shop.source.format(of: [InputBatches([unknown])]) }
     }
 
     @Test("a tombstone is skipped, an undecodable record fails, and a mirror's record waits for its schema")
