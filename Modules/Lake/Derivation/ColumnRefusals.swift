@@ -60,7 +60,9 @@ package struct ColumnRefusals {
                 + "\(path)::VARCHAR to work on the ciphertext"
         }
         let field = table.schema.mixedColumns.first { $0.path == column.path }?.field
-        let type = kinds.contains(.numbers) ? "DOUBLE" : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
+        let isDecimal = field?.isDecimalText == true
+        let number = isDecimal ? "DECIMAL(38, 9)" : "DOUBLE"
+        let type = kinds.contains(.numbers) ? number : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
         // A query cannot write a path that leads through a list or a map.
         var shape: IcebergType? = .structure(table.schema.fields)
         for name in column.path {
@@ -71,12 +73,13 @@ package struct ColumnRefusals {
             }
         }
         let value = shape == nil ? "VALUE" : path
-        let cast = "TRY_CAST(\(value) AS \(Self.name(of: shape, holding: type))), or "
+        let target = "(\(value) AS \(Self.name(of: shape, holding: type)))"
+        let cast = isDecimal ? "CAST\(target) with as many decimal places as it needs, or " : "TRY_CAST\(target), or "
         let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : cast
         let subject = shape == nil ? "each of its values" : "it"
         let text = "\(value)::\(Self.name(of: shape, holding: "VARCHAR")) if you mean its text"
         let declaration = field?.mixedKindsAdvice(at: path, topic: table.topic) ?? ""
-        return "\(declaration). Or cast \(subject) in the query: \(casts)\(text)"
+        return "\(declaration). \(isDecimal ? "Cast" : "Or cast") \(subject) in the query: \(casts)\(text)"
     }
 
     /// The SQL type that has the lists and maps of `shape`, with `element` innermost.

@@ -24,16 +24,23 @@ extension ValueKinds {
 }
 
 extension IcebergField {
+    /// Begins the comment of a column of Protobuf's decimals. Their schema decides its type, and no declaration does.
+    package static let decimalTextNote = "Text, because each of its decimals has its own scale."
+
+    package var isDecimalText: Bool { doc?.utf8.starts(with: Self.decimalTextNote.utf8) == true }
+
     /// Nil unless the column is text although it has values that are not plain strings. Such text does not compare as
     /// those values do. In a list or a map, it is about the innermost strings.
     package var mixedKinds: ValueKinds? {
-        get { doc.flatMap(ValueKinds.init(note:)) }
+        get { isDecimalText ? .numbers : doc.flatMap(ValueKinds.init(note:)) }
         set { doc = newValue?.note }
     }
 
-    /// Why the column is text and how to change that, without the last full stop; nil if it has no `mixedKinds`.
+    /// Why the column is text and how to change that, if one can. It lacks the last full stop, and is nil for a column
+    /// without `mixedKinds`.
     package func mixedKindsAdvice(at path: String, topic: String) -> String? {
-        mixedKinds.map { kinds in
+        guard !isDecimalText else { return "'\(path)' is text, because each of Protobuf's decimals has its own scale" }
+        return mixedKinds.map { kinds in
             "'\(path)' is text, because no other type holds all its \(kinds). To declare its type, run "
                 + "'myelin table create \(topic) --column \(path):\(kinds.likelyType)'"
                 + (kinds.likelyType == "string" ? "" : ", or declare it as string if it is meant as text")

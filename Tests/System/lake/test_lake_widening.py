@@ -177,3 +177,16 @@ def test_rows_from_before_a_json_schema_get_its_columns(portal: Portal) -> None:
     produce(node.bootstrap, topic, ['{"total": 2}'])
     table.until(records=2, warnings=[])
     assert sql(team.account, f"SELECT sum(total) FROM {table.name}")["rows"] == [[3]]
+
+
+def test_decimals_of_protobuf_are_compared_only_with_the_cast_that_the_refusal_names(portal: Portal) -> None:
+    team, node = Team(portal, "shop"), portal.node
+    topic = team.topic("prices")
+    schema = 'syntax = "proto3"; import "confluent/type/decimal.proto"; message Offer { confluent.type.Decimal price = 1; }'
+    Registry(node.registry).register(f"{topic}-value", schema, schemaType="PROTOBUF")
+    node.myelin("topic", "produce", topic, "--input", "jsonl", input='{"price": 9.5}\n{"price": 10.25}\n')
+    table = Table(team.account, topic)
+    table.until(records=2)
+    refusal, cast = sql(team.account, f"SELECT max(price) FROM {table.name}", 422)["detail"], "CAST(price AS DECIMAL(38, 9))"
+    assert cast in refusal and "--column" not in refusal + json.dumps(table.describe())
+    assert Decimal(str(sql(team.account, f"SELECT max({cast}) FROM {table.name}")["rows"][0][0])) == Decimal("10.25")

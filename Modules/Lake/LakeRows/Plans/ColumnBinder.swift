@@ -116,7 +116,7 @@ struct ColumnBinder {
             claimed.insert(found)
             // Each of Protobuf's decimals has its own scale. The mark keeps SQL from comparing them as text.
             if case .scaledNumber = plan.nodes[draft.innermost.node].kind, !isClosed, fields[found].mixedKinds == nil {
-                fields[found].mixedKinds = .numbers
+                fields[found].doc = IcebergField.decimalTextNote
             }
             columnPath.append(fields[found].name)
             members[index].node = bind(draft, to: &type, at: path + [own])

@@ -23,7 +23,7 @@ extension IcebergField {
         column.type = type.described(by: field)
         if isJSONText {
             column.doc = text.isEmpty ? OwnColumn.jsonTextNote : Self.jsonTextPrefix + text
-        } else if let note = mixedKinds?.note {
+        } else if let note = isDecimalText ? Self.decimalTextNote : mixedKinds?.note {
             column.doc = text.isEmpty ? note : "\(note) \(text)"
         } else {
             column.doc = text.isEmpty ? nil : text

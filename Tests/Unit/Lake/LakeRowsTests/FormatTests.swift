@@ -134,6 +134,7 @@ struct FormatTests {
             table.columns == "big decimal(20, 0), small long, note string, list [int], m [int: string], card string, "
                 + "next string as JSON, at timestamptz, flag boolean, free string as JSON, price string")
         #expect(table.writer.schema.mixedColumns.map(\.path) == [["price"]])
+        #expect(table.writer.schema.mixedColumns.map(\.field.isDecimalText) == [true])
         let full = """
             {"big":"18446744073709551615","small":4294967295,"note":"","list":[-1,2],"m":{"0":"A","5":7},
             "next":{"m":{"1":"B"}},"at":"1970-01-01T00:00:01.5Z","flag":false,"free":{"a":[null,1.5]},"price":-1.50}
