@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import requests
 
 from harness.lake.sales import PROMPT
 from harness.lake.workers import Table, produce, sql
@@ -17,7 +18,7 @@ from harness.portal.api import Portal
 from harness.portal.command_line import tool
 from harness.portal.tenant_clients import Team, answered
 from harness.registry import Registry
-from harness.waiting import until
+from harness.waiting import PATIENCE, until
 
 PORTAL_SETTINGS = PROMPT
 
@@ -177,6 +178,18 @@ def test_rows_from_before_a_json_schema_get_its_columns(portal: Portal) -> None:
     produce(node.bootstrap, topic, ['{"total": 2}'])
     table.until(records=2, warnings=[])
     assert sql(team.account, f"SELECT sum(total) FROM {table.name}")["rows"] == [[3]]
+
+
+def test_a_schema_that_is_only_associated_overrules_the_wish_to_infer_and_refuses_the_demand(portal: Portal) -> None:
+    team, node = Team(portal, "shop"), portal.node
+    topic = team.topic("linked")
+    Registry(node.registry).register(f"{topic}.Order", '"string"')
+    link = {"resourceName": topic, "resourceNamespace": "test", "resourceId": topic, "associations": [{"subject": f"{topic}.Order"}]}
+    assert requests.post(f"{node.registry}/associations", json=link, timeout=PATIENCE).ok
+    refused = tool(portal, team.account, "table", "create", topic, "--infer")
+    assert refused.returncode == 1 and "has a schema" in refused.stderr
+    for _ in ("creates it", "repeats that"):
+        assert not Table(team.account, topic, infer=True).describe().get("infer")
 
 
 def test_decimals_of_protobuf_are_compared_only_with_the_cast_that_the_refusal_names(portal: Portal) -> None:

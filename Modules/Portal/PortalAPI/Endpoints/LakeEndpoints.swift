@@ -7,7 +7,7 @@ package enum LakeEndpoints {
         .get, "tables", "The Iceberg tables that I may read", .account, query: [.environment] + .paging)
     package static let switchOn = Endpoint<TableWish, LakeTableView>(
         .put, "topics/{topic}/table", "Keep an Iceberg table of a topic, or change its settings", .developer,
-        query: [.environment, .confirmsLoss])
+        query: [.environment, .confirmsLoss, .requiresInference])
     package static let table = Endpoint<NoContent, LakeTableView>(
         .get, "topics/{topic}/table", "A topic's table: state, lag, size and columns", .account, query: [.environment])
     package static let rebuild = Endpoint<NoContent, LakeTableView>(
@@ -33,5 +33,8 @@ package enum LakeEndpoints {
 extension Parameter {
     package static let confirmsLoss = Parameter(
         name: "confirm", meaning: "Needed if rows are deleted: the topic may no longer have their records",
+        schema: ["type": "boolean"])
+    package static let requiresInference = Parameter(
+        name: "requireInfer", meaning: "Refuses `infer` if the topic has a schema. Without it, `infer` is then ignored",
         schema: ["type": "boolean"])
 }

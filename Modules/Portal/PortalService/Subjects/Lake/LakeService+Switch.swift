@@ -11,10 +11,12 @@ package import Tenancy
 
 // The switch of a topic and of a product. A table is a term of the topic's products.
 extension LakeService {
+    /// - Parameter requiresInference: Without it, `infersColumns` is a wish that a schema overrules, because callers
+    ///   send it for every new table.
     /// - Throws: `AwaitsNotice` if the readers of a product would get a higher lag or a shorter retention.
     package func switchOn(
         _ topic: String, in environment: String?, lagSeconds: Int?, name: String? = nil,
-        options asked: LakeOptions = .init(),
+        options asked: LakeOptions = .init(), requiresInference: Bool = false,
         isConfirmed: Bool = false, by account: Account
     ) async throws {
         let cluster = try self.environment(environment)
@@ -28,7 +30,15 @@ extension LakeService {
         try Self.check(columnTypes: asked.columnTypes)
         var wanted = asked
         if !asked.columnTypes.isEmpty { wanted.infersColumns = asked.infersColumns ?? true }
-        if wanted.infersColumns == true, try await hasValueSchema(topic, in: cluster) { wanted.infersColumns = nil }
+        if wanted.infersColumns == true, try await hasValueSchema(topic, in: cluster) {
+            guard !requiresInference || present?.infersColumns == true else {
+                throw TenancyRefusal.conflict(
+                    .wrongState,
+                    "topic '\(topic)' has a schema, so its table takes its columns from that and cannot infer them: "
+                        + "leave out --infer. To get a column for another field, add the field to the schema")
+            }
+            wanted.infersColumns = nil
+        }
         func decision(_ options: LakeOptions) -> ChangeTerms.Decision<Void> {
             {
                 try $0.lake.switchOn(topic, in: cluster.name, lagSeconds: lagSeconds, name: name, by: account)

@@ -22,7 +22,8 @@ struct LakeAPI: SubjectAPI {
                 options: LakeOptions(
                     current: wish.current, retentionDays: wish.retentionDays, infersColumns: wish.infer,
                     columnTypes: wish.columnTypes ?? [:]),
-                isConfirmed: call.flag(.confirmsLoss), by: call.account)
+                requiresInference: call.flag(.requiresInference), isConfirmed: call.flag(.confirmsLoss),
+                by: call.account)
             return try await table(call)
         }
         .offered(

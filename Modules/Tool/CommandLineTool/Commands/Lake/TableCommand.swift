@@ -101,15 +101,6 @@ struct TableCreate: ParsableCommand, PortalCommand {
         return pairs.isEmpty ? nil : Dictionary(pairs) { $1 }
     }
 
-    /// The portal takes `infer` as a wish for topics without a schema, because tools send it for every new table.
-    private func requireNoSchema(at portal: PortalSession) async throws {
-        let call = PortalCall(SchemaEndpoints.subject, target.target, "value", query: target.environment.query)
-        guard try await portal.find(call)?.latest != nil else { return }
-        throw Failure(
-            "topic '\(target.target)' has a schema, so its table takes its columns from that and cannot infer them",
-            advice: ["Leave out --infer. To get a column for another field, add the field to the schema."])
-    }
-
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let seconds = lag.map { Int($0.milliseconds / 1_000) }
         if target.product {
@@ -119,11 +110,11 @@ struct TableCreate: ParsableCommand, PortalCommand {
         } else {
             let present = PortalCall(LakeEndpoints.table, target.target, query: target.environment.query)
             let found = try await portal.find(present)
-            if infer == true, found?.infer != true { try await requireNoSchema(at: portal) }
             let wish = TableWish(
                 lagSeconds: seconds, name: name, current: current, retentionDays: retentionDays,
                 infer: infer ?? (found == nil ? true : nil), columnTypes: try columnTypes())
             let call = PortalCall(LakeEndpoints.switchOn, target.target, query: target.environment.query, body: wish)
+                .adding(Parameter.requiresInference.name, infer == true ? "true" : nil)
             let table = try await portal.verbatim(call) { loss in
                 guard yes || context.terminal.isInteractive else {
                     throw Failure.usage(loss, advice: ["Add --yes to do it."])
