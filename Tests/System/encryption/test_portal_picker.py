@@ -195,7 +195,7 @@ def test_the_commands_start_and_end_the_encryption(portal: Portal, tmp_path: Pat
     assert "email: encrypted" in shown and f"{team.name}__cards" in shown
 
 
-def test_java_reads_all_records_of_a_dotted_key_once_the_rule_is_saved_again(portal: Portal, tmp_path: Path) -> None:
+def test_a_reader_that_refuses_dots_gets_all_records_of_a_dotted_key_once_the_rule_is_saved_again(portal: Portal, tmp_path: Path) -> None:
     team, url = Team(portal), portal.node.registry
     dotted, stored = f"{team.name}.cards", Registry(url)
     # An import keeps a name as release 0.6.0 has stored it.
