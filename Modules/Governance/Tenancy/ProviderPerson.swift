@@ -4,6 +4,9 @@
 public struct ProviderIdentity: Hashable, Sendable {
     /// A claim that identifies the person better than `sub`, which Entra ID makes anew for each application.
     public struct Claim: Hashable, Sendable {
+        /// The claim that identifies the people of Entra ID, unless `myelin.portal.oidc.subject.claim` names another.
+        public static let entraName = "oid"
+
         public var name, value: String
 
         public init(name: String, value: String) { (self.name, self.value) = (name, value) }

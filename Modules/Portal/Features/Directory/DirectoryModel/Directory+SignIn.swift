@@ -116,7 +116,7 @@ extension Directory<Draft> {
         guard let provider = rules.provider, let id = user.externalID, id.utf8.count >= Self.distinctiveIDLengthMin
         else { return nil }
         // Without the setting, only Entra ID's ID tokens identify people by another claim than `sub`.
-        let claim = ProviderIdentity.Claim(name: provider.subjectClaim ?? "oid", value: id)
+        let claim = ProviderIdentity.Claim(name: provider.subjectClaim ?? ProviderIdentity.Claim.entraName, value: id)
         let person = ProviderIdentity(issuer: provider.issuer, subject: id, claim: claim)
         guard let account = try draft.accounts.account(of: person), !account.isDisabled,
             try self.user(ofAccount: account.email) == nil

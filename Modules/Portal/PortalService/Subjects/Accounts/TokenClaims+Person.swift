@@ -43,7 +43,7 @@ extension TokenClaims {
     /// Every issuer of Entra ID has the tenant's id in its path. Elsewhere `oid` could name an organization.
     private var entraClaim: String? {
         guard let tenant = text("tid"), tenant.utf8.count == 36, let issuer = text("iss") else { return nil }
-        return issuer.split(separator: "/").contains(tenant[...]) ? "oid" : nil
+        return issuer.split(separator: "/").contains(tenant[...]) ? ProviderIdentity.Claim.entraName : nil
     }
 
     /// Okta's ids of users begin with `00u`. Other providers have a `uid` that is no person's id.
