@@ -177,6 +177,15 @@ struct DirectoryTests {
                 && world.role(of: "ann") == .developer)
     }
 
+    @Test("a user without a name leaves the account's name, and only a new account gets the userName")
+    mutating func nameless() throws {
+        try world.signIn("bob")
+        try world.addUser("bob")
+        #expect(try world.account("bob").name == "bob" && world.account("ann").name == "ann@pay.example")
+        try world.patchUser("bob", #"{"op":"add","path":"name.givenName","value":"Robert"}"#)
+        #expect(try world.account("bob").name == "Robert")
+    }
+
     @Test("a match proves only an address that the directory gives")
     mutating func claimedAddress() throws {
         world.rules.admins = ["chief@pay.example"]

@@ -129,7 +129,7 @@ extension Directory<Draft> {
         account.unsentGroups = try unsentGroups(of: former, named: tokenGroups?.names, by: rules)
         account.directoryGroups = try Set(groups + [joined].compactMap(\.self))
             .compactMap { try find(DirectoryGroup.self, $0) }.flatMap(\.names).sorted()
-        account.name = user.profile.accountName
+        account.name = user.profile.personName ?? account.name
         if user.profile.isActive, user.hasShutOut {
             try draft.accounts.letIn(&account)
             user.hasShutOut = false
@@ -165,7 +165,7 @@ extension Directory<Draft> {
         if let leaver { delete(leaver) }
         if let account, leaver == nil || !account.isDisabled { return account }
         return try draft.accounts.provision(
-            name: user.profile.accountName, email: user.account, replacing: account, by: rules)
+            name: user.profile.newAccountName, email: user.account, replacing: account, by: rules)
     }
 
     /// Whether the member can still administer the team after the changes of this draft.

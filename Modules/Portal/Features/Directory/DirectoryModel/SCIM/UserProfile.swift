@@ -35,15 +35,18 @@ package struct UserProfile: Codable, Hashable, Sendable {
         return address
     }
 
-    /// One line of at most 100 characters, as every account's name is.
-    var accountName: String {
+    /// Nil if the directory has sent no name.
+    var personName: String? {
         let parts = [name["givenName"], name["familyName"]].compactMap(\.self).joined(separator: " ")
-        let names = [displayName, name["formatted"], parts, userName].compactMap { text in
-            text.map {
-                String($0.unicodeScalars.filter { $0.value >= 32 && $0.value != 127 }.prefix(100)).trimmingSpaces
-            }
-        }
-        return names.first { !$0.isEmpty } ?? "Unnamed"
+        return [displayName, name["formatted"], parts].compactMap { $0.flatMap(Self.accountName) }.first
+    }
+
+    var newAccountName: String { personName ?? Self.accountName(from: userName) ?? "Unnamed" }
+
+    /// One line of at most 100 characters, as every account's name is; nil if that is empty.
+    private static func accountName(from text: String) -> String? {
+        let line = String(text.unicodeScalars.filter { $0.value >= 32 && $0.value != 127 }.prefix(100)).trimmingSpaces
+        return line.isEmpty ? nil : line
     }
 
     var attributes: JSONValue {
