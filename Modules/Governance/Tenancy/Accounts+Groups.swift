@@ -18,6 +18,9 @@ extension Account {
 }
 
 extension Accounts<Draft> {
+    /// All people share one key, so that many of them do not displace the administrators' other notices.
+    private static var unknownGroupsNewsKey: String { "groups-unknown" }
+
     /// Gives and takes the roles that follow from the provider's answer. If the groups are unknown, the last known ones
     /// run out, and the holder and the platform's administrators are told.
     ///
@@ -40,9 +43,8 @@ extension Accounts<Draft> {
             Notice(
                 .groupsUnknown, key: account.unknownGroupsKey, to: .account(email), about: email, text: text,
                 path: "/account"))
-        // All people share one key, so that many of them do not displace the administrators' other notices.
         let news = Notice(
-            .groupsUnknown, key: "groups-unknown", to: .platform, about: email, text: text, path: "/accounts")
+            .groupsUnknown, key: Self.unknownGroupsNewsKey, to: .platform, about: email, text: text, path: "/accounts")
         if isNews { try draft.notices.announce(news) }
         return account
     }
@@ -52,5 +54,17 @@ extension Accounts<Draft> {
         guard account.unknownGroupsCause != nil else { return }
         account.unknownGroupsCause = nil
         try draft.notices.end(account.unknownGroupsKey)
+        let email = account.email
+        guard var news = try draft.notices.notices(of: Self.unknownGroupsNewsKey).first, news.about == email else {
+            return
+        }
+        // The administrators' notice stays for as long as it can name somebody.
+        for notice in try all(Notice.self, where: "type", is: NoticeType.groupsUnknown.rawValue)
+        where notice.about != email {
+            guard let warning = try find(Account.self, notice.about)?.unknownGroupsWarning else { continue }
+            (news.about, news.text) = (notice.about, warning)
+            return put(news)
+        }
+        delete(news)
     }
 }

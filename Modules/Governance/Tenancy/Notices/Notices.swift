@@ -55,7 +55,7 @@ extension Notices<Draft> {
     }
 
     /// The notices of a key, as this draft has left them.
-    private func notices(of key: String) throws -> [Notice] {
+    func notices(of key: String) throws -> [Notice] {
         let stored = try all(Notice.self, where: "key", is: key)
             .filter { draft.changes[RowKey(kind: Notice.kind, id: $0.id)] == nil }
         let pending = draft.changes.elements.filter { $0.key.kind == Notice.kind && $0.key.id.hasSuffix(key) }

@@ -123,7 +123,7 @@ struct ProviderSessionTests {
 
         try world.rows.decide { try $0.accounts.expireGroups(of: stored, by: SignInRules()) }
         #expect(try signIn(groups: unknown).unknownGroupsCause != nil && world.rows.role(of: bob, in: "pay") == nil)
-        #expect(try signIn().unknownGroupsCause == nil && audiences() == [.platform])
+        #expect(try signIn().unknownGroupsCause == nil && audiences().isEmpty)
         #expect(try world.rows.role(of: token, in: "pay") == .developer)
     }
 

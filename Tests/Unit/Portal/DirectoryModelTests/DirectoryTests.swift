@@ -186,6 +186,20 @@ struct DirectoryTests {
         #expect(try world.account("bob").name == "Robert")
     }
 
+    @Test("the notices of unknown groups end when SCIM has supplied those of everybody")
+    mutating func suppliedGroups() throws {
+        for id in ["bob", "eve"] {
+            let person = ProviderPerson(
+                ProviderIdentity(issuer: "idp", subject: id), email: "\(id)@pay.example", name: nil, isVerified: true,
+                groups: .unknown(cause: "many"))
+            try world.decide { try $0.accounts.signIn(person, by: $1) }
+        }
+        for (id, remaining) in [("eve", ["bob@pay.example", "bob@pay.example"]), ("bob", [])] {
+            try world.addUser(id)
+            #expect(try world.rows.all(Notice.self, where: "type", is: "groups.unknown").map(\.about) == remaining)
+        }
+    }
+
     @Test("a match proves only an address that the directory gives")
     mutating func claimedAddress() throws {
         world.rules.admins = ["chief@pay.example"]
