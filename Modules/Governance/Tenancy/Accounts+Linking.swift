@@ -20,6 +20,12 @@ extension Accounts {
         return try first(Account.self, matching: ["identity": person.subjectKey])
             .flatMap { person.contradicts($0) ? nil : $0 }
     }
+
+    /// The accounts that have this address, or whose holders had it at the provider when they last signed in.
+    package func accounts(knownAs address: String) throws -> [Account] {
+        try [find(Account.self, address)].compactMap(\.self)
+            + ["providerAddress", "providerLogin"].flatMap { try all(Account.self, where: $0, is: address) }
+    }
 }
 
 extension Accounts<Draft> {
@@ -38,6 +44,9 @@ extension Accounts<Draft> {
         var account = try known.flatMap { try find(Account.self, $0) } ?? accountToLink(to: person, by: rules)
         account.identity = person.identity.subjectKey
         account.lastingIdentity = person.identity.claimKey ?? account.lastingIdentity
+        let others = [person.email, person.loginName].map { try? Account.validID(of: $0 ?? "") }
+            .map { $0.map(account.has) == true ? nil : $0 }
+        (account.providerAddress, account.providerLogin) = (others[0], others[1])
         account.passwordHash = nil
         account.signedInAt = now
         if person.provedAddress.map(account.has) == true { try prove(&account, by: rules) }
@@ -52,6 +61,7 @@ extension Accounts<Draft> {
         var account = try self.account(email, for: admin)
         guard account.isLinked else { return }
         (account.identity, account.lastingIdentity, account.unsentGroups) = (Account.unlinked, nil, nil)
+        (account.providerAddress, account.providerLogin) = (nil, nil)
         try endCredentials(of: account.email)
         try endProviderSession(of: account.email)
         try endUnknownGroups(of: &account)

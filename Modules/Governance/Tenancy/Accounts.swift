@@ -22,6 +22,9 @@ public struct Account: Row {
     /// The issuer, and the name and value of the `ProviderIdentity.claim`, with spaces between them. It takes
     /// precedence over `identity`. Nil if no sign-in has had such a claim.
     var lastingIdentity: String?
+    /// The address and the login name of the last sign-in, if they are other addresses than `email`. They are not
+    /// proved, so they serve only to take access away.
+    var providerAddress, providerLogin: String?
     /// The last sign-in through the provider.
     public var signedInAt: Timestamp?
     /// The holder's groups, as the provider last named them. They count until `groupsUntil`.

@@ -54,6 +54,8 @@ public enum ProviderGroups: Hashable, Sendable {
 public struct ProviderPerson: Sendable {
     public var identity: ProviderIdentity
     public var email, name: String?
+    /// The claim `preferred_username`, which Entra ID and Okta also send as the `userName` of SCIM.
+    public var loginName: String?
     /// Whether the address is the person's; nil if the provider does not say.
     public var isVerified: Bool?
     /// The domain of the Google Workspace that manages the person. Anybody can have a private account at such a domain.

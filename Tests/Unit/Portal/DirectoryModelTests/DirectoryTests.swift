@@ -160,6 +160,26 @@ struct DirectoryTests {
     }
 
     @Test(
+        "without the id, a deactivation reaches an account by any address that the user and a sign-in share",
+        arguments: [
+            ("married", "hal", "", true), ("hal", "married", "", true), ("hal", "hal", "hal", true),
+            ("hal", "hal", "ann", false),
+        ])
+    mutating func formerAddress(email: String, login: String, alias: String, isReached: Bool) throws {
+        try world.signIn("hal")
+        var person = ProviderPerson(
+            ProviderIdentity(issuer: "idp", subject: "hal"), email: "\(email)@pay.example", name: nil, isVerified: nil,
+            groups: .listed([]))
+        person.loginName = "\(login)@Pay.example"
+        try world.decide { try $0.accounts.signIn(person, by: $1) }
+        let emails = #"[{"value":"married@pay.example"},{"value":"\#(alias)@pay.example"}]"#
+        try world.addUser("married", #","externalId":"nickname","emails":\#(emails)"#)
+        #expect(try world.mayAct("hal"))
+        try world.setActive("married", false)
+        #expect(try world.account("hal").isDisabled == isReached && !world.account("ann").isDisabled)
+    }
+
+    @Test(
         "a long id at the provider finds its user without a setting or an address, and a short one does not",
         arguments: [nil, "eve@pay.example"])
     mutating func matchingByID(email: String?) throws {

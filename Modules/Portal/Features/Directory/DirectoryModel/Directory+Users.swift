@@ -101,8 +101,11 @@ extension Directory<Draft> {
 
     private mutating func seeOff(_ user: DirectoryUser, by rules: SignInRules) throws {
         try noteRevocation()
-        for email in try Set([user.account, user.address, linkedAccount(of: user, by: rules) ?? user.account]).sorted()
-        {
+        let addresses = [user.address, user.nameKey] + user.profile.emails.compactMap { $0.value.map(Account.id) }
+        let unmanaged = try addresses.flatMap { try draft.accounts.accounts(knownAs: $0) }.map(\.email)
+            .filter { try $0 != Account.nodeAddress && self.user(ofAccount: $0) == nil }
+        let own = try [user.account, user.address, linkedAccount(of: user, by: rules) ?? user.account]
+        for email in Set(own + unmanaged).sorted() {
             guard var account = try find(Account.self, email) else { continue }
             // After a change of address, the person may have a second account that the directory does not manage.
             if !account.isDisabled { try draft.accounts.shutOut(&account, by: nil) }

@@ -78,6 +78,7 @@ package struct IdentityProvider: Sendable {
             identity, email: claims.filled("email"), name: claims.filled("name"), isVerified: claims.isAddressVerified,
             groups: groups ?? .listed([]))
         (person.refreshToken, person.hostedDomain) = (tokens.refresh_token, claims.filled("hd"))
+        person.loginName = claims.filled("preferred_username")
         if let name = settings.externalIDClaim {
             guard let id = claims.filled(name) else { throw SignInFault.refused("its ID token has no claim '\(name)'") }
             person.externalID = id

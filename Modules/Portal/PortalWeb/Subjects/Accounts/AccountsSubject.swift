@@ -12,7 +12,7 @@ enum AccountsSubject {
         jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupRenewal, .groupExpiry, .ssoEnforcement],
         indexedMembers: [
             "account", "createdAt", "expiresAt", "group", "groupsUntil", "identity", "lastingIdentity", "madeBy",
-            "renewsAt",
+            "providerAddress", "providerLogin", "renewsAt",
         ],
         searchedMembers: [Account.kind: ["name", "email"]])
 }
