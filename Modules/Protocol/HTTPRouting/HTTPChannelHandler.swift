@@ -31,6 +31,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     private let peer: ChannelListener.Peer
     private let section: (any HTTPSection)?
     private let refuse: @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse
+    private let noteOversized: (@Sendable (HTTPRequest, _ reason: String) -> Void)?
     private let respond: @Sendable (HTTPRequest) async -> HTTPAnswer
     private var state = State.waiting
     private var body: [UInt8] = []
@@ -45,6 +46,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     init(
         limits: HTTPLimits, connections: HTTPConnections, peer: ChannelListener.Peer, section: (any HTTPSection)?,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
+        noteOversized: (@Sendable (HTTPRequest, _ reason: String) -> Void)?,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPAnswer
     ) {
         self.limits = limits
@@ -52,6 +54,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         self.peer = peer
         self.section = section
         self.refuse = refuse
+        self.noteOversized = noteOversized
         self.respond = respond
     }
 
@@ -163,7 +166,9 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     }
 
     private func refuseBody(of head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        drop(head, 413, "body too large: the limit is \(bodyByteCountMax(of: head)) bytes", context)
+        let reason = "body too large: the limit is \(bodyByteCountMax(of: head)) bytes"
+        noteOversized?(head.request(with: [], from: peer), reason)
+        drop(head, 413, reason, context)
     }
 
     /// Refuses a request before its end, and drops its body.

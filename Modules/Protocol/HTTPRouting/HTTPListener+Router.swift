@@ -21,16 +21,18 @@ extension HTTPListener {
     ///
     /// - Parameters:
     ///   - refuse: Makes the response for a request that exceeds a limit, is malformed or fails unexpectedly.
+    ///   - noteOversized: Gets a request without its body, when that is refused for its size.
     ///   - logger: The logger for request contexts.
     ///   - responder: The result of `Router.buildResponder`.
     public static func bind<Responder: HTTPResponder>(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> Transport.HTTPResponse,
-        logger: Logger,
+        noteOversized: (@Sendable (Transport.HTTPRequest, _ reason: String) -> Void)? = nil, logger: Logger,
         responder: Responder
     ) async throws(ListenerFault) -> HTTPListener
     where Responder.Context: RequestContext, Responder.Context.Source == HTTPRequestSource {
-        try await serve(host: host, port: port, limits: limits, tls: tls, refuse: refuse) {
+        try await serve(host: host, port: port, limits: limits, tls: tls, refuse: refuse, noteOversized: noteOversized)
+        {
             (received: Transport.HTTPRequest) in
             let refuse = { (status: Int, reason: String) in refuse(status, reason, received.path) }
             let source = HTTPRequestSource(logger: logger, host: received.host, certificate: received.certificate)

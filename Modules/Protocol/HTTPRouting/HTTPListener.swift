@@ -60,6 +60,7 @@ public struct HTTPListener: Sendable {
     static func serve(
         host: String, port: Int, limits: HTTPLimits, tls: TLSContext?, section: (any HTTPSection)? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
+        noteOversized: (@Sendable (HTTPRequest, _ reason: String) -> Void)? = nil,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPAnswer
     ) async throws(ListenerFault) -> HTTPListener {
         let connections = HTTPConnections(countMax: limits.connectionCountMax)
@@ -71,7 +72,7 @@ public struct HTTPListener: Sendable {
             try pipeline.addHandler(
                 HTTPChannelHandler(
                     limits: limits, connections: connections, peer: peer, section: section, refuse: refuse,
-                    respond: respond))
+                    noteOversized: noteOversized, respond: respond))
         }
         return HTTPListener(listener: listener)
     }

@@ -172,6 +172,18 @@ def test_a_refused_request_still_takes_access_away(portal: Portal, directory: Di
     assert any(one["type"] == "directory.refused" and "roy@example.com" in one["text"] for one in notices)
 
 
+def test_an_oversized_request_of_the_directory_raises_a_notice(portal: Portal, directory: Directory) -> None:
+    stranger, own = directory.user("rex@example.com"), directory.user("ria@example.com")
+    for path, token in ((stranger, "x" * 32), (own, directory.token)):
+        assert directory.call("PUT", path, {"active": False, "photo": "p" * (1 << 20)}, token=token).status_code == 413
+
+    def refused() -> str:
+        return " ".join(one["text"] for one in portal.administrator.get("notices").json()["items"] if one["type"] == "directory.refused")
+
+    until(lambda: "ria@example.com" in refused(), "the notice")
+    assert "too large" in refused() and "rex@" not in refused()
+
+
 def test_a_refusal_names_its_cause_and_changes_nothing(directory: Directory) -> None:
     user = directory.user("rita@example.com")
     rename = {"op": "replace", "path": "displayName", "value": "R"}

@@ -23,6 +23,8 @@ package protocol StandardAPI: Sendable {
     init(service: SelfService)
     /// It has to authenticate the caller itself.
     func answer(_ request: StandardRequest) async throws -> StandardResponse
+    /// Learns of a request that the listener has refused for its size. It has to authenticate the caller itself.
+    func noteOversized(steps: [String], bearerToken: String?, refusedWith cause: String) async throws
 }
 
 package struct StandardRequest: Sendable {
@@ -66,15 +68,32 @@ extension StandardAPI {
         }
     }
 
+    /// - Parameter authorization: The request's header.
+    func noteOversized(at path: String, authorization: String?, refusedWith cause: String, logger: Logger) async {
+        do {
+            try await noteOversized(
+                steps: Self.steps(of: path), bearerToken: Self.token(in: authorization), refusedWith: cause)
+        } catch {
+            logger.info("an oversized request to \(Self.root) raises no notice: \(error)")
+        }
+    }
+
+    private static func steps(of path: String) -> [String] {
+        path.split(separator: "/").dropFirst(root.split(separator: "/").count).map(String.init)
+    }
+
+    private static func token(in authorization: String?) -> String? {
+        let credential = authorization?.split(separator: " ") ?? []
+        return credential.count == 2 && credential[0].lowercased() == "bearer" ? String(credential[1]) : nil
+    }
+
     private func answer(_ request: Request, _ context: PortalContext, logger: Logger) async -> StandardResponse {
-        let credential = request.headers[.authorization]?.split(separator: " ") ?? []
-        let isBearer = credential.count == 2 && credential[0].lowercased() == "bearer"
-        let steps = request.uri.path.split(separator: "/").dropFirst(Self.root.split(separator: "/").count)
         do {
             return try await answer(
                 StandardRequest(
-                    method: request.isSafe ? "GET" : request.method.rawValue, steps: steps.map(String.init),
-                    query: FormValues(request.uri.query ?? ""), bearerToken: isBearer ? String(credential[1]) : nil,
+                    method: request.isSafe ? "GET" : request.method.rawValue, steps: Self.steps(of: request.uri.path),
+                    query: FormValues(request.uri.query ?? ""),
+                    bearerToken: Self.token(in: request.headers[.authorization]),
                     body: Array(buffer: try await request.body.collect(upTo: .max)), host: context.host,
                     origin: context.origin))
         } catch {

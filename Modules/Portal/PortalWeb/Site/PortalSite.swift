@@ -69,8 +69,20 @@ package struct PortalSite: Sendable {
         }
         return try await HTTPListener.bind(
             host: host, port: port, limits: limits, tls: tls, refuse: { Self.refuse($0, $1, $2, in: frame) },
-            logger: service.logger,
+            noteOversized: { noteOversized($0, refusedWith: $1) }, logger: service.logger,
             responder: router.buildResponder())
+    }
+
+    private func noteOversized(_ request: Transport.HTTPRequest, refusedWith cause: String) {
+        guard let api = subjects.flatMap(\.standardAPIs).first(where: { request.path.hasPrefix($0.root) }) else {
+            return
+        }
+        let server = api.init(service: service)
+        Task {
+            await server.noteOversized(
+                at: request.path, authorization: request.headers["authorization"], refusedWith: cause,
+                logger: service.logger)
+        }
     }
 
     /// Answers a request that the listener refuses before routing: programs get JSON, and people a page.

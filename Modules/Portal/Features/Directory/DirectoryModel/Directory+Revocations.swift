@@ -28,6 +28,19 @@ extension Directory<Draft> {
         return nil
     }
 
+    /// Tells the administrators of a request whose body nobody has read.
+    ///
+    /// - Parameter id: Nil if the request was to create the user or the group.
+    package mutating func noteUnreadRequest(about type: ResourceType, _ id: String?, refusedWith cause: String) throws {
+        let name: String =
+            switch type {
+            case .user: try id.flatMap { try find(DirectoryUser.self, $0) }?.account ?? "a new user"
+            case .group:
+                try id.flatMap { try find(DirectoryGroup.self, $0) }.map { "group:\($0.alias)" } ?? "a new group"
+            }
+        try tellOfUnclearRequest(about: name, refusedWith: cause)
+    }
+
     /// - Returns: Nil if there is no such group.
     package mutating func revoke(
         _ revocation: Revocation, inGroup id: String, refusedWith cause: String, by rules: SignInRules

@@ -58,6 +58,10 @@ struct DirectoryService: SubjectService {
         return true
     }
 
+    func noteUnreadRequest(about type: ResourceType, _ id: String?, refusedWith cause: String) async throws {
+        try await store.change { try $0.directory.noteUnreadRequest(about: type, id, refusedWith: cause) }
+    }
+
     func reportRollback(by admin: Account) async throws {
         try await store.change { try $0.directory.reportRollback(by: admin) }
     }

@@ -40,6 +40,14 @@ struct SCIMServer: StandardAPI {
         }
     }
 
+    func noteOversized(steps: [String], bearerToken: String?, refusedWith cause: String) async throws {
+        guard let bearerToken, try directory.tokenFile?.admits(bearerToken) == true,
+            let type = ResourceType.allCases.first(where: { $0.endpoint.lowercased() == steps.first?.lowercased() })
+        else { return }
+        let id = steps.dropFirst().first.map { $0.percentDecoded ?? $0 }
+        try await directory.noteUnreadRequest(about: type, id, refusedWith: cause)
+    }
+
     private func authenticate(_ request: StandardRequest) throws {
         // A provider takes 404 to mean that a user is gone, and would count a deactivation as done.
         guard let file = directory.tokenFile else {
