@@ -4,8 +4,8 @@ internal import Synchronization
 
 /// Finds the shard on which a connection's requests would cross to other shards least often.
 ///
-/// It judges a window of requests at a time. Each choice lengthens the window, so that a client without a favourite soon
-/// stays where it is, while one that changes its topics is still followed.
+/// It judges a window of requests at a time. Each choice lengthens the window, so that a client without a favourite
+/// soon stays where it is, while one that changes its topics is still followed.
 /// - SeeAlso: docs/contributing/decisions/0001-shards-and-asking.md
 struct ShardAffinity: Sendable {
     /// A move costs as much as several crossings, so a connection with fewer requests is not worth one.

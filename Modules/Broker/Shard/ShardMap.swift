@@ -5,9 +5,9 @@ package import Primitives
 
 /// Which shard owns which partition.
 ///
-/// A hash of the topic's id picks the shard of the first run of partitions, and further runs go to the next shards. So a
-/// request for a small topic stays on one shard, and a large topic uses all of them. Nothing that is stored depends on
-/// the map.
+/// A hash of the topic's id picks the shard of the first run of partitions, and further runs go to the next shards. So
+/// a request for a small topic stays on one shard, and a large topic uses all of them. Nothing that is stored depends
+/// on the map.
 /// - SeeAlso: docs/contributing/decisions/0001-shards-and-asking.md
 package struct ShardMap {
     private let shardCount: UInt32

@@ -8,8 +8,8 @@ package import Shard
 /// The incremental fetch sessions of one shard (KIP-227). A client that polls hundreds of partitions sends only what
 /// changed, and receives only the partitions that have something new.
 ///
-/// A session belongs to the shard of the connection that uses it, and moves with it. A client that reconnects to another
-/// shard is told that the session is unknown and starts a new one, as the protocol provides.
+/// A session belongs to the shard of the connection that uses it, and moves with it. A client that reconnects to
+/// another shard is told that the session is unknown and starts a new one, as the protocol provides.
 package struct FetchSessions {
     package struct Limits: Sendable {
         /// Sessions kept at once; Kafka's `max.incremental.fetch.session.cache.slots`.

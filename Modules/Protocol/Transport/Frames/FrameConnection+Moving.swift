@@ -12,10 +12,10 @@ struct MovedConnection: Sendable {
 }
 
 extension FrameConnection {
-    /// Moves an accepted and trusted connection to another loop of its listener, with all bytes that it has not delivered.
+    /// Moves an accepted and trusted connection to another loop of its listener, with its undelivered bytes.
     ///
-    /// This object and its handler are closed. On the other loop, the listener makes a new handler for a new object with
-    /// the same `id`. Do not call this while a frame is being delivered.
+    /// This object and its handler are closed. On the other loop, the listener makes a new handler for a new object
+    /// with the same `id`. Do not call this while a frame is being delivered.
     /// - Parameter handover: Gives what the new handler finds in `handover`. It is called only if the move takes place.
     /// - Returns: False if the connection stays, for example because the peer has not read enough of its output.
     package func move(toLoop index: Int, handover: () -> any Sendable) -> Bool {
