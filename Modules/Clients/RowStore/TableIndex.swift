@@ -148,11 +148,21 @@ package final class TableIndex: Sendable {
 
     // MARK: Reading
 
+    /// Nil while the index is still being built.
+    private static func rows(in database: Database) throws -> TableRows? {
+        let sql = """
+            SELECT (SELECT value FROM state WHERE name = 'history'), (SELECT value FROM state WHERE name = 'position')
+            FROM state WHERE name = 'complete' AND value
+            """
+        return try Row.fetchOne(database.cachedStatement(sql: sql)).map { state in
+            let (history, position): (Int64?, Int64?) = (try state.decode(atIndex: 0), try state.decode(atIndex: 1))
+            return TableRows(database: database, mark: TableMark(history: history ?? 0, position: position ?? 0))
+        }
+    }
+
     /// Runs `body` on a snapshot of the rows. Returns nil while the index is still being built.
     package func read<Value: Sendable>(_ body: @escaping @Sendable (TableRows) throws -> Value) async throws -> Value? {
-        try await pool.read { database in
-            try Self.isComplete(database) ? .some(try body(TableRows(database: database))) : nil
-        }
+        try await pool.read { try Self.rows(in: $0).map(body) }
     }
 
     /// A decision's result and the state of the index, all from one snapshot.
@@ -169,13 +179,11 @@ package final class TableIndex: Sendable {
         for changes: [String], _ body: @escaping @Sendable (TableRows) throws -> Value
     ) async throws -> Snapshot<Value>? {
         try await pool.read { database in
-            guard try Self.isComplete(database) else { return nil }
+            guard let rows = try Self.rows(in: database) else { return nil }
             let known = try changes.filter { change in
                 try Int.fetchOne(database, sql: "SELECT 1 FROM changes WHERE id = ?", arguments: [change]) != nil
             }
-            return Snapshot(
-                value: try body(TableRows(database: database)), position: try Self.position(in: database),
-                known: Set(known))
+            return Snapshot(value: try body(rows), position: Offset(rows.mark.position), known: Set(known))
         }
     }
 

@@ -8,7 +8,7 @@ extension TableRows {
     /// - Returns: Nil if the index does not remember that far back, or has been built anew since.
     /// - Complexity: Proportional to the changes since then.
     public func changedIDs(of kinds: [String], after mark: TableMark?) throws -> [String: [String]]? {
-        let current = try self.mark()
+        let current = self.mark
         guard let mark, mark.history == current.history,
             (current.position - TableIndex.rememberedOffsetCount...current.position).contains(mark.position)
         else { return nil }
@@ -20,18 +20,11 @@ extension TableRows {
             if kinds.contains(kind) { ids[kind, default: []].append(row[1]) }
         }
     }
-
-    /// Stands for the present rows.
-    public func mark() throws -> TableMark {
-        let history = try Int64.fetchOne(
-            database.cachedStatement(sql: "SELECT value FROM state WHERE name = 'history'"))
-        return TableMark(history: history ?? 0, position: try position())
-    }
 }
 
 /// How far a reader has followed the changes of a table.
 public struct TableMark: Equatable, Sendable {
     /// Differs once the index has been built anew, possibly from another topic.
-    fileprivate let history: Int64
-    fileprivate let position: Int64
+    package let history: Int64
+    let position: Int64
 }

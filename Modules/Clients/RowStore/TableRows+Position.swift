@@ -4,9 +4,7 @@ internal import GRDB
 
 extension TableRows {
     /// The offset up to which the topic has been read. It moves with every change, so equal positions mean equal rows.
-    public func position() throws -> Int64 {
-        try Int64.fetchOne(database.cachedStatement(sql: "SELECT value FROM state WHERE name = 'position'")) ?? 0
-    }
+    public func position() throws -> Int64 { mark.position }
 
     /// Like `position`, but stays when only rows of these kinds are written or deleted.
     public func position(ignoring kinds: [String]) throws -> Int64 {

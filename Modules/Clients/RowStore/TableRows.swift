@@ -7,6 +7,8 @@ internal import Text
 /// The rows of a table at one moment. Valid inside the closure that gets it.
 public struct TableRows {
     let database: Database
+    /// Stands for the present rows.
+    public let mark: TableMark
 
     /// The document of a row; nil when there is none.
     public func document(_ kind: String, _ id: String) throws -> String? {
@@ -57,6 +59,13 @@ public struct TableRows {
             arguments: [kind, limit, count])
     }
 
+    /// The smallest number that a row of one kind has in its field `member`, rounded towards zero.
+    public func minimum(_ kind: String, of member: String) throws -> Int64? {
+        let number = Self.expression(of: member)
+        let sql = "SELECT CAST(\(number) AS INTEGER) FROM rows WHERE kind = ? AND \(number) <= ? ORDER BY \(number)"
+        return try Int64.fetchOne(database.cachedStatement(sql: sql + " LIMIT 1"), arguments: [kind, Int64.max])
+    }
+
     /// Ids of all rows of a kind, ascending.
     public func ids(_ kind: String) throws -> [String] {
         try String.fetchAll(
@@ -71,6 +80,12 @@ public struct TableRows {
         let sql = "SELECT id FROM rows WHERE kind = ? AND id > ?\(condition) ORDER BY id LIMIT ?"
         let texts: [String] = [kind, id] + [filter?.value].compactMap(\.self)
         return try String.fetchAll(database.cachedStatement(sql: sql), arguments: StatementArguments(texts) + [count])
+    }
+
+    /// Whether there is a row of a kind.
+    public func has(_ kind: String) throws -> Bool {
+        let statement = try database.cachedStatement(sql: "SELECT 1 FROM rows WHERE kind = ? LIMIT 1")
+        return try Int.fetchOne(statement, arguments: [kind]) != nil
     }
 
     /// How many rows of a kind there are.

@@ -2,6 +2,7 @@
 
 internal import Logging
 internal import OrderedCollections
+internal import RowStore
 internal import Synchronization
 internal import Tenancy
 
@@ -12,16 +13,24 @@ package struct StillMigrating: Error, CustomStringConvertible {
 
 /// Keeps the tasks of one portal from rows for which migrations are due, and lets one task at a time take the steps.
 ///
-/// It remembers nothing about the rows, because a restore, a takeover or a failback can bring older ones at any time.
+/// What it has found holds only for that one snapshot, because a restore, a takeover or a failback can bring older rows
+/// at any time.
 final class Migrator: Sendable {
     fileprivate struct Due: Error {}
 
     let migrations: RowMigrations
     private let isBusy = Atomic(false)
+    /// The last snapshot in which nothing was due.
+    private let migrated = Mutex<TableMark?>(nil)
 
     init(_ migrations: RowMigrations) { self.migrations = migrations }
 
-    func check(_ rows: StoredRows) throws { if try migrations.areDue(in: rows) { throw Due() } }
+    func check(_ stored: StoredRows) throws {
+        let mark = stored.rows.mark
+        guard migrated.withLock({ $0 != mark }) else { return }
+        if try migrations.areDue(in: stored) { throw Due() }
+        migrated.withLock { $0 = mark }
+    }
 
     /// Repeats `step` until it returns false. If another task is doing that, it only waits for that task.
     fileprivate func run(until deadline: Duration, by clock: PortalClock, _ step: () async throws -> Bool) async throws

@@ -26,7 +26,7 @@ package struct RowFollower: Sendable {
 
     package func news(in stored: StoredRows) throws -> News {
         var next = self
-        next.mark = try stored.rows.mark()
+        next.mark = stored.rows.mark
         return News(ids: try stored.rows.changedIDs(of: kinds, after: mark), follower: next)
     }
 }

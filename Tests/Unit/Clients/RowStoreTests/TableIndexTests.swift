@@ -44,7 +44,7 @@ struct TableIndexTests {
     func changedRows() async throws {
         try await inFolder { settings in
             let index = try await filled(settings)
-            let mark = try await index.read { try $0.mark() }
+            let mark = try await index.read { $0.mark }
             func changed() async throws -> [String]? {
                 let ids = try await index.read { try $0.changedIDs(of: ["thing"], after: mark) }
                 return ids.flatMap { $0 }.map { $0["thing", default: []].sorted() }
@@ -58,6 +58,19 @@ struct TableIndexTests {
             try await index.clear()
             try await index.apply(rows, upTo: Offset(6), isComplete: true, at: Timestamp(Self.hour))
             #expect(try await changed() == nil)
+        }
+    }
+
+    @Test("the minimum of a member is that of its numbers")
+    func minimum() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let rows = [Self.row("d", #"{"size":"0"}"#, at: 3), Self.row("e", #"{"size":2.5}"#, at: 4)]
+            try await index.apply(rows, upTo: Offset(5), isComplete: true, at: Timestamp(Self.hour))
+            #expect(try await index.read { try $0.minimum("thing", of: "size") ?? -1 } == 1)
+            try await index.apply([Self.row("c", nil, at: 5)], upTo: Offset(6), isComplete: true, at: Timestamp(0))
+            #expect(try await index.read { try $0.minimum("thing", of: "size") ?? -1 } == 2)
+            #expect(try await index.read { try $0.minimum("thing", of: "owner") ?? -1 } == -1)
         }
     }
 
