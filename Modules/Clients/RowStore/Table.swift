@@ -54,8 +54,9 @@ public final class Table: Sendable {
         following.requestMilliseconds = settings.changeMilliseconds
         following.pollMilliseconds = 2_000
         following.watchMilliseconds = settings.watchMilliseconds
+        if settings.hearsOfMetadata { following.relyOnMetadataChanges() }
         follower = TopicFollower(
-            topic, into: TableCopy(index, markMilliseconds: settings.watchMilliseconds), client: client,
+            topic, into: TableCopy(index, markMilliseconds: following.watchMilliseconds), client: client,
             settings: following, find: find ?? { try await admin.id(of: topic) })
         writer = TopicWriter(
             topic, client: client, appendMilliseconds: settings.changeMilliseconds,
@@ -108,6 +109,22 @@ public final class Table: Sendable {
     /// Finds out now, rather than within `watchMilliseconds`, whether the topic was replaced.
     public func lookUp() async throws { try await follower.lookUp() }
 
+    /// Makes the table look its topic up in the background.
+    public func noteMetadataChange() async { await follower.noteMetadataChange() }
+
+    /// Whether the last look-up has found that no row was ever written.
+    public var lacksTopic: Bool {
+        get async { await follower.lacksTopic }
+    }
+
+    /// Grows after the rows have changed, and costs one atomic load.
+    public var changeCount: Int { follower.changeCount }
+
+    /// Waits until `changeCount` differs from `count`, or until the time is up or the task is cancelled.
+    public func awaitChange(after count: Int, withinMilliseconds milliseconds: Int64) async {
+        try? await follower.awaitChange(after: count, until: .now + .milliseconds(milliseconds))
+    }
+
     // MARK: Changing
 
     /// Runs `decide` on a snapshot of the rows and writes its change atomically.
@@ -144,9 +161,12 @@ public final class Table: Sendable {
         }
     }
 
+    /// Whether the last change could not be stored.
+    public var needsProbe: Bool { writeTrouble.withLock { $0 != nil } }
+
     /// After a change that could not be stored, finds out whether one can be now, by deleting a row that never exists.
     public func probe() async throws {
-        guard writeTrouble.withLock({ $0 != nil }) else { return }
+        guard needsProbe else { return }
         try await change { _ in (TableChange([TableChange.Row(kind: "probe", id: "probe", document: nil)]), ()) }
     }
 

@@ -15,6 +15,8 @@ public struct TableSettings: Hashable, Sendable {
     public var changeMilliseconds: Int64 = 10_000
     /// How often to check whether the topic was deleted and re-created under the same name.
     public var watchMilliseconds: Int64 = 5_000
+    /// Whether the owner calls `Table.noteMetadataChange`. The table then seldom looks its topic up by itself.
+    public var hearsOfMetadata = false
 
     public init(
         topic: String, indexPath: String, indexedMembers: [String] = [], searchedMembers: [String: [String]] = [:]

@@ -19,4 +19,7 @@ package struct FollowerSettings: Sendable {
     package var watchMilliseconds: Int64 = 5_000
 
     package init() {}
+
+    /// For an owner that calls `TopicFollower.noteMetadataChange`, which does the work of both intervals sooner.
+    package mutating func relyOnMetadataChanges() { (searchMilliseconds, watchMilliseconds) = (60_000, 60_000) }
 }

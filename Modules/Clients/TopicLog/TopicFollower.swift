@@ -2,13 +2,16 @@
 
 package import MyelinClient
 package import Primitives
+internal import Synchronization
 
 /// Keeps a `TopicCopy` up to date with an internal topic of one partition, and lets callers wait for an offset.
 package actor TopicFollower {
+    private static let lookUpRetryMilliseconds: Int64 = 5_000
+
     /// The id of the topic that had the name at the last `lookUp`; nil if there was none.
     package private(set) var topicID: TopicID?
     /// How far the copy has the topic `topicID`. It is nil from every failure until the copy has caught up again.
-    package private(set) var position: Offset?
+    package private(set) var position: Offset? { didSet { if position != oldValue { noteChange() } } }
     /// Why the topic cannot be read; nil once the copy has caught up.
     package private(set) var trouble: (any Error)?
 
@@ -26,6 +29,10 @@ package actor TopicFollower {
     private var isClosed = false
     /// Woken when `position` or `topicID` changes, and when a waiting task is cancelled.
     private let waiters = Waiters()
+    /// Woken when the topic has to be looked up, and when a waiting task is cancelled.
+    private let searchers = Waiters()
+    private var isLookUpDue = false
+    private let changes = Atomic(0)
 
     /// - Parameter find: Returns the id of the topic that has the name now, or nil.
     package init(
@@ -66,12 +73,22 @@ package actor TopicFollower {
 
     // MARK: Asking
 
+    /// Whether the copy is complete because the topic does not exist.
+    package var lacksTopic: Bool { position != nil && topicID == nil }
+
     /// Finds out now which topic has the name. If it is another one than before, the follower starts over.
     @discardableResult
     package func lookUp() async throws -> TopicID? {
         let found = try await find()
         if exchange(&topicID, with: found) != found { await interrupt() }
         return found
+    }
+
+    /// Makes the follower look its topic up at once. An owner that calls this after every change of the cluster's
+    /// metadata can afford long intervals for searching and watching.
+    package func noteMetadataChange() {
+        isLookUpDue = true
+        searchers.wakeAll()
     }
 
     /// Makes the follower start over, after it has passed `TopicInterruption.copyLost` to the copy.
@@ -96,9 +113,21 @@ package actor TopicFollower {
         while !isClosed {
             if let position, position >= offset { return }
             guard ContinuousClock.now < deadline else { throw FollowerRefusal.timedOut(trouble: trouble) }
-            try await wait(until: deadline)
+            try await wait(among: waiters, until: deadline)
         }
         throw FollowerRefusal.closed
+    }
+
+    /// Grows whenever `position` changes, and so after the copy has got new records.
+    package nonisolated var changeCount: Int { changes.load(ordering: .acquiring) }
+
+    /// Waits until `changeCount` differs from `count`, the deadline passes or the follower is closed.
+    ///
+    /// - Throws: Only `CancellationError`.
+    package func awaitChange(after count: Int, until deadline: ContinuousClock.Instant) async throws {
+        while changeCount == count, !isClosed, ContinuousClock.now < deadline {
+            try await wait(among: waiters, until: deadline)
+        }
     }
 
     // MARK: Following
@@ -107,6 +136,7 @@ package actor TopicFollower {
     /// something fails. If there is no topic, it returns after a pause.
     package func follow() async throws {
         do {
+            isLookUpDue = false
             let topic = try await lookUp()
             try checkInterruption(of: topic)
             let offsets = topic == nil ? Offset.zero..<Offset.zero : try await offsets()
@@ -130,14 +160,20 @@ package actor TopicFollower {
 
     private func awaitTopic() async throws {
         let deadline = ContinuousClock.now + .milliseconds(settings.searchMilliseconds)
-        while topicID == nil, !isCopyLost, ContinuousClock.now < deadline { try await wait(until: deadline) }
+        while topicID == nil, !isCopyLost, !isLookUpDue, ContinuousClock.now < deadline {
+            try await wait(among: searchers, until: deadline)
+        }
     }
 
     private func watch() async throws {
+        var milliseconds = settings.watchMilliseconds
         while true {
-            try await Task.sleep(for: .milliseconds(settings.watchMilliseconds))
+            let deadline = ContinuousClock.now + .milliseconds(milliseconds)
+            while !isLookUpDue, ContinuousClock.now < deadline { try await wait(among: searchers, until: deadline) }
+            try Task.checkCancellation()
+            (isLookUpDue, milliseconds) = (false, settings.watchMilliseconds)
             // While the node that answers this is unreachable, the topic may still be readable from others.
-            _ = try? await lookUp()
+            do { try await lookUp() } catch { milliseconds = min(milliseconds, Self.lookUpRetryMilliseconds) }
         }
     }
 
@@ -189,13 +225,17 @@ package actor TopicFollower {
     private func advance(to offset: Offset, in topic: TopicID?) {
         guard topic == topicID, !isCopyLost, offset != position else { return }
         (position, trouble, reported) = (offset, nil, nil)
+    }
+
+    private func noteChange() {
+        changes.add(1, ordering: .releasing)
         waiters.wakeAll()
     }
 
     /// Withdraws the position and closes the consumer, which ends a long poll at once.
     private func interrupt() async {
         position = nil
-        waiters.wakeAll()
+        wakeWaiters()
         try? await consumer.take()?.close()
     }
 
@@ -205,16 +245,19 @@ package actor TopicFollower {
         if let topic, topic != topicID { throw TopicInterruption.topicReplaced }
     }
 
-    private func wait(until deadline: ContinuousClock.Instant) async throws {
+    private func wait(among waiters: Waiters, until deadline: ContinuousClock.Instant) async throws {
         try Task.checkCancellation()
         await withTaskCancellationHandler {
-            await waiters.wait(until: deadline)
+            await waiters.wait(until: deadline, isolation: self)
         } onCancel: {
             Task { await self.wakeWaiters() }
         }
     }
 
-    private func wakeWaiters() { waiters.wakeAll() }
+    private func wakeWaiters() {
+        waiters.wakeAll()
+        searchers.wakeAll()
+    }
 }
 
 /// Why a wait for an offset has ended without it.

@@ -54,12 +54,14 @@ struct TopicLogTests {
         let writer: TopicWriter
 
         /// - Parameter watchMilliseconds: By default longer than a test, so that only the test looks the topic up.
-        static func with(watchMilliseconds: Int64 = 600_000, _ body: (Process) async throws -> Void) async throws {
+        static func with(
+            watchMilliseconds: Int64 = 600_000, searchMilliseconds: Int64 = 20, _ body: (Process) async throws -> Void
+        ) async throws {
             try await AdminNode.with(["myelin.delete.service.topics.enable": "true"]) { node in
                 let client = try MyelinClient(bootstrap: node.address, createsTopics: false)
                 var settings = FollowerSettings()
                 (settings.requestMilliseconds, settings.watchMilliseconds) = (60_000, watchMilliseconds)
-                (settings.retryMilliseconds, settings.searchMilliseconds) = (20, 20)
+                (settings.retryMilliseconds, settings.searchMilliseconds) = (20, searchMilliseconds)
                 let copy = ListCopy()
                 let follower = TopicFollower(topic, into: copy, client: client, settings: settings) {
                     try await node.client.id(of: topic)
@@ -124,6 +126,28 @@ struct TopicLogTests {
             }
             #expect(try await process.values(reaching: 2) == ["x", "y"])
             #expect(await !process.copy.interruptions.isEmpty)
+        }
+    }
+
+    @Test("a change of the metadata makes it find a new topic and a replaced one, and each changes its count")
+    func metadataChanges() async throws {
+        try await Process.with(searchMilliseconds: 600_000) { process in
+            await process.follower.start { _ in }
+            #expect(try await process.values(reaching: 0) == [])
+            #expect(await process.follower.lacksTopic)
+            for values in [["a", "b"], ["x", "y"]] {
+                let count = process.follower.changeCount
+                if values != ["a", "b"] { _ = try await process.node.client.deleteTopics([Self.topic.name]) }
+                try await process.create(with: values)
+                await process.follower.noteMetadataChange()
+                try await process.follower.awaitChange(after: count, until: .now + .seconds(600))
+                try await until { await process.copy.values == values }
+                #expect(try await process.values(reaching: 2) == values)
+            }
+            let count = process.follower.changeCount
+            async let _ = process.append(["z"], at: 2)
+            try await process.follower.awaitChange(after: count, until: .now + .seconds(600))
+            #expect(await process.copy.values == ["x", "y", "z"])
         }
     }
 
