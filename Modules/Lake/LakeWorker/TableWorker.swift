@@ -115,9 +115,13 @@ package actor TableWorker {
         while tools.runtime.isClockInDoubt {
             guard await tools.runtime.pause(for: .milliseconds(100)) else { return }
         }
-        repeat {
-            await watch()
-        } while await tools.runtime.pause(for: watchInterval)
+        while !Task.isCancelled {
+            let changeCount = rows.port.changeCount
+            let hasRead = await watch()
+            guard await tools.runtime.pause(for: watchInterval) else { return }
+            // Without tables, only a row can bring work.
+            if hasRead, beating == nil, slots.isEmpty { await rows.port.awaitChange(after: changeCount) }
+        }
     }
 
     private var watchInterval: Duration {
@@ -125,7 +129,8 @@ package actor TableWorker {
         return .milliseconds(beating != nil && isAlert ? 200 : 1_000)
     }
 
-    private func watch() async {
+    /// - Returns: Whether it could read the rows.
+    private func watch() async -> Bool {
         if tools.now >= refreshAt {
             refreshAt = tools.now + .seconds(10)
             await rows.port.refresh()
@@ -135,7 +140,7 @@ package actor TableWorker {
             let latest = try? await rows.read({ [view, origins] in try Self.update(view, from: $0, origins: origins) }),
             !isStopping
         else {
-            return
+            return false
         }
         // A standalone node's own lake needs no search, so its erasures wait for a worker only for derived topics.
         let isAwaited = tools.settings[.lakeURL] != nil || latest.hasDerivedTopics
@@ -163,6 +168,7 @@ package actor TableWorker {
             beating = tools.runtime.spawn { await self.keepBeating() }
         }
         dispatch()
+        return true
     }
 
     /// Reads only the kinds that have changed. The heads change all the time, so it decodes only the dropped ones.

@@ -97,14 +97,19 @@ package actor DerivedWorker {
     // MARK: Following the rows
 
     private func keepWatching() async {
-        repeat {
-            if !tools.runtime.isClockInDoubt { await watch() }
-        } while await tools.runtime.pause(for: .milliseconds(serving == nil ? 1_000 : 500))
+        while !Task.isCancelled {
+            let changeCount = rows.port.changeCount
+            let hasRead = tools.runtime.isClockInDoubt ? false : await watch()
+            guard await tools.runtime.pause(for: .milliseconds(serving == nil ? 1_000 : 500)) else { return }
+            // Without derived topics, only a row can bring work.
+            if hasRead, serving == nil, slots.isEmpty { await rows.port.awaitChange(after: changeCount) }
+        }
     }
 
-    private func watch() async {
+    /// - Returns: Whether it could read the rows.
+    private func watch() async -> Bool {
         // The table reports why its rows cannot be read.
-        guard let latest = try? await rows.read({ [view] in try Self.update(view, from: $0) }) else { return }
+        guard let latest = try? await rows.read({ [view] in try Self.update(view, from: $0) }) else { return false }
         let before = exchange(&view, with: latest)
         let live = hasLease ? Set(view.workers.live(at: tools.wallClock) + [tools.id]).sorted() : []
         let haveWorkersChanged = workers != live
@@ -123,6 +128,7 @@ package actor DerivedWorker {
             hasHadTopics = true
             serving = tools.runtime.spawn { await self.serve() }
         }
+        return true
     }
 
     /// Reads only the kinds that have changed.

@@ -51,6 +51,12 @@ package struct TopicRows: PortalRows {
         try? await table.probe()
     }
 
+    package var changeCount: Int { table.changeCount }
+
+    package func awaitChange(after count: Int) async {
+        await table.awaitChange(after: count, withinMilliseconds: 10_000)
+    }
+
     package func read<Value: Sendable>(_ body: @escaping @Sendable (any RowIndex) throws -> Value) async throws -> Value
     {
         try await table.read { try body(DecodedRows(index: $0)) }

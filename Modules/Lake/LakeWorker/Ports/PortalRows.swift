@@ -14,6 +14,12 @@ package protocol PortalRows: Sendable {
 
     /// Called every few seconds, so that the rows can follow their cluster's brokers.
     func refresh() async
+
+    /// Grows after the rows that `read` gives have changed.
+    var changeCount: Int { get }
+
+    /// Waits until `changeCount` differs from `count`, or for some seconds. It may return earlier.
+    func awaitChange(after count: Int) async
 }
 
 /// One snapshot of the rows. All lists are sorted by id.

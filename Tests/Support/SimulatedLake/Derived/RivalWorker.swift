@@ -90,6 +90,10 @@ private struct RivalRows: PortalRows, @unchecked Sendable {
 
     func refresh() {}
 
+    var changeCount: Int { scene.rows.changeCount }
+
+    func awaitChange(after count: Int) {}
+
     func read<Value: Sendable>(_ body: @escaping @Sendable (any RowIndex) throws -> Value) throws -> Value {
         try body(scene.rows)
     }

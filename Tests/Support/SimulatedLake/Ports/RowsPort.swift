@@ -11,6 +11,11 @@ struct RowsPort: PortalRows {
 
     func refresh() {}
 
+    var changeCount: Int { process.view.rows.changeCount }
+
+    /// The view advances only when it is read, so the worker has to keep reading.
+    func awaitChange(after count: Int) {}
+
     func read<Value: Sendable>(_ body: @escaping @Sendable (any RowIndex) throws -> Value) throws -> Value {
         let world = process.world
         if world.now >= process.view.staleUntil {
