@@ -44,6 +44,10 @@ extension Admin {
         public var life = ""  // field 13
         /// Whether `cluster restore` has brought a lost cluster back into this life.
         public var isRestored = false  // field 14
+        /// How far the answering broker has read the metadata log. It moves with every change of the metadata.
+        public var metadataOffset: Offset?  // field 15 since 2
+        /// How far it has read the schema registry's topic; nil until it has read that topic once.
+        public var registryOffset: Offset?  // field 16 since 2
         public init() {}
     }
 

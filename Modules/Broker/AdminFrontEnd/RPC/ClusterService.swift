@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import ClusterControl
 internal import Metadata
 internal import Primitives
+internal import SchemaRegistry
 internal import Settings
 internal import Shard
 import Synchronization
@@ -37,6 +38,8 @@ struct ClusterService: RPCSubject {
             $0.canTier = view.image.canTier
             $0.life = view.image.life.name(in: node.identity.clusterID)
             $0.isRestored = !view.image.life.restoredFrom.isEmpty
+            $0.metadataOffset = view.imageOffset
+            $0.registryOffset = node.identity.registry.port?.image?.position
         }
     }
 
