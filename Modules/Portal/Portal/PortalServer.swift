@@ -47,9 +47,10 @@ public struct PortalServer: Sendable {
         let environments = try settings.environments.map {
             try ClusterEnvironment($0, dataDirectory: settings.dataDirectory, clock: clock)
         }
+        var table = TableSettings(portalIndexPath: settings.dataDirectory + "/index.sqlite")
+        table.hearsOfMetadata = true
         let store = try await TenancyStore(
-            TableSettings(portalIndexPath: settings.dataDirectory + "/index.sqlite"),
-            features: Feature.all.map(\.rules), in: environments[0], logger: logger)
+            table, features: Feature.all.map(\.rules), in: environments[0], logger: logger)
         let messenger = Messenger(
             webhookHosts: settings.webhookHosts, mail: settings.mail, features: store.features, clock: clock)
         do {
@@ -68,7 +69,8 @@ public struct PortalServer: Sendable {
             messenger.portal = address
             let worker = PortalWorker(service: service)
             let jobs =
-                [.health, .standby, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
+                [.health, .topicLookUps, .standby, .storeProbe, .lateAudit]
+                + [Job.provisioning(Subject.all.flatMap(\.provisionedRows))]
                 + Subject.all.flatMap(\.jobs)
             return PortalServer(
                 listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })

@@ -36,13 +36,19 @@ public final class UsageFollower: Sendable {
         self.path = path
         copy = UsageCopy(path: path)
         var settings = FollowerSettings()
-        (settings.pollMilliseconds, settings.watchMilliseconds) = (5_000, 10_000)
+        settings.pollMilliseconds = 5_000
+        settings.relyOnMetadataChanges()
         follower = TopicFollower(.usage, into: copy, client: client, settings: settings) {
             if let id = try await admin.id(of: .usage) { return id }
             try await admin.call(Admin.usageStart, .init())
             return try await admin.describeTopic(InternalTopic.usage.name).topicID
         }
     }
+
+    /// Call this after each change of the cluster's metadata, by which the topic may have been replaced.
+    public func noteMetadataChange() async { await follower.noteMetadataChange() }
+
+    var changeCount: Int { follower.changeCount }
 
     /// Makes the brokers count, unless they do already.
     public func startMetering() async throws { if await follower.topicID == nil { try await follower.lookUp() } }

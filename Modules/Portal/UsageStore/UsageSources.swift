@@ -74,6 +74,12 @@ public final class UsageSources: Sendable {
             in: UsageContext(handovers: handovers, archived: archived, skipped: report, startedAt: now))
     }
 
+    /// Call this after each change of the home cluster's metadata, by which the archive's topic may have appeared.
+    public func noteMetadataChange() async { await archive.noteMetadataChange() }
+
+    /// Grows after an index or the archive has changed, and when a cluster's reports stop or start arriving.
+    public var changeCount: Int { followers.reduce(archive.changeCount) { $0 + $1.follower.changeCount } }
+
     /// Closes the archive and the files of removed environments.
     public func close() async throws {
         try await archive.close()
@@ -163,19 +169,27 @@ public final class UsageSources: Sendable {
     // MARK: Archiving
 
     /// Uploads the days of which this portal knows more than the archive, and deletes the stretches that they replace.
-    public func archive(at now: Timestamp) async throws {
+    ///
+    /// - Returns: False if the archive still lacks something, which a later call uploads.
+    @discardableResult
+    public func archive(at now: Timestamp) async throws -> Bool {
+        var known: [Stretch] = []
         let copies = followers.map { ($0.environment, $0.follower.copy) } + removed.map { ($0.environment, $0.copy) }
         for (name, copy) in copies {
             let index = Index(environment: name, copy: copy, file: try await copy.stored())
             let kept = try await index.stretches().filter { $0.day.distance(to: Day(now)) <= Stretch.keptDayCount }
             for stretch in try await due(kept, at: now) { try await upload(stretch, from: index, at: now) }
+            known += kept
         }
-        let deletions = try await archive.read { rows in
-            try rows.stretches().superseded.flatMap {
+        let (archived, deletions) = try await archive.read { rows in
+            let archived = try rows.stretches()
+            let deletions = try archived.superseded.flatMap {
                 ArchiveRecord.deleting($0, partCount: try rows.partCount(of: $0))
             }
+            return (Dictionary(grouping: archived, by: \.day), deletions)
         }
         try await archive.write(deletions)
+        return known.allSatisfy { stretch in archived[stretch.day, default: []].contains { $0.covers(stretch) } }
     }
 
     private func upload(_ stretch: Stretch, from index: Index, at now: Timestamp) async throws {

@@ -16,8 +16,8 @@ package struct Job: Sendable {
         case eachEnvironment
     }
 
-    /// Without this, the worker skips the rounds.
-    package enum Need {
+    /// Without this, the rounds wait. Each case includes the ones above it.
+    package enum Need: Comparable {
         case nothing
         /// The portal does not stand by.
         case rows
@@ -25,14 +25,12 @@ package struct Job: Sendable {
         case account
     }
 
-    /// When the worker runs the rounds.
+    /// How often a job has rounds while it has work. A job without triggers always has.
     package enum Pace {
         /// After each period, but only every `JobAlarms.idleInterval` while the portal is idle.
         case usual
         /// After each period, because it reacts to what clients do in a cluster.
         case vigilant
-        /// After each period, while the rows meet one of the triggers.
-        case triggered([JobTrigger])
     }
 
     /// Unique among the jobs. It appears in the log beside the errors of a round, and in the portal's health.
@@ -44,6 +42,7 @@ package struct Job: Sendable {
     /// Sets up what the rounds remember from one to the next.
     let begin: @Sendable (PortalWorker, ClusterEnvironment) -> Round
     private(set) var pace = Pace.usual
+    private(set) var triggers: [JobTrigger] = []
     /// Whether a round lasts for as long as it works well.
     private(set) var isContinuous = false
 
@@ -80,7 +79,13 @@ package struct Job: Sendable {
         }
     }
 
-    package func woken(by triggers: [JobTrigger]) -> Job { paced(.triggered(triggers)) }
+    /// Lets the job sleep until one of the triggers is met. A round that depends on anything else, such as the time,
+    /// says so to `PortalWorker.alarm`. A round that throws is repeated in any case.
+    package func woken(by triggers: [JobTrigger]) -> Job {
+        var job = self
+        job.triggers = triggers
+        return job
+    }
 
     package func paced(_ pace: Pace) -> Job {
         var job = self

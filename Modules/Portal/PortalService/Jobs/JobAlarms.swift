@@ -2,105 +2,120 @@
 
 internal import PortalAPI
 internal import Primitives
-internal import Synchronization
 internal import RowStore
+internal import Synchronization
+internal import Tenancy
+internal import Usage
 
-/// Lets jobs sleep while they have nothing to do. One look at the rows each second stands in for their own.
+/// Lets jobs sleep while they have nothing to do. It reads the rows only after they have changed, and asks no cluster.
+/// - SeeAlso: docs/contributing/decisions/0092-sleeping-jobs.md
 final class JobAlarms: Sendable {
-    private struct Sleeper {
-        let pace: Job.Pace
-        let alarm: AsyncStream<Void>.Continuation
-    }
-
-    /// The triggered jobs that have work in some rows, at some times.
-    private struct Finding {
-        let position: Int64
-        /// The renewal of a lease is no activity.
-        let activityPosition: Int64
-        let times: ClosedRange<Timestamp>
-        let busy: [Sleeper]
+    private struct State {
+        var alarms: [JobAlarm] = []
+        /// An uptime.
+        var activeAt: Duration
+        /// A portal that has had an account is in use.
+        var hasAccount = false
+        var rowChangeCount = 0
+        var day: Day?
+        var dayChangeCount = 0
+        /// By the job's name.
+        var roundCounts: [String: Int] = [:]
     }
 
     /// A portal is idle after this long without a request, a changed row or an unhealthy cluster.
     private static let idleDelay = Duration.seconds(60)
     /// Below the minute for which a broker trusts a portal's reports, with their own pauses.
     static let idleInterval = Duration.seconds(15)
-    /// How far the triggers look ahead, and so how long their results hold for unchanged rows.
-    private static let horizonMilliseconds: Int64 = 30_000
+    /// The clock can jump, so no sleep can end exactly at a time that a row names.
+    private static let tick = Duration.seconds(1)
 
     private let clock: PortalClock
-    private let sleepers = Mutex<[Sleeper]>([])
-    private let activeAt: Mutex<Duration>
+    private let state: Mutex<State>
 
     init(clock: PortalClock) {
         self.clock = clock
-        activeAt = Mutex(clock.uptime)
+        state = Mutex(State(activeAt: clock.uptime))
     }
 
-    func alarm(for pace: Job.Pace) -> AsyncStream<Void> {
-        AsyncStream(bufferingPolicy: .bufferingNewest(1)) { alarm in
-            sleepers.withLock { $0.append(Sleeper(pace: pace, alarm: alarm)) }
+    var rowChangeCount: Int { state.withLock { $0.rowChangeCount } }
+    var dayChangeCount: Int { state.withLock { $0.dayChangeCount } }
+    func roundCount(of job: String) -> Int { state.withLock { $0.roundCounts[job] ?? 0 } }
+
+    func noteRound(of job: Job) { state.withLock { $0.roundCounts[job.name, default: 0] += 1 } }
+
+    /// - Returns: Whether the portal was idle.
+    @discardableResult
+    func noteActivity() -> Bool {
+        state.withLock { exchange(&$0.activeAt, with: clock.uptime) + Self.idleDelay <= $0.activeAt }
+    }
+
+    /// Sets the alarms off when they are due, until the task is cancelled.
+    func run(in service: SelfService) async {
+        repeat { ring(in: service) } while (try? await clock.sleep(for: Self.tick)) != nil
+    }
+
+    /// Call this before the first round of `job`, which tells each alarm what the rows hold for it.
+    func install(_ alarms: [JobAlarm]) { state.withLock { $0.alarms = alarms } }
+
+    /// Sets off the alarms that are due. It looks only at memory.
+    func ring(in service: SelfService) {
+        if service.store.standing.hold != nil || service.environments.contains(where: { $0.health.state != .healthy }) {
+            noteActivity()
         }
+        let moment = moment(in: service)
+        for alarm in state.withLock({ $0.alarms }) { alarm.ringIfDue(at: moment) }
     }
 
-    /// Whether a job has to wait for its alarm before its next round.
-    func holdsBack(_ pace: Job.Pace) -> Bool {
-        switch pace {
-        case .usual: activeAt.withLock { $0 + Self.idleDelay <= clock.uptime }
-        case .vigilant: false
-        case .triggered: true
+    func moment(in service: SelfService) -> JobAlarm.Moment {
+        let (now, uptime) = (clock.now, clock.uptime)
+        let (isIdle, hasAccount) = state.withLock { state in
+            if exchange(&state.day, with: Day(now)) != Day(now) { state.dayChangeCount += 1 }
+            return (state.activeAt + Self.idleDelay <= uptime, state.hasAccount)
         }
+        return JobAlarm.Moment(
+            service: service, now: now, uptime: uptime, isIdle: isIdle,
+            metNeed: service.metNeed(hasAccount: hasAccount))
     }
 
-    func noteActivity() {
-        let wasIdle = activeAt.withLock { exchange(&$0, with: clock.uptime) + Self.idleDelay <= $0 }
-        if wasIdle { wakeUsualJobs() }
-    }
-
-    /// Sets the alarms off. It has to begin after all of them were made.
+    /// Finds out what changed rows mean for the other jobs.
     var job: Job {
         Job("alarms", seconds: 1, needs: .nothing) { [self] worker, _ in
-            var (found, wokenAt) = (Finding?.none, clock.uptime)
+            var seen: [Int64] = []
             return { [self] _ in
-                let earlier = found.take()
-                defer {
-                    let isWell = worker.service.environments.allSatisfy { $0.health.state == .healthy }
-                    if found == nil || found?.activityPosition != earlier?.activityPosition || !isWell {
-                        noteActivity()
-                    }
+                let (version, hasAccount): ([Int64], Bool)
+                do { (version, hasAccount) = try await worker.store.read { [self] in try review($0) } } catch {
+                    noteActivity()
+                    throw error
                 }
-                found = try await worker.store.read { [self] in try finding(in: $0, after: earlier) }
-                // A job whose work has ended gets one more round, in which it forgets that work.
-                for job in (found?.busy ?? []) + (earlier?.busy ?? []) { job.alarm.yield() }
-                if wokenAt + Self.idleInterval <= clock.uptime {
-                    wokenAt = clock.uptime
-                    wakeUsualJobs()
+                let isNews = exchange(&seen, with: version) != version
+                if isNews { noteActivity() }
+                state.withLock { state in
+                    state.hasAccount = state.hasAccount || hasAccount
+                    if isNews { state.rowChangeCount += 1 }
                 }
+                ring(in: worker.service)
                 return .zero
             }
         }
+        .woken(by: [.change { service, _ in service.store.table.changeCount }])
         .paced(.vigilant)
     }
 
-    private func finding(in stored: StoredRows, after earlier: Finding?) throws -> Finding {
-        let position = try stored.rows.position()
-        if let earlier, earlier.position == position, earlier.times.contains(stored.now) { return earlier }
-        let horizon = stored.now.advanced(byMilliseconds: Self.horizonMilliseconds)
-        let busy = try sleepers.withLock { $0 }.filter { sleeper in
-            guard case .triggered(let triggers) = sleeper.pace else { return false }
-            return try triggers.contains { try $0.isMet(by: stored, until: horizon) }
-        }
-        return Finding(
-            position: position, activityPosition: try stored.positionBesidesHeartbeats(), times: stored.now...horizon,
-            busy: busy)
-    }
-
-    private func wakeUsualJobs() {
-        for sleeper in sleepers.withLock({ $0 }) { if case .usual = sleeper.pace { sleeper.alarm.yield() } }
+    /// - Returns: A version of the rows that the renewal of a lease leaves alone, and whether they have an account.
+    private func review(_ stored: StoredRows) throws -> ([Int64], Bool) {
+        for alarm in state.withLock({ $0.alarms }) { try alarm.note(stored) }
+        return ([stored.rows.mark.history, try stored.positionBesidesHeartbeats()], try stored.rows.has(Account.kind))
     }
 }
 
 extension SelfService {
     /// Gives the jobs of an idle portal their usual pace back.
-    package func noteRequest() { alarms.noteActivity() }
+    package func noteRequest() { if alarms.noteActivity() { alarms.ring(in: self) } }
+
+    /// The greatest need of jobs that the portal meets now.
+    func metNeed(hasAccount: Bool) -> Job.Need {
+        guard store.standing.hold == nil, !clock.isInDoubt() else { return .nothing }
+        return hasAccount ? .account : .rows
+    }
 }

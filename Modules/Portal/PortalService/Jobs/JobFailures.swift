@@ -33,6 +33,12 @@ final class JobFailures: Sendable {
 
     init(clock: PortalClock) { self.clock = clock }
 
+    /// False from a job's first failure on, long before it counts as failing.
+    var isEmpty: Bool {
+        let now = clock.uptime
+        return streaks.withLock { $0.values.allSatisfy { streak in streak.endsAt.map { $0 <= now } ?? false } }
+    }
+
     /// Sorted by name.
     var failing: [FailingJob] {
         let now = clock.uptime

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Logging
+internal import Primitives
+internal import RowStore
 internal import Tenancy
 internal import UsageStore
 
@@ -8,28 +10,32 @@ internal import UsageStore
 package struct PortalWorker: Sendable {
     /// The most rows that a job puts into one change.
     package static let batchCount = 200
-    /// How soon a job that lacks what it needs is tried again.
+    /// The shortest pause after a round that has failed.
     private static let retryInterval = Duration.seconds(1)
 
     package let service: SelfService
+    /// That of the job to whose rounds this worker was passed; nil while a test runs them by hand.
+    package let alarm: JobAlarm?
 
     package var clock: PortalClock { service.clock }
     var messenger: Messenger { service.messenger }
     package var store: TenancyStore { service.store }
     package var provisioner: Provisioner { service.context.provisioner }
 
-    package init(service: SelfService) { self.service = service }
+    package init(service: SelfService) { (self.service, alarm) = (service, nil) }
+
+    private init(service: SelfService, alarm: JobAlarm) { (self.service, self.alarm) = (service, alarm) }
 
     /// Works until the task is cancelled, and then saves the clusters' histories and closes the files of the usage.
     package func run(_ jobs: [Job]) async {
         await service.usage.sources.start()
+        let alarms = (jobs + [service.alarms.job]).flatMap { job in
+            environments(of: job).map { JobAlarm(for: job, in: $0) }
+        }
+        service.alarms.install(alarms)
         await withDiscardingTaskGroup { group in
-            for job in jobs + [service.alarms.job] {
-                for environment in environments(of: job) {
-                    let alarm = service.alarms.alarm(for: job.pace)
-                    group.addTask { await repeatRounds(of: job, in: environment, wokenBy: alarm) }
-                }
-            }
+            for alarm in alarms { group.addTask { await repeatRounds(wokenBy: alarm) } }
+            await service.alarms.run(in: service)
         }
         for environment in service.environments {
             environment.memory.saveHistory(logger: service.logger)
@@ -53,35 +59,45 @@ package struct PortalWorker: Sendable {
         }
     }
 
+    /// Nil if `body` fails, and the job then gets a further round. For failures that another job reports.
+    func orLater<Value>(_ body: () async throws -> Value?) async -> Value? {
+        do { return try await body() } catch {
+            alarm?.pollAgain()
+            return nil
+        }
+    }
+
     private func environments(of job: Job) -> [ClusterEnvironment] {
         job.scope == .eachEnvironment ? service.environments : [service.environments[0]]
     }
 
     /// Logs an error only when it differs from the previous one.
-    private func repeatRounds(of job: Job, in environment: ClusterEnvironment, wokenBy alarm: AsyncStream<Void>) async {
+    private func repeatRounds(wokenBy alarm: JobAlarm) async {
+        let (job, environment, alarms) = (alarm.job, alarm.environment, service.alarms)
         await withTaskGroup(of: Void.self) { tasks in
-            let round = job.begin(self, environment)
-            var (told, need, alarm) = ("", job.need, alarm.makeAsyncIterator())
+            let round = job.begin(PortalWorker(service: service, alarm: alarm), environment)
+            var (told, rings) = ("", alarm.rings.makeAsyncIterator())
             while !Task.isCancelled {
-                // A job that has failed runs again without its alarm, so that its recovery is noticed.
-                if told.isEmpty, service.alarms.holdsBack(job.pace), await alarm.next() == nil { return }
-                var pause = Self.retryInterval
+                guard alarm.beginRound(at: alarms.moment(in: service)) else {
+                    // A job that has failed waits only for its need, as in a standby, and does not count as failing.
+                    service.context.jobFailures.forget(job.name, in: environment.name)
+                    await rings.next()
+                    continue
+                }
+                var pause = max(job.period, Self.retryInterval)
                 do {
-                    try await watching(job, in: environment) {
-                        guard try await has(need) else { return }
-                        // A portal that has had an account is in use.
-                        if need == .account { need = .rows }
-                        pause = job.period + (try await round(&tasks))
-                    }
+                    try await watching(job, in: environment) { pause = job.period + (try await round(&tasks)) }
+                    alarms.noteRound(of: job)
                     told = ""
-                } catch is StandingBy {
-                    // The standby began during the round, and `Job.standby` logs it.
-                } catch is StillMigrating {
-                    // The next round waits for the migrations again.
                 } catch {
                     guard !Task.isCancelled else { return }
-                    if told != "\(error)" { service.logger.warning("\(error)", metadata: ["work": "\(job.name)"]) }
-                    (told, pause) = ("\(error)", max(pause, job.period))
+                    alarm.noteUnfinishedRound()
+                    if error is StandingBy || error is StillMigrating {
+                        // `Job.standby` logs the one, and the next round waits for the other again.
+                        pause = Self.retryInterval
+                    } else if exchange(&told, with: "\(error)") != "\(error)" {
+                        service.logger.warning("\(error)", metadata: ["work": "\(job.name)"])
+                    }
                 }
                 try? await clock.sleep(for: pause)
             }
@@ -109,9 +125,9 @@ package struct PortalWorker: Sendable {
     }
 
     private func has(_ need: Job.Need) async throws -> Bool {
-        guard need != .nothing else { return true }
-        guard store.standing.hold == nil, !clock.isInDoubt() else { return false }
-        guard need == .account else { return true }
-        return try await store.read { try !$0.page(Account.self, atMost: 1).isEmpty }
+        guard need == .account, service.metNeed(hasAccount: true) == .account else {
+            return need <= service.metNeed(hasAccount: false)
+        }
+        return try await store.read { try $0.rows.has(Account.kind) }
     }
 }

@@ -20,6 +20,7 @@ extension Job {
         worker, environment in
         { _ in Job.rest(afterHandling: try await worker.reviewIdentities(in: environment)) }
     }
+    .woken(by: [.cluster, .rows])
 }
 
 extension PortalWorker {

@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Logging
 internal import Primitives
+internal import Synchronization
 internal import Telemetry
 internal import WireProtocol
 
@@ -50,7 +51,9 @@ package actor AuditLog {
     private let clock: PortalClock
     private let logger: Logger
     /// While it has entries, no request waits for the cluster.
-    private var backlog: AuditBacklog
+    private var backlog: AuditBacklog { didSet { isBehind.store(backlog.count > 0, ordering: .relaxed) } }
+    /// Whether the backlog has entries, for callers that must not wait for the actor.
+    private let isBehind: Atomic<Bool>
     /// The entries for which the backlog has had no room.
     private var omittedCount = 0
     /// Why the cluster has not taken the last entries that it was sent.
@@ -61,7 +64,10 @@ package actor AuditLog {
         let backlog = AuditBacklog(in: environment.dataDirectory)
         for path in backlog.unreadable { logger.error("\(path) cannot be used: it is not an audit entry") }
         self.backlog = backlog
+        isBehind = Atomic(backlog.count > 0)
     }
+
+    fileprivate nonisolated var hasBacklog: Bool { isBehind.load(ordering: .relaxed) }
 
     /// Nil while the portal can keep the entries of further actions.
     package var obstacle: AuditUnavailable? {
@@ -145,4 +151,5 @@ extension Job {
     package static let lateAudit = Job.repeating("audit", seconds: 1, needs: .nothing) {
         try await $0.service.auditLog.sendWaiting()
     }
+    .woken(by: [.pending { $0.auditLog.hasBacklog }])
 }

@@ -9,8 +9,6 @@ package struct RequestReceipts: Sendable {
     /// Leaves room for the decision in the same row.
     private static let responseByteCountMax = 256 << 10
 
-    static let expiry = JobTrigger.due(KeyedRequest.self, "createdAt", milliseconds: KeyedRequest.lifeMilliseconds)
-
     let store: TenancyStore
 
     package enum Start: Sendable {

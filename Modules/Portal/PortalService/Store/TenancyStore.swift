@@ -164,11 +164,17 @@ package struct TenancyStore: Sendable {
 extension SelfService {
     /// Waits until reads see every change that any portal has made so far, unless the cluster is in trouble.
     package func catchUp() async { await store.catchUpIfPossible() }
+
+    /// Whether no portal had written a row when this one last asked the cluster.
+    package var lacksRows: Bool {
+        get async { await store.table.lacksTopic }
+    }
 }
 
 extension Job {
     /// A portal that is not ready gets no requests, so it has to find out by itself that it can store changes again.
     package static let storeProbe = Job.repeating("probe", seconds: 1) { try await $0.store.probe() }
+        .woken(by: [.pending { $0.store.table.needsProbe }])
 }
 
 /// Rows of a table as values.

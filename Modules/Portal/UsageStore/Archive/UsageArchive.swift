@@ -28,7 +28,7 @@ final class UsageArchive: Sendable {
         copy = ArchiveCopy(path: path, skipped: report)
         var following = FollowerSettings()
         following.needsTombstones = true
-        (following.searchMilliseconds, following.watchMilliseconds) = (2_000, 10_000)
+        following.relyOnMetadataChanges()
         following.pollMilliseconds = 5_000
         follower = TopicFollower(.portalUsage, into: copy, client: client, settings: following) {
             try await admin.id(of: .portalUsage)
@@ -41,6 +41,10 @@ final class UsageArchive: Sendable {
     func start() async {
         await follower.start { [report] in report("topic _portal_usage cannot be read: \(TableIndex.text(of: $0))") }
     }
+
+    func noteMetadataChange() async { await follower.noteMetadataChange() }
+
+    var changeCount: Int { follower.changeCount }
 
     func close() async throws {
         await follower.close()

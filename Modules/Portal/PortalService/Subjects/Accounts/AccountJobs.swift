@@ -12,7 +12,10 @@ extension Job {
         try await worker.store.expire(OneTimeLink.self, where: "expiresAt", upTo: worker.clock.expiryTime)
         try await RequestReceipts(store: worker.store).expire()
     }
-    .woken(by: [.due(AccessToken.self, "expiresAt"), .due(OneTimeLink.self, "expiresAt"), RequestReceipts.expiry])
+    .woken(by: [
+        .due(AccessToken.self, "expiresAt"), .due(OneTimeLink.self, "expiresAt"),
+        .due(KeyedRequest.self, "createdAt", milliseconds: KeyedRequest.lifeMilliseconds),
+    ])
 
     /// Deletes the tokens of teams that have expired, and warns of those that soon will.
     package static let teamTokenExpiry = Job.repeating("team tokens", seconds: 10) { worker in
@@ -27,6 +30,7 @@ extension Job {
     package static let tokenUses = Job.repeating("token uses", seconds: 1) {
         try await $0.service.accounts.state.tokenUses.save(in: $0.store)
     }
+    .woken(by: [.pending { !$0.accounts.state.tokenUses.isEmpty }])
 
     /// With one round a second, this renews the groups of some 20,000 people in time.
     private static let renewalCountMax = 16
@@ -75,6 +79,7 @@ extension Job {
         worker.service.logger.notice("single sign-on is enforced on all portals of this cluster")
         while try await worker.store.change({ try $0.accounts.endPasswordSessions(atMost: PortalWorker.batchCount) }) {}
     }
+    .woken(by: [.rows])
 }
 
 extension AccountService {

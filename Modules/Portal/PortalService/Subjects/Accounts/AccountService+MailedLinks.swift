@@ -89,4 +89,5 @@ extension Job {
             try await worker.service.accounts.mailPasswordLink(to: email)
         }
     }
+    .woken(by: [.pending { $0.accounts.state.linkMailing.hasForgottenPassword }])
 }

@@ -23,5 +23,7 @@ final class LinkMailing: Sendable {
         guard isNoted else { throw TooManyUses(seconds: 10) }
     }
 
+    var hasForgottenPassword: Bool { forgotten.withLock { !$0.isEmpty } }
+
     func nextForgottenPassword() -> String? { forgotten.withLock { $0.popFirst() } }
 }

@@ -16,6 +16,8 @@ final class TokenUses: Sendable {
 
     private let times = Mutex<[User: Timestamp]>([:])
 
+    var isEmpty: Bool { times.withLock { $0.isEmpty } }
+
     func note(_ holder: Holder, at time: Timestamp) {
         if let token = holder.token {
             guard token.use == .api, token.isNews(useAt: time) else { return }

@@ -33,10 +33,14 @@ struct StorageWatch {
     }
 
     mutating func round() async throws -> Duration {
+        defer { if let dueAt { worker.alarm?.wake(at: dueAt) } }
         let isDue = dueAt.map { $0 <= worker.clock.uptime } ?? false
-        if try await quiet.maySkipRound(of: worker.service), !isDue { return QuietUsage.rest }
+        if try await quiet.maySkipRound(of: worker), !isDue { return QuietUsage.rest }
         // The job that follows the usage logs why it cannot be read.
-        guard environment.health.answers, let latest = try? await environment.usage.read({ try $0.span()?.upperBound }),
+        guard environment.health.answers,
+            let latest = await worker.orLater({ [environment] in
+                try await environment.usage.read { try $0.span()?.upperBound }
+            }),
             latest != reportedAt || isDue
         else { return .zero }
         reportedAt = latest

@@ -31,6 +31,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.rows, .cluster])
 }
 
 private struct ErasureWatch {
@@ -55,15 +56,21 @@ private struct ErasureWatch {
             try $0.all(Erasure.self, matching: ["environment": name, "state": "open"], atMost: .max)
         }
         let listsAll = nextList <= now
+        if !open.isEmpty { worker.alarm?.pollAgain() }
+        if !listsAll { worker.alarm?.wake(at: nextList) }
         guard environment.health.answers, listsAll || !open.isEmpty else { return }
         if listsAll { nextList = now + Self.listInterval }
-        guard let orders = try await list(listsAll ? [] : open.map(\.order)) else { return }
+        guard let orders = try await list(listsAll ? [] : open.map(\.order)) else {
+            worker.alarm?.pollAgain()
+            return
+        }
         let memory = worker.service.erasure.memory
         let current = Dictionary(orders.map { ($0.id, $0) }) { $1 }
         memory.orders(in: environment) { $0.merge(current) { $1 } }
         let unsettled = try await worker.store.read { rows in
             try orders.filter { try rows.find(Erasure.self, Erasure.id(name, $0.id))?.state != .certified }
         }
+        if !unsettled.isEmpty { worker.alarm?.pollAgain() }
         for order in unsettled { try await record(order) }
         let settled = Set(current.keys).subtracting(unsettled.map(\.id))
         memory.orders(in: environment) { orders in orders = orders.filter { !settled.contains($0.key) } }

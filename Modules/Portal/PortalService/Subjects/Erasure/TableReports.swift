@@ -25,9 +25,11 @@ extension Job {
                 try await environment.admin.reportTables(report)
                 (sent, nextRepeat) = (report, worker.clock.uptime + .seconds(10))
             }
+            if report != sent || !report.names.isEmpty { worker.alarm?.pollAgain() }
             return min(Job.rest(afterHandling: report.names.count), .seconds(20))
         }
     }
+    .woken(by: [.rows])
 }
 
 /// A report takes several rows of every table, so it is kept while those stay the same.

@@ -44,7 +44,10 @@ extension PortalWorker {
             }
         }
         // A difference that is part of another portal's change, or of a broker's lag, is gone after this.
-        if !drifted.isEmpty { try await clock.sleep(for: .seconds(1)) }
+        if !drifted.isEmpty {
+            alarm?.pollAgain()
+            try await clock.sleep(for: .seconds(1))
+        }
         var fault: (any Error)?
         for user in drifted {
             do { try await provisioner.settleIdentities(of: user, in: environment) } catch { fault = error }

@@ -17,13 +17,14 @@ extension Job {
             }
         }
     }
+    .woken(by: [.pending { $0.sql.state?.cache.isEmpty == false }])
 
     /// Tells the owners of the tables that have stopped or are behind, and of those that have recovered.
     package static let tableNotices = Job("table notices", seconds: 3) { worker, _ in
         // A worker that restarts is no news, so its tables count as suspect for a while first.
         var unattendedSince: [String: Duration] = [:]
         return { _ in
-            let (troubled, unattended) = try await worker.store.read { rows in
+            let (troubled, unattended, hasTables) = try await worker.store.read { rows in
                 let live = try rows.page(LakeLease.self, atMost: .max).filter { $0.isLive(at: rows.now) }.map(\.id)
                 let suspect = RowCondition.any([
                     .member("state", among: ["stopped", "behind"]), .not(.member("worker", among: live)),
@@ -36,15 +37,18 @@ extension Job {
                     .map { String($0.key.dropFirst(Lake<Draft>.noticePrefix.count)) }
                 let own = heads.filter { $0.state == .stopped || $0.state == .behind }
                 func ids(_ heads: [LakeHead]) -> [String] { heads.map { OwnedTopic.id($0.environment, $0.topic) } }
-                return (ids(own) + told, ids(heads))
+                return (ids(own) + told, ids(heads), try rows.rows.has(LakeHead.kind))
             }
             let now = worker.clock.uptime
             unattendedSince = Dictionary(unattended.map { ($0, unattendedSince[$0] ?? now) }) { $1 }
             let topics = Set(troubled + unattendedSince.filter { now - $1 >= .seconds(60) }.keys).sorted()
             for topic in topics { try await worker.store.changeIfNeeded { try $0.lake.tellOwner(about: topic) } }
+            // A lease ends without a change of its row.
+            if hasTables || !topics.isEmpty { worker.alarm?.pollAgain() }
             return Job.rest(afterHandling: topics.count)
         }
     }
+    .woken(by: [.rows])
 
     /// Finds the tables that run without getting their work done. A standstill changes no row, so it reads all of them.
     package static let tableHealth = Job("table health", seconds: 30) { worker, _ in
@@ -60,6 +64,7 @@ extension Job {
             return Job.rest(afterHandling: 5 * count)
         }
     }
+    .woken(by: [.any(LakeTable.self), .having(Notice.self, "type", among: [NoticeType.tableFailing.rawValue])])
 
     /// Drops the usage of tables that is in closed statements, and too old for the figures of the last 30 days.
     package static let tableUseExpiry = Job.repeating("table usage", seconds: 10) { worker in
@@ -74,4 +79,5 @@ extension Job {
         try await worker.store.change { for id in due { try $0.lake.forgetUse(id, before: start) } }
         worker.store.logExpiry(of: "old usage from \(due.count) rows of kind \(LakeUse.kind)")
     }
+    .woken(by: [.rows, .day])
 }

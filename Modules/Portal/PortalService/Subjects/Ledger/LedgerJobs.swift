@@ -23,11 +23,12 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.rows])
 
     package static let budgets = Job("budgets", seconds: 2, needs: .account) { worker, _ in
         var (usage, quiet) = (RunningUsage(), QuietUsage())
         return { _ in
-            if try await quiet.maySkipRound(of: worker.service) { return QuietUsage.rest }
+            if try await quiet.maySkipRound(of: worker) { return QuietUsage.rest }
             guard await worker.isUsageKnown() else { return .zero }
             let start = worker.clock.uptime
             try await worker.watchBudgets(&usage)
@@ -35,22 +36,26 @@ extension Job {
             return min((worker.clock.uptime - start) * restFactor, restMax)
         }
     }
+    .woken(by: [.usage, .rows, .day])
 
     /// Closes each month once its usage is final.
     package static let closing = Job("closing", seconds: 2, needs: .account) { worker, _ in
-        let closer = MonthCloser(service: worker.service)
+        let closer = MonthCloser(worker: worker)
         return { _ in
             if await worker.isUsageKnown() { try await closer.closeWhatIsFinal() }
             return .zero
         }
     }
+    .woken(by: [.usage, .rows, .day])
 }
 
 extension PortalWorker {
     private static let payerCountMax = 200
 
     /// The jobs that follow the usage log why it cannot be read.
-    fileprivate func isUsageKnown() async -> Bool { (try? await service.usage.sources.coverage()) != nil }
+    fileprivate func isUsageKnown() async -> Bool {
+        await orLater { try await service.usage.sources.coverage() } != nil
+    }
 
     /// - Parameter tenants: Nil for all.
     fileprivate func notePayers(among tenants: Set<String>?) async throws {

@@ -22,21 +22,25 @@ struct MonthCloser: Sendable {
     /// How long a portal that lacks some of the month waits for a cluster to return, or for a portal that has it all.
     private static let incompleteWaitMilliseconds = 3 * Day.milliseconds
 
-    let service: SelfService
+    let worker: PortalWorker
     private let attempt = Secret.random(count: 12)
+    private var service: SelfService { worker.service }
     private var store: TenancyStore { service.store }
 
-    init(service: SelfService) { self.service = service }
+    init(worker: PortalWorker) { self.worker = worker }
 
     /// Opens the books if necessary, and closes the oldest open month if it is due.
     func closeWhatIsFinal() async throws {
         let known = try await service.usage.sources.coverage()
         let first = Day(known.span?.lowerBound ?? service.clock.now).month
-        let (opensBooks, due) = try await store.read { rows in
+        let (opensBooks, due, open) = try await store.read { rows in
             var draft = Draft(rows, at: rows.now)
             try draft.billing.openBooks(from: first)
-            return (!draft.changes.isEmpty, try rows.billing.monthToClose(at: service.clock.now))
+            let open = try rows.billing.books(at: rows.now).firstOpenMonth
+            return (!draft.changes.isEmpty, try rows.billing.monthToClose(at: service.clock.now), open)
         }
+        // The month becomes final without any change, and so does the lease of another portal end.
+        if due != nil || Day(open.finalAt) <= service.clock.today { worker.alarm?.pollAgain() }
         if opensBooks { return try await store.change { try $0.billing.openBooks(from: first) } }
         guard let month = due, try await brokersConfirm(month.finalAt, known) else { return }
         let flaws = try await service.usage.sources.coverageAfterCatchingUp().flaws(in: month.days)

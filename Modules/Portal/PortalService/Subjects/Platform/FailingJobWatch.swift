@@ -21,7 +21,9 @@ struct FailingJobWatch {
     init(worker: PortalWorker, home: ClusterEnvironment) {
         self.worker = worker
         self.home = home
-        inheritsAt = worker.clock.uptime + JobFailures.patience * 2
+        let inheritsAt = worker.clock.uptime + JobFailures.patience * 2
+        self.inheritsAt = inheritsAt
+        worker.alarm?.wake(at: inheritsAt)
     }
 
     mutating func round() async throws {
@@ -42,6 +44,7 @@ struct FailingJobWatch {
             for notice in notices where !stored.contains(notice.key) { try draft.notices.raise(notice) }
         }
         raised = Set(notices.map(\.key))
+        if !raised.isEmpty { worker.alarm?.pollAgain() }
     }
 
     private func report(_ failing: [FailingJob]) async throws {

@@ -6,22 +6,37 @@ internal import Logging
 internal import MyelinClient
 internal import PortalAPI
 internal import Primitives
+internal import RowStore
 internal import Settings
+internal import UsageStore
 internal import WireProtocol
 
 extension Job {
     /// Keeps each cluster's health in memory, and tells the portal's clients which brokers there are, so that they can
     /// do without those of the settings.
-    package static let health = Job("health", seconds: 0, in: .eachEnvironment, needs: .nothing) { _, environment in
+    package static let health = Job("health", seconds: 0, in: .eachEnvironment, needs: .nothing) {
+        worker, environment in
         var watch = HealthWatch(environment)
         return { _ in
-            let start = environment.clock.uptime
+            let (start, counts) = (environment.clock.uptime, environment.monitor.changeCounts)
             await watch.look()
+            if environment.monitor.changeCounts != counts { worker.service.alarms.ring(in: worker.service) }
             // Requests wait for an unwell cluster to recover, so it is asked more often, unless it is large.
             let rest = min(max((environment.clock.uptime - start) * 10, .milliseconds(500)), .seconds(2))
             return environment.health.state == .healthy ? .seconds(2) : rest
         }
     }
+    .paced(.vigilant)
+
+    /// Makes the followers of internal topics find out whether their topic has appeared or was replaced.
+    package static let topicLookUps = Job.inEachEnvironment("topic look-ups", seconds: 1, needs: .nothing) {
+        worker, environment in
+        await environment.usage.noteMetadataChange()
+        guard environment === worker.service.environments[0] else { return }
+        await worker.store.table.noteMetadataChange()
+        await worker.service.usage.sources.noteMetadataChange()
+    }
+    .woken(by: [.cluster])
     .paced(.vigilant)
 
     /// Adds what `Job.health` and `Job.groups` have seen to each cluster's history. It asks no broker.
@@ -38,7 +53,7 @@ extension Job {
 
     /// Follows the progress of the replicas that are moving.
     package static let reassignments = Job("reassignments", seconds: 5, in: .eachEnvironment, needs: .nothing) {
-        _, environment in
+        worker, environment in
         { _ in
             let (health, memory) = (environment.health, environment.memory)
             var reassignment: Reassignment?
@@ -49,14 +64,17 @@ extension Job {
                 list = try await environment.admin.call(Admin.partitionMoveList, .init())
             }
             reassignment = Reassignment(list, after: memory.contents.reassignment, at: environment.clock.uptime)
+            if !list.moves.isEmpty || !list.unreachable.isEmpty { worker.alarm?.pollAgain() }
             return min(Job.rest(afterHandling: list.moves.count), .seconds(30))
         }
     }
+    .woken(by: [.cluster])
 
     /// Tells the platform's administrators of a cluster that is not healthy.
     package static let healthNotices = Job.inEachEnvironment("health notices", seconds: 2, needs: .account) {
         try await $0.tellHealth(of: $1)
     }
+    .woken(by: [.cluster, .rows])
 
     /// Tells `myelin doctor` and the platform's administrators of the jobs that keep failing.
     package static let failingJobs = Job("failing jobs", seconds: 5) { worker, home in
@@ -66,6 +84,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.pending { !$0.context.jobFailures.isEmpty }])
 }
 
 private struct HealthWatch {

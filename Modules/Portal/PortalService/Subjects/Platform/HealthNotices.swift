@@ -14,7 +14,10 @@ extension PortalWorker {
         // While the portal's own cluster stores nothing, pages and the API show the notice from memory.
         guard service.environments[0].monitor.writeObstacle == nil, let checkedAt = health.checkedAt,
             health.since.advanced(byMilliseconds: Self.settleMilliseconds) <= checkedAt
-        else { return }
+        else {
+            alarm?.pollAgain()
+            return
+        }
         let told = try await store.read { try $0.first(Notice.self, matching: ["key": key]) }
         guard told?.text != health.warning else { return }
         let isFirst = environment.name == service.environments[0].name

@@ -35,7 +35,7 @@ private struct ProductReview {
         if environment.isLarge, let state = try? await environment.admin.call(Admin.brokerState, .init()) {
             let position = try await worker.store.read { try $0.positionBesidesHeartbeats() }
             let versions = [state.startedAt.rawValue, state.imageOffset.rawValue, position]
-            if try await quiet.maySkipRound(of: worker.service, versions: versions) { return QuietUsage.rest }
+            if try await quiet.maySkipRound(of: worker, versions: versions) { return QuietUsage.rest }
         }
         guard let fault = try await reviewAll() else {
             quiet.noteRound(of: worker.service)

@@ -39,6 +39,8 @@ struct ColumnWatch {
 
     mutating func round() async throws -> Duration {
         try await followCatalogue()
+        // Nothing tells the portal of a topic's new records.
+        if !watched.isEmpty { worker.alarm?.pollAgain() }
         let start = worker.clock.uptime
         let due = watched.values.filter { $0.dueAt <= start }
             .sorted { ($0.dueAt, $0.topic.origins.count) < ($1.dueAt, $1.topic.origins.count) }

@@ -16,6 +16,8 @@ final class GrantReads: Sendable {
 
     private let reads = Mutex<[String: Read]>([:])
 
+    fileprivate var isEmpty: Bool { reads.withLock { $0.isEmpty } }
+
     func note(_ topic: OwnedTopic, readBy account: Account, at time: Timestamp) {
         reads.withLock { $0["\(topic.id) \(account.email)"] = Read(topic: topic, account: account, time: time) }
     }
@@ -37,6 +39,7 @@ package enum GrantReadJobs {
     package static let saving = Job.repeating("grant reads", seconds: 1) {
         try await $0.service.records.grantReads.save(in: $0.store)
     }
+    .woken(by: [.pending { !$0.records.grantReads.isEmpty }])
 
     /// Its period is within `GrantRead.precisionMilliseconds`, so a new platform's first grants count as watched.
     package static let upkeep = Job.repeating("grant read upkeep", seconds: 600) { worker in

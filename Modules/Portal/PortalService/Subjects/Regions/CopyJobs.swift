@@ -14,6 +14,7 @@ extension Job {
         var watch = CopyWatch(worker: worker, environment: environment)
         return { _ in try await watch.round() }
     }
+    .woken(by: [.cluster, .rows])
 }
 
 private struct CopyWatch {
@@ -45,11 +46,14 @@ private struct CopyWatch {
     mutating func round() async throws -> Duration {
         guard let sighting = try await look() else {
             watchedSince = nil
+            worker.alarm?.pollAgain()
             return .zero
         }
         try await noteMirrors(of: sighting)
         try await releaseCopies(missingIn: sighting)
         try await tellStops(in: sighting)
+        // Only the state and the lag of links change without the metadata.
+        if !sighting.links.isEmpty || !sighting.mirrors.isEmpty || !missing.isEmpty { worker.alarm?.pollAgain() }
         // The answer lists every table and sink too. Without a link, it has no lag that would grow stale.
         let tableRest = Job.rest(
             afterHandling: (sighting.tableCount + sighting.sinks.count) * (sighting.links.isEmpty ? 4 : 1))

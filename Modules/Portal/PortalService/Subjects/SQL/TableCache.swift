@@ -207,6 +207,9 @@ final class TableCache: Sendable {
         }
     }
 
+    /// Whether `review` has nothing to look at.
+    var isEmpty: Bool { contents.withLock { $0.copies.isEmpty && $0.tables.isEmpty && $0.dropped.isEmpty } }
+
     private func freeDropped() { _ = contents.withLock { exchange(&$0.dropped, with: []) } }
 
     /// - Parameter look: The table of a topic's row, if it may be served.

@@ -20,6 +20,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.registry, .cluster, .rows])
     .paced(.vigilant)
 }
 

@@ -16,6 +16,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.pending { $0.store.standing.hold != nil }])
 }
 
 private struct StandbyWatch {

@@ -10,6 +10,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.rows])
 }
 
 /// Requests a cluster's quotas anew where they differ from the tenants' rows: after a tenant was slowed or deleted, or

@@ -18,20 +18,22 @@ internal import WireProtocol
 
 extension Job {
     /// Keeps the activity of all topics in memory, after each report of usage.
-    package static let topicActivity = Job.following("activity", sumsUsage: true) { environment in
+    package static let topicActivity = Job.following("activity", sumsUsage: true) { worker, environment in
         // The job that follows the usage logs why it cannot be read.
-        try? await environment.usage.read { try $0.span()?.upperBound.rawValue }
+        await worker.orLater { try await environment.usage.read { try $0.span()?.upperBound.rawValue } }
     } update: { _, environment, _ in
         try await environment.topics.measureActivity()
     }
+    .woken(by: [.usage, .cluster])
 
     /// Copies the names and the documentation of schemas' fields into rows, after each change in the registry.
-    package static let topicFields = Job.following("fields") { environment in
+    package static let topicFields = Job.following("fields") { _, environment in
         try await environment.admin.describeTopics([RegistryRecord.topic]).first?.partitions.first?.highWatermark
             .rawValue
     } update: { worker, environment, offsets in
         try await worker.copyFields(of: environment.topics.topics(withSchemasChangedIn: offsets), from: environment)
     }
+    .woken(by: [.registry, .cluster])
 
     /// Copies a topic's fields again when its masks have changed, so that no search finds the keys in a masked object.
     package static let maskedTopicFields = Job("masked fields", seconds: 2, in: .eachEnvironment, needs: .account) {
@@ -51,6 +53,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.rows, .cluster])
 
     /// A job that runs `update` whenever `position` has changed. After a run it rests twenty times as long, up to a
     /// minute.
@@ -60,15 +63,15 @@ extension Job {
     ///   - update: Gets the positions since its last run; nil at first, and if the position has gone back.
     private static func following(
         _ name: String, sumsUsage: Bool = false,
-        position: @escaping @Sendable (ClusterEnvironment) async throws -> Int64?,
+        position: @escaping @Sendable (PortalWorker, ClusterEnvironment) async throws -> Int64?,
         update: @escaping @Sendable (PortalWorker, ClusterEnvironment, Range<Int64>?) async throws -> Void
     ) -> Job {
         Job(name, seconds: 2, in: .eachEnvironment, needs: .account) { worker, environment in
             var done: Int64?
             var quiet = QuietUsage()
             return { _ in
-                if sumsUsage, try await quiet.maySkipRound(of: worker.service) { return QuietUsage.rest }
-                guard environment.health.answers, let now = try await position(environment), now != done else {
+                if sumsUsage, try await quiet.maySkipRound(of: worker) { return QuietUsage.rest }
+                guard environment.health.answers, let now = try await position(worker, environment), now != done else {
                     return .zero
                 }
                 let start = worker.clock.uptime

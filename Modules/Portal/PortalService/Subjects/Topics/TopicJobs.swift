@@ -7,6 +7,7 @@ extension Job {
         var watch = ColumnWatch(worker: $0, environment: $1)
         return { _ in try await watch.round() }
     }
+    .woken(by: [.rows])
     .paced(.vigilant)
 
     /// Follows the topics that clients create and delete, and repairs the access rules and the protection that differ
@@ -19,6 +20,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.cluster, .rows, .round(of: .copies)])
     .paced(.vigilant)
 
     /// Finds the storage topics of Kafka Connect whose names the portal has not handed out, and withholds them.
@@ -27,4 +29,5 @@ extension Job {
         var watch = StorageWatch(worker: worker, environment: environment)
         return { _ in try await watch.round() }
     }
+    .woken(by: [.usage, .cluster])
 }

@@ -25,7 +25,8 @@ struct QuietUsage {
     /// Whether the day, those rows and the traffic are those of the last complete round, and that is recent.
     ///
     /// - Parameter versions: Of the round's other inputs, which have to be the same too.
-    mutating func maySkipRound(of service: SelfService, versions: [Int64] = []) async throws -> Bool {
+    mutating func maySkipRound(of worker: PortalWorker, versions: [Int64] = []) async throws -> Bool {
+        let service = worker.service
         begun = nil
         let isLarge = service.environments.contains(where: \.isLarge)
         // The first round can begin before the size of the clusters is known.
@@ -42,8 +43,9 @@ struct QuietUsage {
             mark.append(contacts)
         }
         begun = mark
-        guard let done else { return false }
-        return done.mark == mark && service.clock.uptime < done.at + Self.ageMax
+        guard let done, done.mark == mark, service.clock.uptime < done.at + Self.ageMax else { return false }
+        worker.alarm?.wake(at: done.at + Self.ageMax)
+        return true
     }
 
     mutating func noteRound(of service: SelfService) { done = begun.map { ($0, service.clock.uptime) } }

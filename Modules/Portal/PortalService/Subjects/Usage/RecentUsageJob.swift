@@ -44,14 +44,15 @@ extension UsageService {
 
 extension Job {
     package static let recentUsage = Job("recent usage", seconds: 1, needs: .account) { worker, _ in
-        var watch = RecentUsageWatch(service: worker.service)
+        var watch = RecentUsageWatch(worker: worker)
         return { _ in try await watch.look() }
     }
+    .woken(by: [.usage, .rows, .day, .anyCluster])
 }
 
 /// Keeps the sums of the days before today, so that most rounds read only one day.
 private struct RecentUsageWatch {
-    let service: SelfService
+    let worker: PortalWorker
     private var past = RecentUsage.Tally()
     /// The day before which `past` ends.
     private var today: Day?
@@ -61,15 +62,20 @@ private struct RecentUsageWatch {
     private var seen: [Int64?] = []
     private var quiet = QuietUsage()
 
-    init(service: SelfService) { self.service = service }
+    init(worker: PortalWorker) { self.worker = worker }
+
+    private var service: SelfService { worker.service }
 
     mutating func look() async throws -> Duration {
-        if try await quiet.maySkipRound(of: service) { return QuietUsage.rest }
+        if try await quiet.maySkipRound(of: worker) { return QuietUsage.rest }
         // The job that follows the usage logs why it cannot be read.
-        guard let coverage = try? await service.usage.sources.coverage() else { return .zero }
+        guard let coverage = await worker.orLater({ [service] in try await service.usage.sources.coverage() }) else {
+            return .zero
+        }
         let (now, reportedAt) = (service.clock.now, coverage.span?.upperBound)
         let position = try await service.store.read { try $0.positionBesidesHeartbeats() }
         let isPastDue = today != Day(now) || pastExpiresAt <= service.clock.uptime
+        if !isPastDue { worker.alarm?.wake(at: pastExpiresAt) }
         guard isPastDue || seen != [reportedAt?.rawValue, position] else { return .zero }
         if isPastDue { try await readPast(before: Day(now), of: coverage) }
         var tally = past

@@ -22,18 +22,23 @@ extension Job {
 
     /// Adds what this portal has read to the archive of usage by day.
     package static let usageArchive = Job.repeating("usage archive", seconds: 2, needs: .account) {
-        try await $0.service.usage.sources.archive(at: $0.clock.now)
+        if try await !$0.service.usage.sources.archive(at: $0.clock.now) { $0.alarm?.pollAgain() }
     }
+    .woken(by: [.usage])
 
     /// Has the brokers count what crashed leaders did not report.
     ///
     /// A gap is counted again when two rounds in a row have seen it. By then a leader that has handed the partition
     /// over has reported those offsets itself, which is better, because it knows the producers.
-    package static let recount = Job("recount", seconds: 4, in: .eachEnvironment, needs: .account) { _, environment in
+    package static let recount = Job("recount", seconds: 4, in: .eachEnvironment, needs: .account) {
+        worker, environment in
         var seen: Set<UsageTally.Gap> = []
         return { _ in
             // The job that follows the topic logs why it cannot be read.
-            guard let gaps = try? await environment.usage.read({ try $0.gaps() }) else { return .zero }
+            guard let gaps = await worker.orLater({ try await environment.usage.read { try $0.gaps() } }) else {
+                return .zero
+            }
+            if !gaps.isEmpty { worker.alarm?.pollAgain() }
             let lasting = gaps.filter(seen.contains).suffix(gapCountMax)
             seen = Set(gaps).subtracting(lasting)
             if !lasting.isEmpty {
@@ -43,6 +48,7 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.usage])
 }
 
 extension Admin.UsageGap {

@@ -20,12 +20,14 @@ package enum ReviewJobs {
     /// Starts a review every `myelin.portal.review.days`, once there is a tenant.
     package static let schedule = Job.repeating("review schedule", seconds: 10, needs: .account) { worker in
         let days = worker.service[ReviewServices.self].scheduleDays
-        guard days > 0, try await worker.service.home.hasTenants(),
-            let review = try await worker.store.changeIfNeeded({ try $0.reviews.followSchedule(everyDays: days) })
+        guard days > 0, try await worker.service.home.hasTenants() else { return }
+        worker.alarm?.pollAgain()
+        guard let review = try await worker.store.changeIfNeeded({ try $0.reviews.followSchedule(everyDays: days) })
         else { return }
         let action = review.takesDecisions ? "StartAccessReview" : "CloseAccessReview"
         await worker.service.auditLog.write(action, of: review, detail: "myelin.portal.review.days is \(days)")
     }
+    .woken(by: [.rows])
 }
 
 extension AuditLog {

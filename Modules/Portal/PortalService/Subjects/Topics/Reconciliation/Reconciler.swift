@@ -52,6 +52,8 @@ struct Reconciler {
         try await repair()
         if let fault { throw fault }
         try protection.checkNothingIsRefused()
+        if touched.isIncomplete || !drifted.isEmpty { worker.alarm?.pollAgain() }
+        worker.alarm?.wake(at: full.dueAt)
     }
 
     private mutating func readNews() async throws {
@@ -177,7 +179,7 @@ struct Reconciler {
 private struct FullComparison {
     /// Why the last one has failed; nil if it has not.
     private(set) var fault: (any Error)?
-    private var dueAt = Duration.zero
+    private(set) var dueAt = Duration.zero
     /// A comparison that is needed early waits until then, so that it takes a bounded share of a CPU.
     private var restsUntil = Duration.zero
 

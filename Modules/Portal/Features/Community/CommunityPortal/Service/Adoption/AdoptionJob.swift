@@ -15,9 +15,10 @@ internal import WireProtocol
 extension Job {
     /// Computes the adoption after each round of `Job.recentUsage`, which follows the reports and the rows.
     static let adoption = Job("adoption", seconds: 1) { worker, _ in
-        var watch = AdoptionWatch(service: worker.service)
+        var watch = AdoptionWatch(worker: worker)
         return { _ in try await watch.look() }
     }
+    .woken(by: [.round(of: .recentUsage), .round(of: .adoptionSettings)])
 
     /// Asks the clusters about the topics that adoption judges, so that a slow cluster does not delay the report.
     static let adoptionSettings = Job("adoption's topics", seconds: 1, in: .eachEnvironment) {
@@ -34,17 +35,20 @@ extension Job {
             return Job.rest(afterHandling: names.count)
         }
     }
+    .woken(by: [.round(of: .recentUsage), .cluster])
 }
 
 private struct AdoptionWatch {
-    let service: SelfService
+    let worker: PortalWorker
     private var seen: (usageNumber: Int, settings: [String: [String: AdoptionFacts.TopicSettings]])?
     /// A portal stores a month when its own figures have changed. Two portals that disagree so do not take turns.
     private var stored: (month: AdoptionMonth, at: Duration)?
     /// How many more looks the first report waits for the settings of topics.
     private var patience = 30
 
-    init(service: SelfService) { self.service = service }
+    init(worker: PortalWorker) { self.worker = worker }
+
+    private var service: SelfService { worker.service }
 
     mutating func look() async throws -> Duration {
         let settings = service.adoption.memory.settings.withLock { $0 }
@@ -55,6 +59,7 @@ private struct AdoptionWatch {
         // A report without the settings of a cluster that is about to tell them would show lower stages.
         if patience > 0, service.environments.contains(where: { settings[$0.name] == nil && $0.health.answers }) {
             patience -= 1
+            worker.alarm?.pollAgain()
             return .zero
         }
         let round = try await service.adoption.computeReport(from: usage)
