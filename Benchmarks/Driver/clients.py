@@ -12,7 +12,7 @@ run_seconds = 4
 
 
 def librdkafka_producer(target: Target) -> dict[str, float]:
-    """As fast as the server takes records; see Benchmarks/cluster/producer.c."""
+    """As fast as the server takes records; see Benchmarks/Clients/producer.c."""
     before = target.processor_seconds()
     output = target.run_client(
         [BUILD / "producer", target.bootstrap, target.topic, PARTITIONS, RECORD_BYTES, 0, run_seconds])

@@ -37,7 +37,7 @@ PROGRAMS = {
     "load": ("Baselines/load.c", ["-lisal"]),
     "loop_count.so": ("Baselines/loop_count.c", ["-shared", "-fPIC"]),
     "malloc_count.so": ("Baselines/malloc_count.c", ["-shared", "-fPIC"]),
-    "producer": ("cluster/producer.c", ["-lrdkafka"]),
+    "producer": ("Clients/producer.c", ["-lrdkafka"]),
     "tail": ("Clients/tail.c", ["-lrdkafka", "-pthread"]),
 }
 
