@@ -149,11 +149,13 @@ class Target:
 class Server(Target):
     """A broker process on an empty folder of its own, or on one that an earlier process left."""
 
+    start_seconds_max = START_SECONDS_MAX
+
     def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None, has_one_shard=False):
         self.folder, self.partitions, self.counts = Path(folder), partitions, counts
         self.synchronizes, self.capacity = synchronizes, capacity
         self.has_one_shard = has_one_shard
-        self.port, self.registry_port, self.portal_port = free_ports(3)
+        self.port, self.registry_port, self.portal_port, self.admin_port = free_ports(4)
         self.bootstrap = f"127.0.0.1:{self.port}"
         self.process = None
 
@@ -193,7 +195,7 @@ class Server(Target):
         log.close()
         self.pids = [self.process.pid]
         while not api_versions_answered(self.port):
-            if self.process.poll() is not None or time.monotonic() - started > START_SECONDS_MAX:
+            if self.process.poll() is not None or time.monotonic() - started > self.start_seconds_max:
                 raise BenchmarkFailed(f"{self.name} did not start:\n{self.output()}")
             time.sleep(0.0005)
         return time.monotonic() - started
@@ -220,7 +222,7 @@ class Server(Target):
                 self.load("produce", first=self.partitions - 1, **LAST_PARTITION)
                 return time.monotonic() - started
             except BenchmarkFailed:
-                if time.monotonic() - started > START_SECONDS_MAX:
+                if time.monotonic() - started > self.start_seconds_max:
                     raise
                 time.sleep(0.005)
 
@@ -255,7 +257,7 @@ class Node(Server):
         has_listeners = any(setting.startswith("listeners=") for setting in self.settings)
         port = [] if has_listeners else ["--kafka-port", str(self.port)]
         command = [str(self.executable), "--data", str(self.folder), *port,
-                   "--rpc-port", str(free_ports(1)[0]), "--admin-port", str(free_ports(1)[0]),
+                   "--rpc-port", str(free_ports(1)[0]), "--admin-port", str(self.admin_port),
                    "--registry-port", str(self.registry_port), "--portal-port", str(self.portal_port)]
         if self.has_one_shard:
             command += ["--set", "num.network.threads=1"]
