@@ -1,39 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The limit: what a produce and a fetch cost when nothing is left but the work itself. One thread, one epoll. A produce
-// is read, checksummed, given its offset and written to a preallocated file, all batches of one read with one pwritev;
-// a fetch is a header and a sendfile. Frames and answers are those of a real broker. What makes a broker is left out:
-// nothing is indexed, validated beyond the checksum, refused or recovered, and every batch of a log has the same size.
+// The floor: what a produce and a fetch cost when nothing is left but the work itself. One thread with one epoll reads
+// frames, checksums each batch, gives it its offset, stores it (bare_log.h) and answers (bare_requests.h). Frames and
+// answers are those of a real broker. It validates no records, keeps no index, checks no sequence numbers and cannot
+// recover, and it exits at any request that it does not expect.
 //
 //     bare-broker PORT DIR PARTITIONS BYTES [sync]
 //
-// BYTES are preallocated for each partition. With `sync` a round of reads is made durable by one fdatasync a log before
-// anything of it is answered. Prints `ready`. Readers see written bytes, so with `sync` durable ones.
+// BYTES are preallocated for each partition. With `sync`, a batch is durable before its producer gets an answer and
+// before a reader sees it. The broker listens on 127.0.0.1, and prints `ready`.
 #define _GNU_SOURCE
-#include "wire.h"
+#include "bare_requests.h"
 
 #include <arpa/inet.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
-#include <sys/uio.h>
-#include <unistd.h>
 
 // One read brings at most this much, so that it is checksummed and written while it is still in the cache.
-enum { READ_BYTES = 256 << 10 };
+enum { READ_BYTES = 256 * KIB };
 // Connections lie by their descriptors, which come after those of the partitions.
-enum { CONNECTIONS_MAX = 1 << 14, EVENTS_MAX = 64, ANSWERS_BYTES = 1 << 20 };
+enum { CONNECTIONS_MAX = 1 << 14, EVENTS_MAX = 64 };
+// The longest answer describes as many partitions as there can be descriptors, or has a chunk of the tail.
+enum { ANSWER_BYTES_MAX = MIB, OUTPUT_BYTES = 2 * ANSWER_BYTES_MAX };
 
-struct partition {
-    int descriptor;
-    int dirty;
-    uint64_t byte_count;
-    uint64_t next_offset;
-    uint64_t batch_bytes;
-    uint64_t batch_records;
+/// The output from `start` on waits until the journal's `group` is durable.
+struct gate {
+    uint64_t group;
+    size_t start;
 };
 
 struct connection {
@@ -42,7 +37,8 @@ struct connection {
     uint8_t *input;
     size_t input_count, input_capacity;
     uint8_t *output;
-    size_t output_start, output_count;
+    size_t output_count;
+    struct gate gates[GROUP_COUNT];
     // What is left to send of a fetched file range, after `output`.
     int file;
     off_t file_position;
@@ -52,135 +48,28 @@ struct connection {
     size_t parked_count;
 };
 
-static struct partition *partitions;
-static uint32_t partition_count;
-static uint64_t capacity;
-static int synchronizes;
 static int poller;
 static struct connection *connections[CONNECTIONS_MAX];
-static int parked_count;
+static int descriptor_max, parked_count;
 
-// The batches of the round's current read, not yet written: neighbours in one partition.
-static struct {
-    struct partition *partition;
-    struct iovec pieces[IOV_MAX];
-    int piece_count;
-    uint64_t byte_count;
-} staged;
-
-static void write_staged(void) {
-    if (staged.piece_count == 0) return;
-    struct partition *partition = staged.partition;
-    check(partition->byte_count + staged.byte_count <= capacity, "the preallocated file is full");
-    ssize_t written = pwritev(partition->descriptor, staged.pieces, staged.piece_count, (off_t)partition->byte_count);
-    check(written == (ssize_t)staged.byte_count, "pwritev");
-    partition->byte_count += staged.byte_count;
-    partition->dirty = 1;
-    staged.piece_count = 0;
-    staged.byte_count = 0;
-}
-
-static void stage(struct partition *partition, uint8_t *batch, size_t count) {
-    if (staged.partition != partition || staged.piece_count == IOV_MAX) write_staged();
-    uint32_t records = get32(batch + BATCH_LAST_OFFSET_DELTA) + 1;
-    put64(batch, partition->next_offset);
-    partition->next_offset += records;
-    partition->batch_bytes = count;
-    partition->batch_records = records;
-    staged.partition = partition;
-    staged.pieces[staged.piece_count++] = (struct iovec){.iov_base = batch, .iov_len = count};
-    staged.byte_count += count;
-}
-
-static struct writer answer(struct connection *connection, uint32_t size, const uint8_t *correlation) {
-    check(connection->output_count + 4 + size <= ANSWERS_BYTES, "too many answers wait");
-    struct writer to = {.bytes = connection->output, .count = connection->output_count};
-    add32(&to, size);
-    add_bytes(&to, correlation, 4);
-    return to;
-}
-
-// transactionalId (null), acks, timeout, [topic, [partition, records]]: one topic, one partition.
-static void produce(struct connection *connection, const uint8_t *correlation, uint8_t *body) {
-    const uint8_t *topic = body + 2 + 2 + 4 + 4;
-    uint16_t topic_count = get16(topic);
-    const uint8_t *fields = topic + 2 + topic_count + 4;
-    uint32_t index = get32(fields), batch_count = get32(fields + 4);
-    uint8_t *batch = (uint8_t *)fields + 8;
-    check(index < partition_count, "unknown partition");
-    uint32_t checksum = crc32c(batch + BATCH_CHECKED, batch_count - BATCH_CHECKED);
-    check(checksum == get32(batch + BATCH_CHECKSUM), "wrong checksum");
-
-    uint64_t base_offset = partitions[index].next_offset;
-    stage(&partitions[index], batch, batch_count);
-    struct writer to = answer(connection, 4 + 4 + 2 + topic_count + 4 + 4 + 2 + 8 + 8 + 8 + 4, correlation);
-    add32(&to, 1);
-    add_bytes(&to, topic, 2 + topic_count);
-    add32(&to, 1);
-    add32(&to, index);
-    add16(&to, 0);
-    add64(&to, base_offset);
-    add64(&to, (uint64_t)-1);
-    add64(&to, 0);
-    add32(&to, 0);
-    connection->output_count = to.count;
-}
-
-// replica, wait, minimum, maximum, isolation, session, epoch, [topic, [partition, epoch, offset, start, maximum]]
-// Returns false at the end of the log: the request has to wait.
-static int fetch(struct connection *connection, const uint8_t *correlation, const uint8_t *body) {
-    const uint8_t *topic = body + 4 + 4 + 4 + 4 + 1 + 4 + 4 + 4;
-    uint16_t topic_count = get16(topic);
-    const uint8_t *fields = topic + 2 + topic_count + 4;
-    uint32_t index = get32(fields);
-    check(index < partition_count, "unknown partition");
-    struct partition *partition = &partitions[index];
-    uint64_t offset = get64(fields + 8), maximum = get32(fields + 24);
-    if (offset >= partition->next_offset) return 0;
-
-    uint64_t position = offset / partition->batch_records * partition->batch_bytes;
-    uint64_t count = partition->byte_count - position;
-    if (count > maximum) count = maximum / partition->batch_bytes * partition->batch_bytes;
-    if (count == 0) count = partition->batch_bytes;
-    uint32_t head = 4 + 4 + 2 + 4 + 4 + 2 + topic_count + 4 + 4 + 2 + 8 + 8 + 8 + 4 + 4 + 4;
-    struct writer to = answer(connection, head + (uint32_t)count, correlation);
-    add32(&to, 0);
-    add16(&to, 0);
-    add32(&to, 0);
-    add32(&to, 1);
-    add_bytes(&to, topic, 2 + topic_count);
-    add32(&to, 1);
-    add32(&to, index);
-    add16(&to, 0);
-    add64(&to, partition->next_offset);
-    add64(&to, partition->next_offset);
-    add64(&to, 0);
-    add32(&to, (uint32_t)-1);
-    add32(&to, (uint32_t)-1);
-    add32(&to, (uint32_t)count);
-    connection->output_count = to.count;
-    connection->file = partition->descriptor;
-    connection->file_position = (off_t)position;
-    connection->file_count = count;
+/// Returns false if the request has to wait.
+static int serve(struct connection *connection, uint8_t *frame, size_t count) {
+    check(connection->output_count <= OUTPUT_BYTES - ANSWER_BYTES_MAX, "too many answers wait");
+    check(connection->file_count == 0, "a request has overtaken a fetch");
+    struct exchange it = {.next = frame, .end = frame + count, .to = {connection->output, connection->output_count}};
+    if (!answer(&it)) return 0;
+    struct gate *gate = &connection->gates[filling_group % GROUP_COUNT];
+    if (it.awaits_journal && gate->group != filling_group) *gate = (struct gate){filling_group, connection->output_count};
+    connection->output_count = it.to.count;
+    connection->file = it.file;
+    connection->file_position = it.file_position;
+    connection->file_count = it.file_count;
     return 1;
 }
 
-// Claims nothing; it is how one sees that a broker is up.
-static void api_versions(struct connection *connection, const uint8_t *correlation) {
-    struct writer to = answer(connection, 4 + 2 + 4, correlation);
-    add16(&to, 0);
-    add32(&to, 0);
-    connection->output_count = to.count;
-}
-
-// key, version, correlation, client id, then what the API says.
-static void serve(struct connection *connection, uint8_t *frame, size_t count) {
-    uint8_t *body = frame + 10 + get16(frame + 8);
-    uint32_t kind = get32(frame);
-    if (kind == (API_PRODUCE << 16 | VERSION_PRODUCE)) return produce(connection, frame + 4, body);
-    if (kind == (API_API_VERSIONS << 16 | VERSION_API_VERSIONS)) return api_versions(connection, frame + 4);
-    check(kind == (API_FETCH << 16 | VERSION_FETCH), "neither Produce 7 nor Fetch 11 nor ApiVersions 0");
-    if (fetch(connection, frame + 4, body)) return;
+static void serve_or_park(struct connection *connection, uint8_t *frame, size_t count) {
+    check(connection->parked_count == 0, "a request has overtaken a fetch");
+    if (serve(connection, frame, count)) return;
     connection->parked = realloc(connection->parked, count);
     memcpy(connection->parked, frame, count);
     connection->parked_count = count;
@@ -188,8 +77,7 @@ static void serve(struct connection *connection, uint8_t *frame, size_t count) {
 }
 
 static void serve_parked(struct connection *connection) {
-    uint8_t *frame = connection->parked;
-    if (connection->parked_count == 0 || !fetch(connection, frame + 4, frame + 10 + get16(frame + 8))) return;
+    if (connection->parked_count == 0 || !serve(connection, connection->parked, connection->parked_count)) return;
     connection->parked_count = 0;
     parked_count -= 1;
 }
@@ -228,7 +116,7 @@ static int receive(struct connection *connection) {
     while (connection->input_count - done >= 4) {
         size_t size = get32(connection->input + done);
         if (connection->input_count - done < 4 + size) break;
-        serve(connection, connection->input + done + 4, size);
+        serve_or_park(connection, connection->input + done + 4, size);
         done += 4 + size;
     }
     write_staged();
@@ -244,17 +132,29 @@ static void wait_for(struct connection *connection, int is_blocked) {
     check(epoll_ctl(poller, EPOLL_CTL_MOD, connection->descriptor, &event) == 0, "epoll_ctl");
 }
 
+static size_t ready_count(const struct connection *connection) {
+    for (uint64_t group = durable_group + 1; group <= filling_group; group++) {
+        const struct gate *gate = &connection->gates[group % GROUP_COUNT];
+        if (gate->group == group) return gate->start;
+    }
+    return connection->output_count;
+}
+
+static void drop_sent(struct connection *connection, size_t count) {
+    connection->output_count -= count;
+    memmove(connection->output, connection->output + count, connection->output_count);
+    for (int i = 0; i < GROUP_COUNT; i++) connection->gates[i].start -= count;
+}
+
 // Sends what is ready. Returns false when the peer is gone.
 static int transmit(struct connection *connection) {
-    size_t count = connection->output_count - connection->output_start;
+    size_t count = ready_count(connection);
     if (count > 0) {
         int more = connection->file_count > 0 ? MSG_MORE : 0;
-        ssize_t sent = send(connection->descriptor, connection->output + connection->output_start, count,
-                            MSG_NOSIGNAL | more);
+        ssize_t sent = send(connection->descriptor, connection->output, count, MSG_NOSIGNAL | more);
         if (sent < 0 && errno != EAGAIN) return 0;
-        if (sent > 0) connection->output_start += (size_t)sent;
+        if (sent > 0) drop_sent(connection, (size_t)sent);
         if (sent < (ssize_t)count) { wait_for(connection, 1); return 1; }
-        connection->output_start = connection->output_count = 0;
     }
     while (connection->file_count > 0) {
         ssize_t sent = sendfile(connection->descriptor, connection->file, &connection->file_position,
@@ -267,6 +167,11 @@ static int transmit(struct connection *connection) {
     return 1;
 }
 
+static void watch(int descriptor) {
+    struct epoll_event event = {.events = EPOLLIN, .data.fd = descriptor};
+    check(epoll_ctl(poller, EPOLL_CTL_ADD, descriptor, &event) == 0, "epoll_ctl");
+}
+
 static void accept_one(int listener) {
     int descriptor = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
     check(descriptor >= 0 && descriptor < CONNECTIONS_MAX, "accept");
@@ -276,32 +181,13 @@ static void accept_one(int listener) {
     connection->descriptor = descriptor;
     connection->input = malloc(READ_BYTES);
     connection->input_capacity = READ_BYTES;
-    connection->output = malloc(ANSWERS_BYTES);
+    connection->output = malloc(OUTPUT_BYTES);
     connections[descriptor] = connection;
-    struct epoll_event event = {.events = EPOLLIN, .data.fd = descriptor};
-    check(epoll_ctl(poller, EPOLL_CTL_ADD, descriptor, &event) == 0, "epoll_ctl");
+    if (descriptor > descriptor_max) descriptor_max = descriptor;
+    watch(descriptor);
 }
 
-static void synchronize(void) {
-    if (!synchronizes) return;
-    for (uint32_t index = 0; index < partition_count; index++) {
-        if (partitions[index].dirty) check(fdatasync(partitions[index].descriptor) == 0, "fdatasync");
-        partitions[index].dirty = 0;
-    }
-}
-
-static void open_partitions(const char *directory) {
-    partitions = calloc(partition_count, sizeof *partitions);
-    for (uint32_t index = 0; index < partition_count; index++) {
-        char path[PATH_MAX];
-        snprintf(path, sizeof path, "%s/%u.log", directory, index);
-        partitions[index].descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
-        check(partitions[index].descriptor >= 0, path);
-        if (capacity > 0) check(fallocate(partitions[index].descriptor, 0, 0, (off_t)capacity) == 0, "fallocate");
-    }
-}
-
-static int listen_on(uint16_t port) {
+static int listen_on_port(void) {
     int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), yes = 1;
     setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port),
@@ -311,21 +197,23 @@ static int listen_on(uint16_t port) {
     return listener;
 }
 
-// One round: read from everyone who has something, make it durable once, answer everyone.
+// One round reads from everyone who has something, lets the journal advance, and answers everyone who need not wait.
 static void round_of(struct epoll_event *events, int count, int listener) {
     for (int i = 0; i < count; i++) {
-        int descriptor = events[i].data.fd;
-        if (descriptor == listener) accept_one(listener);
-        else if (events[i].events & ~EPOLLOUT && !receive(connections[descriptor])) hang_up(connections[descriptor]);
+        struct connection *connection = connections[events[i].data.fd];
+        if (events[i].data.fd == listener) accept_one(listener);
+        else if (connection != NULL && events[i].events & ~EPOLLOUT && !receive(connection)) hang_up(connection);
     }
-    synchronize();
+    uint64_t durable_before = durable_group;
+    if (synchronizes) advance_journal();
     for (int i = 0; i < count; i++) {
         struct connection *connection = connections[events[i].data.fd];
         if (connection != NULL && !transmit(connection)) hang_up(connection);
     }
-    for (int descriptor = 0; parked_count > 0 && descriptor < CONNECTIONS_MAX; descriptor++) {
+    if (parked_count == 0 && durable_group == durable_before) return;
+    for (int descriptor = listener; descriptor <= descriptor_max; descriptor++) {
         struct connection *connection = connections[descriptor];
-        if (connection == NULL || connection->parked_count == 0) continue;
+        if (connection == NULL) continue;
         serve_parked(connection);
         if (!transmit(connection)) hang_up(connection);
     }
@@ -336,11 +224,15 @@ int main(int count, char **arguments) {
     partition_count = (uint32_t)atoi(arguments[3]);
     capacity = strtoull(arguments[4], NULL, 10);
     synchronizes = count > 5 && strcmp(arguments[5], "sync") == 0;
-    open_partitions(arguments[2]);
-    int listener = listen_on((uint16_t)atoi(arguments[1]));
+    port = (uint16_t)atoi(arguments[1]);
+    check(partition_count < CONNECTIONS_MAX, "too many partitions");
+    check(chdir(arguments[2]) == 0, arguments[2]);
+    open_log();
+    int listener = listen_on_port();
     poller = epoll_create1(EPOLL_CLOEXEC);
-    struct epoll_event event = {.events = EPOLLIN, .data.fd = listener}, events[EVENTS_MAX];
-    check(epoll_ctl(poller, EPOLL_CTL_ADD, listener, &event) == 0, "epoll_ctl");
+    watch(listener);
+    if (has_ring) watch(ring.ring_fd);
+    struct epoll_event events[EVENTS_MAX];
     puts("ready");
     fflush(stdout);
     for (;;) {

@@ -13,8 +13,10 @@
 // The Kafka protocol as far as the benchmarks speak it. These versions have fields of fixed size only, so that every
 // answer to one kind of request has the same length.
 
-enum { API_PRODUCE = 0, API_FETCH = 1, API_API_VERSIONS = 18, API_CREATE_TOPICS = 19 };
-enum { VERSION_PRODUCE = 7, VERSION_FETCH = 11, VERSION_API_VERSIONS = 0, VERSION_CREATE_TOPICS = 1 };
+enum { API_PRODUCE = 0, API_FETCH = 1, API_LIST_OFFSETS = 2, API_METADATA = 3, API_OFFSET_COMMIT = 8,
+       API_FIND_COORDINATOR = 10, API_API_VERSIONS = 18, API_CREATE_TOPICS = 19, API_INIT_PRODUCER_ID = 22 };
+enum { VERSION_PRODUCE = 7, VERSION_FETCH = 11, VERSION_LIST_OFFSETS = 2, VERSION_METADATA = 4,
+       VERSION_CREATE_TOPICS = 1, VERSION_INIT_PRODUCER_ID = 1 };
 
 // Record batch, format 2 (docs/contributing/formats/record-batch.md): where the fields lie, and where the checksum
 // begins.

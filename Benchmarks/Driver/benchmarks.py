@@ -246,13 +246,26 @@ def validation_cases():
 
 # MARK: Real clients
 
+# More than any of Kafka's tools writes.
+TOOL_BYTES = 768 * MIB
+
+
 def tool_case(row: tools.Row) -> Case:
     def measure(make_server: MakeServer) -> dict[str, float]:
         # Preparing memory can stall the disk, and single records need none.
-        with make_server(partitions=row.partitions, prepares="rate" in row.units) as target:
+        with make_server(partitions=row.partitions, capacity=TOOL_BYTES // row.partitions,
+                         prepares="rate" in row.units) as target:
             return row.measure(target)
 
-    return Case(f"tools/{row.name}", row.units, measure, rivals=("kafka",), needs_kafka=True)
+    return Case(f"tools/{row.name}", row.units, measure, rivals=row.rivals, needs_kafka=True)
+
+
+def light_producer() -> Case:
+    def measure(make_server: MakeServer) -> dict[str, float]:
+        with make_server(partitions=clients.PARTITIONS, capacity=production.run_bytes // clients.PARTITIONS) as target:
+            return cost(clients.light_producer(target, production.run_bytes))
+
+    return Case("clients/light-producer", COST_UNITS, measure, rivals=BOTH_RIVALS)
 
 
 def client_throughput(brokers: int) -> Case:
@@ -277,7 +290,9 @@ def client_tail(brokers: int) -> Case:
 
 def client_cases() -> list[Case]:
     """Those with one broker come first: Kafka starts anew when the number of brokers changes."""
-    return [*map(tool_case, tools.ROWS), client_throughput(1), client_tail(1), client_throughput(3), client_tail(3)]
+    return [
+        *map(tool_case, tools.ROWS), light_producer(), client_throughput(1), client_tail(1),
+        client_throughput(3), client_tail(3)]
 
 
 # MARK: Production

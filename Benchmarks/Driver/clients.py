@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Loads from librdkafka, on which most clients outside Java are built."""
+"""Loads from librdkafka, on which most clients outside Java are built, and a light imitation of Java's producer."""
 
 import json
 
@@ -9,6 +9,15 @@ PARTITIONS = 6
 RECORD_BYTES = 1024
 # The length of a run; --seconds changes it.
 run_seconds = 4
+
+
+def light_producer(target: Target, byte_count: int) -> dict[str, float]:
+    """Sends what Java's producer would, but leaves the processors to the server; see Benchmarks/Baselines/fleet.c."""
+    before = target.processor_seconds()
+    output = target.run_client(
+        [BUILD / "fleet", f"port={target.port}", f"topic={target.topic}", "writers=1", f"bytes={byte_count}"])
+    report = json.loads(output.splitlines()[-1])
+    return report | {"bytes": report["written"], "processorSeconds": target.processor_seconds() - before}
 
 
 def librdkafka_producer(target: Target) -> dict[str, float]:

@@ -31,7 +31,7 @@ LAST_PARTITION = {"value": 100, "batch": 100, "bytes": 200}
 ACCOUNT = {"name": "Ann", "email": "ann@example.com", "password": "a password of a benchmark"}
 
 PROGRAMS = {
-    "bare-broker": ("Baselines/broker.c", ["-lisal"]),
+    "bare-broker": ("Baselines/broker.c", ["-lisal", "-luring"]),
     "copy_count.so": ("Baselines/copy_count.c", ["-shared", "-fPIC", "-fno-builtin"]),
     "fleet": ("Baselines/fleet.c", ["-lisal", "-lssl", "-lcrypto", "-pthread"]),
     "load": ("Baselines/load.c", ["-lisal"]),
@@ -129,7 +129,8 @@ class Target:
     def run_client(self, words: Sequence[object]) -> str:
         """Runs a program to its end; returns what it printed."""
         command = [str(word) for word in words]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=LOAD_SECONDS_MAX, check=False)
+        done = subprocess.run(
+            command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=LOAD_SECONDS_MAX, check=False)
         if done.returncode != 0:
             said = (done.stderr.strip() or done.stdout)[-2000:]
             raise BenchmarkFailed(f"{' '.join(command)}\nagainst {self.name}: {said}\n{self.output()}")

@@ -29,9 +29,9 @@ class Figure:
             return max(self.runs[server])
         return min(self.runs[server]) if least else statistics.median(self.runs[server])
 
-    def ratio(self, rival: str, least: bool = False) -> float | None:
-        """Node ÷ rival; None where the rival was not measured or needs nothing at all."""
-        ours, theirs = self.value("node", least), self.value(rival, least)
+    def ratio(self, rival: str, least: bool = False, server: str = "node") -> float | None:
+        """Server ÷ rival; None where either was not measured, or the rival needs nothing at all."""
+        ours, theirs = self.value(server, least), self.value(rival, least)
         return ours / theirs if ours is not None and theirs else None
 
     def as_json(self) -> dict[str, object]:
@@ -95,6 +95,22 @@ def table(figures: list[Figure], thresholds: dict[str, Threshold], least: bool) 
     compared = [heading for rival in rivals for heading in (RIVALS[rival], "ratio")]
     rows = [["figure", "unit", "node", *compared, "at most", ""]]
     rows += [row(figure, thresholds.get(figure.name), rivals, least) for figure in figures]
+    # Where Kafka is one of several rivals, a second table lets the reader compare them all.
+    if "kafka" in rivals and len(rivals) > 1:
+        return f"{aligned(rows)}\n\n{aligned(ratios_to_kafka(figures, rivals, least))}"
+    return aligned(rows)
+
+
+def ratios_to_kafka(figures: list[Figure], rivals: list[str], least: bool) -> list[list[str]]:
+    servers = {"node": "node"} | {rival: RIVALS[rival] for rival in rivals if rival != "kafka"}
+    return [
+        ["divided by Kafka's", "", *servers.values()],
+        *([figure.name, "", *(number(figure.ratio("kafka", least, server)) for server in servers)]
+          for figure in figures if "kafka" in figure.runs)]
+
+
+def aligned(rows: list[list[str]]) -> str:
+    """The first two columns hold text, and the others numbers."""
     widths = [max(map(len, column)) for column in zip(*rows)]
     return "\n".join(
         "  ".join(

@@ -15,6 +15,8 @@ RECORD_BYTES = 1024
 CONSUMED_RECORDS = 600_000
 ROUND_TRIPS = 6_000
 THROUGHPUT_UNITS = {"cpu": "CPU s/GiB", "rate": "MiB/s"}
+# A factor for the number of records; --scale changes it.
+scale = 1.0
 
 
 @dataclass(frozen=True)
@@ -23,6 +25,11 @@ class Row:
     partitions: int
     measure: Callable[[Target], dict[str, float]]
     units: dict[str, str]
+    rivals: tuple[str, ...] = ("bare", "kafka")
+
+
+def scaled(records: int) -> int:
+    return max(1, round(records * scale))
 
 
 def run(target: Target, tool: str, result: str, *arguments: object) -> tuple[float, float]:
@@ -38,6 +45,7 @@ def run(target: Target, tool: str, result: str, *arguments: object) -> tuple[flo
 
 
 def produce(records: int, record_bytes: int, target: Target) -> dict[str, float]:
+    records = scaled(records)
     # Only the last line, the total, has percentiles.
     spent, records_per_second = run(
         target, "producer-perf-test", rf"^{records} records sent, ([\d.,]+) records/sec.* 99th",
@@ -48,24 +56,26 @@ def produce(records: int, record_bytes: int, target: Target) -> dict[str, float]
 def consume(target: Target) -> dict[str, float]:
     """The rate is the tool's `fetch.MB.sec`, which leaves out the time to join the group."""
     produce(CONSUMED_RECORDS, RECORD_BYTES, target)
+    records = scaled(CONSUMED_RECORDS)
     spent, rate = run(
-        target, "consumer-perf-test", rf"^(?:\S[^,]*, ){{4}}{CONSUMED_RECORDS}, (?:\S+, ){{3}}([\d.]+), ",
-        "--num-records", CONSUMED_RECORDS)
-    return {"cpu": spent * GIB / (CONSUMED_RECORDS * RECORD_BYTES), "rate": rate}
+        target, "consumer-perf-test", rf"^(?:\S[^,]*, ){{4}}{records}, (?:\S+, ){{3}}([\d.]+), ", "--num-records", records)
+    return {"cpu": spent * GIB / (records * RECORD_BYTES), "rate": rate}
 
 
 def round_trips(target: Target) -> dict[str, float]:
     """The tool sends one record, waits until it has consumed it, and sends the next."""
+    records = scaled(ROUND_TRIPS)
     spent, milliseconds = run(
         target, "e2e-latency", r"^Avg latency: ([\d.,]+) ms",
-        "--num-records", ROUND_TRIPS, "--producer-acks", "all", "--record-size", RECORD_BYTES)
-    return {"cpu": spent * 1e6 / ROUND_TRIPS, "mean": milliseconds * 1000}
+        "--num-records", records, "--producer-acks", "all", "--record-size", RECORD_BYTES)
+    return {"cpu": spent * 1e6 / records, "mean": milliseconds * 1000}
 
 
 ROWS = [
     Row("producer/1KiB", PARTITIONS, partial(produce, 600_000, RECORD_BYTES), THROUGHPUT_UNITS),
     Row("producer/100B", PARTITIONS, partial(produce, 3_000_000, 100), THROUGHPUT_UNITS),
     Row("producer/one-partition", 1, partial(produce, 400_000, RECORD_BYTES), THROUGHPUT_UNITS),
-    Row("consumer", PARTITIONS, consume, THROUGHPUT_UNITS),
+    # The bare broker has no consumer groups.
+    Row("consumer", PARTITIONS, consume, THROUGHPUT_UNITS, rivals=("kafka",)),
     Row("latency", 1, round_trips, {"cpu": "CPU µs/record", "mean": "µs"}),
 ]

@@ -27,7 +27,8 @@ class Turns:
 
     folder: Path
     repetitions: int
-    has_before: bool
+    # The servers besides the node that take part wherever a case allows it.
+    rivals: set[str]
     prepares: bool
     warm_up_seconds: float | None
     profiles: Path | None = None
@@ -38,8 +39,7 @@ class Turns:
     unsettled: list[str] = field(default_factory=list)
 
     def measure(self, case: Case) -> list[Figure]:
-        servers = [rival for rival in case.rivals if rival != "kafka" or Kafka.home]
-        servers += ["before", "node"] if self.has_before else ["node"]
+        servers = [*(rival for rival in (*case.rivals, "before") if rival in self.rivals), "node"]
         if case.is_production:
             self.start_sites(case, servers)
         elif "kafka" in servers:

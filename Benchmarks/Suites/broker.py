@@ -23,7 +23,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from Driver import benchmarks, clients, machine, manual, pairs, production, report
+from Driver import benchmarks, clients, machine, manual, pairs, production, report, tools
 from Driver.kafka import Kafka
 from Driver.programs import BENCHMARKS, Before, BenchmarkFailed, Node, compile_all, raise_descriptor_limit
 from Driver.turns import Turns
@@ -49,12 +49,15 @@ def parse(arguments):
     parser.add_argument("--node", type=Path, default=EXECUTABLE, metavar="PATH",
                         help="a release build of myelin-standalone; the executables of a cluster lie beside it")
     parser.add_argument("--before", type=Path, metavar="PATH", help="another such build to compare with")
+    parser.add_argument("--no-bare", action="store_true", help="leave out the bare broker, to save time")
     parser.add_argument("--warm-up", type=float, metavar="SECONDS",
                         help="the least time for which Kafka warms up before each benchmark (default 40 a broker)")
     parser.add_argument("--seconds", type=int, default=clients.run_seconds, metavar="N",
                         help="about how long a run with real clients takes (default %(default)s)")
+    parser.add_argument("--scale", type=float, default=tools.scale, metavar="FACTOR",
+                        help="multiplies the number of records that Kafka's tools send (default %(default)s)")
     parser.add_argument("--mebibytes", type=int, default=production.run_bytes >> 20, metavar="N",
-                        help="how much a burst or a run of the production rows writes (default %(default)s)")
+                        help="how much a burst, the light producer or a production row writes (default %(default)s)")
     parser.add_argument("--sustained-mebibytes", type=int, metavar="N",
                         help="how much a sustained run writes (default: four times the journals of all shards)")
     parser.add_argument("--profile", type=Path, metavar="DIR",
@@ -86,6 +89,12 @@ def refusal(options, cases):
         return "at least one repetition"
     if options.seconds < 1:
         return "at least one second"
+    if not 0 < options.scale <= 1:
+        return "--scale takes a factor above 0 and up to 1"
+    if options.manual and options.scale != 1:
+        return "the manual names the numbers of records, so --manual takes no --scale"
+    if options.check and options.no_bare:
+        return "--check needs the bare broker, because most thresholds are ratios to it"
     if options.manual and not Kafka.home:
         return "--manual needs KAFKA_HOME"
     if options.manual and machine.commit(ROOT).endswith("-dirty"):
@@ -178,7 +187,7 @@ def main(arguments):
     compile_all()
     raise_descriptor_limit()
     Node.executable, Node.settings, Node.is_metered = options.node.resolve(), options.set, options.metered
-    clients.run_seconds, production.run_bytes = options.seconds, options.mebibytes << 20
+    clients.run_seconds, production.run_bytes, tools.scale = options.seconds, options.mebibytes << 20, options.scale
     pairs.sustained_bytes = sustained_mebibytes(options) << 20
     if options.profile:
         options.profile.mkdir(parents=True, exist_ok=True)
@@ -188,7 +197,8 @@ def main(arguments):
         "settings": options.set, "metered": options.metered, "prepared": not options.no_prepare,
         "kafka": Kafka.version() if Kafka.home else None, "warmUpSeconds": options.warm_up,
         "clientSeconds": options.seconds, "productionMiB": options.mebibytes, "profiled": bool(options.profile),
-        "sustainedMiB": sustained_mebibytes(options), "before": options.before and str(options.before)}
+        "toolScale": options.scale, "sustainedMiB": sustained_mebibytes(options),
+        "before": options.before and str(options.before)}
     repetitions = repetitions_of(options)
     about["repetitions"] = repetitions
     show(about)
@@ -198,8 +208,9 @@ def main(arguments):
     tempfile.tempdir = str(folder)
     # Unwinding stops the servers, which would otherwise outlive this process.
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
-    turns = Turns(
-        folder, repetitions, options.before is not None, not options.no_prepare, options.warm_up, options.profile)
+    wanted = {"bare": not options.no_bare, "kafka": Kafka.home, "before": options.before}
+    rivals = {rival for rival, is_wanted in wanted.items() if is_wanted}
+    turns = Turns(folder, repetitions, rivals, not options.no_prepare, options.warm_up, options.profile)
     try:
         for number, case in enumerate(cases, 1):
             if case.needs_kafka and not Kafka.home:

@@ -7,7 +7,7 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from Driver import machine, pairs, production
+from Driver import machine, pairs, production, report
 from Driver.production import GIB, MIB
 from Driver.rounds import alternating, paired_ratio
 from Driver.warm_up import has_settled, warm_up
@@ -73,6 +73,16 @@ def test_the_work_of_the_device_is_divided_by_the_bytes_produced() -> None:
 
 def test_a_file_system_without_a_device_has_no_figures_of_one() -> None:
     assert production.write_cost(REPORT | machine.device_counts(Path("/proc"))).keys() == production.COST_UNITS.keys()
+
+
+def test_a_second_table_divides_the_median_of_every_server_by_kafkas() -> None:
+    figures = [
+        report.Figure("all", "ms", {"node": [1, 2, 9], "before": [6], "bare": [1], "kafka": [4]}),
+        report.Figure("tls", "ms", {"node": [3], "kafka": [2]}),
+        report.Figure("alone", "ms", {"node": [3]})]
+    _, second = report.table(figures, {}, least=False).split("\n\n")
+    assert [line.split() for line in second.splitlines()] == [
+        ["divided", "by", "Kafka's", "node", "before", "bare", "C"], ["all", "0.50", "1.50", "0.25"], ["tls", "1.50", "-", "-"]]
 
 
 @pytest.mark.parametrize("slowdown", [1, 1.3])
