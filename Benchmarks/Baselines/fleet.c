@@ -4,7 +4,7 @@
 //
 //     fleet port=N topic=NAME [authority=FILE user=NAME password=TEXT]
 //           [writers=N bytes=N warmup=N value=BYTES batch=BYTES request=BYTES depth=N piece=BYTES idempotent=0|1]
-//           [busy=N] [readers=N lag=BATCHES] [bystander=TOPIC]
+//           [rate=BYTES] [busy=N] [readers=N lag=BATCHES] [bystander=TOPIC]
 //
 // With `authority` the connections use TLS, and with `user` they log in by SCRAM-SHA-512. Each client has a connection
 // and a thread for each broker that leads a partition.
@@ -12,6 +12,8 @@
 // The writers together send `warmup` and then `bytes`, with acks=all, to one partition after the other. A request has
 // as many batches as fit into `request` bytes, each for another partition, and goes out in TLS records of `piece`
 // bytes. `depth` requests are in flight. With `busy`, only that many of each broker's partitions are written.
+// With `rate`, the writers spread the measured part evenly, so that together they send that many bytes a second. A
+// request's latency counts from the moment it was due, even if the writer had to wait for earlier answers.
 // Each reader reads all that the writers send, or without writers all that the topic holds, in a fetch session.
 // With `lag` it begins that many batches before the end of each partition, and the writers need no warm-up.
 // The bystander writes one small record at a time to its own topic, and notes its longest wait.
@@ -21,6 +23,7 @@
 // batch that is read.
 #define _GNU_SOURCE
 #include "frames.h"
+#include "histogram.h"
 #include "options.h"
 #include "session.h"
 
@@ -39,7 +42,7 @@ enum { BYSTANDER_PAUSE_MICROSECONDS = 2000, BYSTANDER_TAIL_MICROSECONDS = 200000
 enum phase { WARM_UP, MEASURED, PHASE_COUNT };
 
 static long port, writer_count, reader_count, bytes_wanted, warmup, value_bytes = 1024, batch_bytes = 16 << 10,
-            request_bytes = 1 << 20, depth = 5, piece_bytes = 16 << 10, idempotent = 1, busy, lag;
+            request_bytes = 1 << 20, depth = 5, piece_bytes = 16 << 10, idempotent = 1, rate, busy, lag;
 static const char *topic, *bystander_topic, *authority, *user, *password = "";
 
 /// The partitions of a topic that one broker leads.
@@ -64,6 +67,8 @@ struct client {
     // Writing: the batch, how many a request has, where the first begins, and the place in `share` of the next.
     struct batch batch;
     uint32_t width, turn;
+    // The writers of one broker are numbered from 0.
+    uint32_t number;
     size_t first_slot;
     uint64_t producer;
     uint16_t producer_epoch;
@@ -80,6 +85,8 @@ static struct batch batch;
 static SSL_CTX *tls;
 static pthread_barrier_t barrier;
 static atomic_long unfinished_writers;
+static struct histogram latencies;
+static pthread_mutex_t latencies_lock = PTHREAD_MUTEX_INITIALIZER;
 
 static uint64_t read_clock(clockid_t clock) {
     struct timespec time;
@@ -278,16 +285,35 @@ static uint64_t planned_batches(const struct share *share, enum phase phase) {
     return bytes / (uint64_t)writer_count / (uint64_t)batch_bytes * share->count / share->topic_partition_count;
 }
 
+/// The nanoseconds from the start until the request that begins with this batch is due. The writers take turns.
+static uint64_t due_after(const struct client *client, enum phase phase, uint64_t batch_number) {
+    if (rate == 0 || phase != MEASURED) return 0;
+    double place = (double)batch_number + (double)(client->width * client->number) / (double)writer_count;
+    return (uint64_t)(1e9 * (double)bytes_wanted / (double)rate * place / (double)planned_batches(client->share, phase));
+}
+
+static void record_latency(uint64_t due) {
+    uint64_t latency = read_clock(CLOCK_MONOTONIC) - due;
+    pthread_mutex_lock(&latencies_lock);
+    record(&latencies, latency);
+    pthread_mutex_unlock(&latencies_lock);
+}
+
 static void write_all(struct client *client, enum phase phase) {
     struct session *session = client->session;
-    uint64_t planned = planned_batches(client->share, phase), unsent = planned, acknowledged = 0;
-    while (unsent > 0 || session->answered != session->sent) {
-        if (unsent > 0 && session->sent - session->answered < depth) {
-            uint32_t count = unsent < client->width ? (uint32_t)unsent : client->width;
+    uint64_t planned = planned_batches(client->share, phase), sent = 0, acknowledged = 0;
+    uint64_t began = read_clock(CLOCK_MONOTONIC);
+    while (sent < planned || session->answered != session->sent) {
+        int may_send = sent < planned && session->sent - session->answered < depth;
+        uint64_t due = began + due_after(client, phase, sent), time = read_clock(CLOCK_MONOTONIC);
+        if (may_send && due <= time) {
+            uint32_t count = planned - sent < client->width ? (uint32_t)(planned - sent) : client->width;
             send_batches(client, count);
-            unsent -= count;
-        } else {
+            sent += count;
+        } else if (!may_send || await_answer(session, due - time)) {
+            due = began + due_after(client, phase, acknowledged);
             acknowledged += receive_acknowledgements(session);
+            if (rate > 0 && phase == MEASURED) record_latency(due);
         }
     }
     insist(acknowledged == planned, "not every batch was acknowledged once");
@@ -435,6 +461,7 @@ static void add_writer(const struct share *share, uint32_t number) {
     struct client *client = add_client(share, write_all);
     uint32_t fitting = request_bytes < batch_bytes ? 1 : (uint32_t)(request_bytes / batch_bytes);
     prepare_writer(client, batch, fitting < busy_count(share) ? fitting : busy_count(share));
+    client->number = number;
     client->turn = number * share->count / (uint32_t)writer_count;
     unfinished_writers++;
 }
@@ -484,8 +511,9 @@ static void report(uint64_t nanoseconds, uint64_t own_nanoseconds) {
         if (client->longest_wait > longest_wait) longest_wait = client->longest_wait;
     }
     printf("{\"written\": %lu, \"read\": %lu, \"seconds\": %.6f, \"ownProcessorSeconds\": %.6f, "
-           "\"longestWaitSeconds\": %.6f}\n",
-           written, read, (double)nanoseconds / 1e9, (double)own_nanoseconds / 1e9, (double)longest_wait / 1e9);
+           "\"longestWaitSeconds\": %.6f, \"p50Seconds\": %.6f, \"p99Seconds\": %.6f}\n",
+           written, read, (double)nanoseconds / 1e9, (double)own_nanoseconds / 1e9, (double)longest_wait / 1e9,
+           (double)percentile(&latencies, 0.5) / 1e9, (double)percentile(&latencies, 0.99) / 1e9);
 }
 
 static const struct known_option options[] = {
@@ -493,7 +521,7 @@ static const struct known_option options[] = {
     {"bytes", &bytes_wanted, NULL}, {"warmup", &warmup, NULL}, {"value", &value_bytes, NULL},
     {"batch", &batch_bytes, NULL}, {"request", &request_bytes, NULL}, {"depth", &depth, NULL},
     {"piece", &piece_bytes, NULL}, {"idempotent", &idempotent, NULL}, {"busy", &busy, NULL}, {"lag", &lag, NULL},
-    {"topic", NULL, &topic}, {"bystander", NULL, &bystander_topic}, {"authority", NULL, &authority},
+    {"rate", &rate, NULL}, {"topic", NULL, &topic}, {"bystander", NULL, &bystander_topic}, {"authority", NULL, &authority},
     {"user", NULL, &user}, {"password", NULL, &password},
     {NULL, NULL, NULL},
 };

@@ -10,6 +10,7 @@
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <openssl/ssl.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -143,6 +144,13 @@ static inline uint64_t take64(struct session *session) { return get64(take(sessi
 static inline void skip_string(struct session *session) {
     int16_t count = (int16_t)take16(session);
     if (count > 0) skip(session, (size_t)count);
+}
+
+/// Returns whether the next answer has begun to arrive within that time.
+static inline int await_answer(struct session *session, uint64_t nanoseconds) {
+    if (session->start < session->end || (session->tls != NULL && SSL_has_pending(session->tls))) return 1;
+    struct timespec timeout = {.tv_sec = (time_t)(nanoseconds / 1000000000u), .tv_nsec = (long)(nanoseconds % 1000000000u)};
+    return ppoll(&(struct pollfd){.fd = session->descriptor, .events = POLLIN}, 1, &timeout, NULL) > 0;
 }
 
 static inline void begin_answer(struct session *session) {

@@ -21,7 +21,7 @@ class Case:
 
     name: str
     units: dict[str, str]
-    measure: Callable[[MakeServer], dict[str, float]]
+    measure: Callable[..., dict[str, float]]
     is_quick: bool = False
     # The servers besides Myelin for which the case makes sense.
     rivals: tuple[str, ...] = ("bare",)
@@ -32,6 +32,8 @@ class Case:
     needs_kafka: bool = False
     # `make_server` then gives a `Site`, which stays up from run to run.
     is_production: bool = False
+    # The case that finds each server's full rate. `measure` then also takes half of the lowest one, in MiB/s.
+    full_load: "Case | None" = None
 
 
 BOTH_RIVALS = ("bare", "kafka")
@@ -254,7 +256,7 @@ def tool_case(row: tools.Row) -> Case:
     def measure(make_server: MakeServer) -> dict[str, float]:
         # Preparing memory can stall the disk, and single records need none.
         with make_server(partitions=row.partitions, capacity=TOOL_BYTES // row.partitions,
-                         prepares="rate" in row.units) as target:
+                         has_disk_threads=row.has_disk_threads, prepares="rate" in row.units) as target:
             return row.measure(target)
 
     return Case(f"tools/{row.name}", row.units, measure, rivals=row.rivals, needs_kafka=True)
@@ -298,11 +300,12 @@ def client_cases() -> list[Case]:
 # MARK: Production
 
 def production_case(group: str, row: production.Row) -> Case:
-    def measure(make_site: MakeServer) -> dict[str, float]:
+    def measure(make_site: MakeServer, *rate: float) -> dict[str, float]:
         with make_site() as site:
-            return row.measure(site)
+            return row.measure(site, *rate)
 
-    return Case(f"{group}/{row.name}", row.units, measure, rivals=row.rivals, brokers=row.brokers, is_production=True)
+    return Case(f"{group}/{row.name}", row.units, measure, rivals=row.rivals, brokers=row.brokers, is_production=True,
+                full_load=row.full_load and production_case(group, row.full_load))
 
 
 def all_cases():

@@ -12,7 +12,29 @@ from Driver.report import Figure, number
 # What the manual shows unless the command names other benchmarks.
 NAMES = [
     "tools", "pairs/memory/burst", "pairs/disk/burst/write-tls", "pairs/defaults/burst/write-tls",
-    "pairs/defaults/burst/java-plaintext", "pairs/defaults/burst/small-batches", "pairs/defaults/sustained/write-tls"]
+    "pairs/defaults/burst/java-plaintext", "pairs/defaults/burst/small-batches", "pairs/defaults/sustained/write-tls",
+    "pairs/defaults/half-load/write-tls", "pairs/defaults/half-load/java-plaintext", "production/rf3/write-tls"]
+# The manual describes these rows only if it has their figures. Each prefix has the sentence for either case.
+DESCRIPTIONS = {
+    "tools/threads/": (
+        "In `tools/threads`, Myelin writes through threads, as it does in containers that forbid io_uring. The loads are "
+        "those of `producer/1KiB` and `latency`.",
+        "Myelin writes through io_uring here, which most containers forbid."),
+    "pairs/defaults/half-load/": (
+        "In `half-load`, both servers get a steady load of half the rate that the slower one reached in its burst. `p50` "
+        "and `p99` count from the moment a request was due until its acknowledgement.",
+        "The comparison has no tail latency."),
+    "production/rf3/": (
+        "In `rf3`, three brokers share the machine, and each has a replica of every partition. They replicate over TLS, "
+        "and a run writes a third of a burst. `cpu` is the time of all three, which for Kafka includes its controllers.",
+        "The comparison has no replicated cluster."),
+}
+
+
+def method(figures: list[Figure]) -> str:
+    return " ".join(
+        present if any(figure.name.startswith(prefix) for figure in figures) else absent
+        for prefix, (present, absent) in DESCRIPTIONS.items())
 
 
 def row(figure: Figure) -> list[str]:
@@ -40,7 +62,7 @@ def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: l
         "machine": (
             f"{about['processorCount']} CPUs ({about['processor']}), {about['memoryGiB']} GiB of memory, "
             f"Linux {about['kernel'].partition('-')[0]} and {about['fileSystem']}"),
-        "method": "",
+        "method": method(figures),
         "parts": [{
             "command": command(arguments), "runs": about["repetitions"],
             "unsettled": about["unsettled"], "rows": [row(figure) for figure in figures if figure.runs]}]}

@@ -21,6 +21,7 @@ LOADS: dict[str, tuple[int, bool, dict[str, int]]] = {
     "small-batches": (PARTITIONS, True, {"writers": WRITERS, "batch": KIB, "request": 64 * KIB}),
 }
 LENGTHS = ("burst", "sustained")
+HALF_LOAD_UNITS = {"cpu": "CPU s/GiB", "rate": "MiB/s", "p50": "ms", "p99": "ms"}
 # The defaults of myelin.journal.bytes, for each shard, and of myelin.journal.burst.bytes, for all together.
 JOURNAL_BYTES, BURST_BYTES = 256 * MIB, 1536 * MIB
 # Kafka is slow when it syncs each batch, but then it defers no work, so a shorter run is fair to it.
@@ -36,7 +37,7 @@ def four_journals(settings: Sequence[str], processor_count: int) -> int:
     return 4 * max(shard_count * JOURNAL_BYTES, BURST_BYTES, int(given.get("myelin.journal.burst.bytes", 0)))
 
 
-def measure(pair: str, length: str, load: str, site: sites.Site) -> dict[str, float]:
+def run(pair: str, length: str, load: str, site: sites.Site, prepares: bool = True, **pace: int) -> dict[str, float]:
     """Each run has a topic of its own, so that it inherits no deferred work, and the disk holds one run at a time."""
     partitions, tls, shape = LOADS[load]
     of_myelin, of_kafka = PAIRS[pair]
@@ -47,12 +48,30 @@ def measure(pair: str, length: str, load: str, site: sites.Site) -> dict[str, fl
     topic = site.create(partitions, settings)
     site.fill(topic, writers=1, bytes=partitions * 16 * KIB)
     # Before a sustained run, the journals go round once.
-    report = site.measure(topic, tls, True, "", bytes=total, warmup=total // (16 if length == "burst" else 4), **shape)
+    warmup = total // (16 if length == "burst" else 4)
+    report = site.measure(topic, tls, prepares, "", bytes=total, warmup=warmup, **shape, **pace)
     sites.clear(site)
-    return production.write_cost(report)
+    return report
+
+
+def measure(pair: str, length: str, load: str, site: sites.Site) -> dict[str, float]:
+    return production.write_cost(run(pair, length, load, site))
+
+
+def measure_latency(load: str, site: sites.Site, mebibytes_per_second: float) -> dict[str, float]:
+    """The rate among the figures is the one that the server reached, so it shows whether the server kept up."""
+    # Preparing memory can stall the disk.
+    report = run("defaults", "burst", load, site, prepares=False, rate=round(mebibytes_per_second * MIB))
+    cost = production.cost(report, report["written"])
+    return {"cpu": cost["cpu"], "rate": cost["rate"], "p50": 1000 * report["p50Seconds"], "p99": 1000 * report["p99Seconds"]}
+
+
+def full_row(pair: str, length: str, load: str) -> Row:
+    return Row(f"{pair}/{length}/{load}", 1, partial(measure, pair, length, load), production.WRITE_UNITS)
 
 
 def rows() -> list[Row]:
     return [
-        Row(f"{pair}/{length}/{load}", 1, partial(measure, pair, length, load), production.WRITE_UNITS)
-        for pair in PAIRS for length in LENGTHS for load in LOADS]
+        *(full_row(pair, length, load) for pair in PAIRS for length in LENGTHS for load in LOADS),
+        *(Row(f"defaults/half-load/{load}", 1, partial(measure_latency, load), HALF_LOAD_UNITS,
+              full_load=full_row("defaults", "burst", load)) for load in LOADS)]

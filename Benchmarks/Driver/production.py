@@ -31,9 +31,12 @@ BYSTANDER_UNITS = {"first": "ms", "roll": "ms", "later": "ms", "first ÷ later":
 class Row:
     name: str
     brokers: int
-    measure: Callable[[Site], dict[str, float]]
+    # Takes the site, and the MiB/s to send if there is a `full_load`.
+    measure: Callable[..., dict[str, float]]
     units: dict[str, str]
     rivals: tuple[str, ...] = ("kafka",)
+    # The row that finds the full rate, if this one sends half of it.
+    full_load: "Row | None" = None
 
 
 def cost(report: dict[str, float], byte_count: float) -> dict[str, float]:

@@ -152,10 +152,11 @@ class Server(Target):
 
     start_seconds_max = START_SECONDS_MAX
 
-    def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None, has_one_shard=False):
+    def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None, has_one_shard=False,
+                 has_disk_threads=False):
         self.folder, self.partitions, self.counts = Path(folder), partitions, counts
         self.synchronizes, self.capacity = synchronizes, capacity
-        self.has_one_shard = has_one_shard
+        self.has_one_shard, self.has_disk_threads = has_one_shard, has_disk_threads
         self.port, self.registry_port, self.portal_port, self.admin_port = free_ports(4)
         self.bootstrap = f"127.0.0.1:{self.port}"
         self.process = None
@@ -262,6 +263,8 @@ class Node(Server):
                    "--registry-port", str(self.registry_port), "--portal-port", str(self.portal_port)]
         if self.has_one_shard:
             command += ["--set", "num.network.threads=1"]
+        if self.has_disk_threads:
+            command += ["--set", "myelin.disk.mechanism=threads"]
         return command + [word for setting in self.settings for word in ("--set", setting)]
 
     def __enter__(self):

@@ -15,6 +15,7 @@ RECORD_BYTES = 1024
 CONSUMED_RECORDS = 600_000
 ROUND_TRIPS = 6_000
 THROUGHPUT_UNITS = {"cpu": "CPU s/GiB", "rate": "MiB/s"}
+LATENCY_UNITS = {"cpu": "CPU µs/record", "mean": "µs"}
 # A factor for the number of records; --scale changes it.
 scale = 1.0
 
@@ -26,6 +27,8 @@ class Row:
     measure: Callable[[Target], dict[str, float]]
     units: dict[str, str]
     rivals: tuple[str, ...] = ("bare", "kafka")
+    # Myelin then writes through threads, as it does where io_uring is forbidden.
+    has_disk_threads: bool = False
 
 
 def scaled(records: int) -> int:
@@ -77,5 +80,8 @@ ROWS = [
     Row("producer/one-partition", 1, partial(produce, 400_000, RECORD_BYTES), THROUGHPUT_UNITS),
     # The bare broker has no consumer groups.
     Row("consumer", PARTITIONS, consume, THROUGHPUT_UNITS, rivals=("kafka",)),
-    Row("latency", 1, round_trips, {"cpu": "CPU µs/record", "mean": "µs"}),
+    Row("latency", 1, round_trips, LATENCY_UNITS),
+    Row("threads/producer", PARTITIONS, partial(produce, 600_000, RECORD_BYTES), THROUGHPUT_UNITS, ("kafka",),
+        has_disk_threads=True),
+    Row("threads/latency", 1, round_trips, LATENCY_UNITS, ("kafka",), has_disk_threads=True),
 ]

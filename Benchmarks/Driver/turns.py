@@ -5,9 +5,10 @@ import itertools
 import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, nullcontext
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
+from statistics import median
 from typing import Any
 
 from Driver import machine, sites
@@ -37,8 +38,25 @@ class Turns:
     running: ExitStack = field(default_factory=ExitStack)
     # The cases that were measured although Kafka's figures had not settled.
     unsettled: list[str] = field(default_factory=list)
+    # By the names of their cases.
+    figures: dict[str, list[Figure]] = field(default_factory=dict)
 
     def measure(self, case: Case) -> list[Figure]:
+        """A case runs once, even if another one needs its rate."""
+        if case.name not in self.figures:
+            self.figures[case.name] = self.take_turns(self.at_half_load(case, case.full_load) if case.full_load else case)
+        return self.figures[case.name]
+
+    def at_half_load(self, case: Case, full_load: Case) -> Case:
+        """Latencies are comparable only under the same load, so all servers get half of what the slowest can take.
+
+        An older build does not count, because the manual does not show it.
+        """
+        (rates,) = (figure.runs for figure in self.measure(full_load) if figure.name == f"{full_load.name}/rate")
+        rate = min(median(runs) for server, runs in rates.items() if server != "before") / 2
+        return replace(case, measure=lambda make: case.measure(make, rate))
+
+    def take_turns(self, case: Case) -> list[Figure]:
         servers = [*(rival for rival in (*case.rivals, "before") if rival in self.rivals), "node"]
         if case.is_production:
             self.start_sites(case, servers)

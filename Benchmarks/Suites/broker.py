@@ -124,7 +124,8 @@ def refusal(options, cases):
     if kind in ("tmpfs", "ramfs"):
         return f"{options.data} is in memory ({kind}); name a folder on a disk with --data"
     needed = FREE_BYTES_MIN
-    for length, mebibytes in (("burst", options.mebibytes), ("sustained", sustained_mebibytes(options))):
+    lengths = {"burst": options.mebibytes, "half-load": options.mebibytes, "sustained": sustained_mebibytes(options)}
+    for length, mebibytes in lengths.items():
         if any(f"/{length}/" in case.name for case in cases):
             # One run with its warm-up, the space that it reserves, and the journals.
             needed = max(needed, 3 * mebibytes << 20)

@@ -46,7 +46,7 @@ class QuietNode(programs.Node):
 
 class ProfiledNode(QuietNode):
     # Valgrind makes the node so slow that it would fence itself, or take its disk for unfit.
-    settings = ("myelin.disk.mechanism=threads", "broker.session.timeout.ms=600000", "myelin.fitness.enable=false")
+    settings = ("broker.session.timeout.ms=600000", "myelin.fitness.enable=false")
     start_seconds_max = 600
 
     def command(self) -> list[str]:
@@ -146,8 +146,8 @@ def count_instructions(folder: Path, names: Iterable[str], profiles: Path | None
         background, _ = node.count(lambda: time.sleep(seconds))
         return (total - background) / REQUESTS, background / REQUESTS
 
-    with (ProfiledNode(folder / "profiled", has_one_shard=True) as node, wire.Connection(node.port) as producer,
-          wire.Connection(node.port) as consumer):
+    node = ProfiledNode(folder / "profiled", has_one_shard=True, has_disk_threads=True)
+    with node, wire.Connection(node.port) as producer, wire.Connection(node.port) as consumer:
         client = Client(producer, consumer)
         repeat(Client.round_trip, WARM_UP_ROUND_TRIPS)
         node.tell_callgrind("instrumentation", "on")

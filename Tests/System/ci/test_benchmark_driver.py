@@ -7,9 +7,10 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from Driver import machine, pairs, production, report
+from Driver import benchmarks, machine, manual, pairs, production, report
 from Driver.production import GIB, MIB
 from Driver.rounds import alternating, paired_ratio
+from Driver.turns import Turns
 from Driver.warm_up import has_settled, warm_up
 
 REPORT = {"written": GIB, "seconds": 4, "processorSeconds": 2, "machineSeconds": 3, "residentBytes": 100 * MIB}
@@ -73,6 +74,22 @@ def test_the_work_of_the_device_is_divided_by_the_bytes_produced() -> None:
 
 def test_a_file_system_without_a_device_has_no_figures_of_one() -> None:
     assert production.write_cost(REPORT | machine.device_counts(Path("/proc"))).keys() == production.COST_UNITS.keys()
+
+
+def test_all_servers_get_half_of_the_slowest_ones_rate(tmp_path: Path) -> None:
+    # The bare broker begins, and the order is reversed after each turn.
+    rates = Mock(side_effect=({"rate": rate} for rate in (100, 400, 500, 90, 10, 600)))
+    full = benchmarks.Case("full", {"rate": "MiB/s"}, rates)
+    half = benchmarks.Case("half", {"sent": "MiB/s"}, lambda _, rate: {"sent": rate}, full_load=full)
+    turns = Turns(tmp_path, 3, {"bare"}, prepares=False, warm_up_seconds=None)
+    turns.measure(full)
+    assert [figure.runs for figure in turns.measure(half)] == [{"bare": [45] * 3, "node": [45] * 3}]
+
+
+def test_the_manual_describes_a_row_only_if_it_has_its_figures() -> None:
+    method = manual.method([report.Figure("production/rf3/write-tls/cpu", "CPU s/GiB")])
+    assert "`rf3`" in method and "no replicated cluster" not in method
+    assert "`half-load`" not in method and "no tail latency" in method
 
 
 def test_a_second_table_divides_the_median_of_every_server_by_kafkas() -> None:
