@@ -13,7 +13,7 @@ Counts = Mapping[str, float]
 LIBRARIES = {
     "malloc_count.so": ("MALLOC_COUNT_FILE", ("allocations",)),
     "copy_count.so": ("COPY_COUNT_FILE", ("copied bytes", "retains")),
-    "loop_count.so": ("LOOP_COUNT_FILE", ("thread hops", "loop calls")),
+    "loop_count.so": ("LOOP_COUNT_FILE", ("thread hops", "loop calls", "socket calls")),
 }
 
 
@@ -31,7 +31,8 @@ def so_far(folder: Path, pid: int) -> Counts:
     counts: dict[str, int] = {}
     for library, (_, names) in LIBRARIES.items():
         counts |= zip(names, struct.unpack_from(f"{len(names)}Q", Path(f"{folder}.{library}").read_bytes()), strict=True)
-    counts["read and write calls"] = sum(map(int, re.findall(r"sysc[rw]: (\d+)", Path(f"/proc/{pid}/io").read_text())))
+    file_calls = sum(map(int, re.findall(r"sysc[rw]: (\d+)", Path(f"/proc/{pid}/io").read_text())))
+    counts["read and write calls"] = file_calls + counts["socket calls"]
     counts["system calls"] = counts["read and write calls"] + counts["loop calls"]
     counts["wake-ups"] = sum(map(wake_ups, Path(f"/proc/{pid}/task").iterdir()))
     return counts
