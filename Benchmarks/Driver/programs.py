@@ -39,6 +39,7 @@ PROGRAMS = {
     "malloc_count.so": ("Baselines/malloc_count.c", ["-shared", "-fPIC"]),
     "producer": ("Clients/producer.c", ["-lrdkafka"]),
     "tail": ("Clients/tail.c", ["-lrdkafka", "-pthread"]),
+    "writable_mask.so": ("Baselines/writable_mask.c", ["-shared", "-fPIC"]),
 }
 
 

@@ -50,8 +50,8 @@ class ProfiledNode(QuietNode):
     start_seconds_max = 600
 
     def command(self) -> list[str]:
-        return ["valgrind", "--tool=callgrind", "--instr-atstart=no", f"--callgrind-out-file={self.folder}.profile",
-                *super().command()]
+        return ["env", f"LD_PRELOAD={programs.BUILD / 'writable_mask.so'}", "valgrind", "--tool=callgrind",
+                "--instr-atstart=no", f"--callgrind-out-file={self.folder}.profile", *super().command()]
 
     def tell_callgrind(self, *words: str) -> None:
         command = ["vgdb", f"--pid={self.pids[0]}", *words]
@@ -147,6 +147,9 @@ def count_instructions(folder: Path, names: Iterable[str], profiles: Path | None
         return (total - background) / REQUESTS, background / REQUESTS
 
     node = ProfiledNode(folder / "profiled", has_one_shard=True, has_disk_threads=True)
+    # Valgrind 3.19 gives up at Swift's debug information. The copy keeps the names of its functions.
+    node.executable = folder / "myelin-standalone"
+    subprocess.run(["objcopy", "--strip-debug", QuietNode.executable, node.executable], check=True)
     with node, wire.Connection(node.port) as producer, wire.Connection(node.port) as consumer:
         client = Client(producer, consumer)
         repeat(Client.round_trip, WARM_UP_ROUND_TRIPS)
@@ -218,7 +221,7 @@ def main() -> int:
     if options.profile:
         options.profile.mkdir(parents=True, exist_ok=True)
     QuietNode.executable = options.node.resolve() / "myelin-standalone"
-    programs.compile_all(["load"])
+    programs.compile_all(["load", "writable_mask.so"])
     with tempfile.TemporaryDirectory() as folder:
         if loads:
             count_instructions(Path(folder), loads, options.profile)
