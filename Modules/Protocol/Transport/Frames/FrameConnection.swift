@@ -69,6 +69,10 @@ public final class FrameConnection: @unchecked Sendable {
     private var output = ByteBuffer()
     private var isWaitingForFlush = false
     private var hasUnflushedQueue = false
+    /// Present from the first frame on, unless the connection has TLS.
+    private var socket: DirectSocket?
+    /// False only while the channel's queue is known to be empty.
+    private var mayHaveQueue = false
     /// The total number of bytes ever queued on the socket.
     private var queuedByteCount = 0
     private var progress = OutputProgress()
@@ -180,10 +184,26 @@ public final class FrameConnection: @unchecked Sendable {
         isWaitingForFlush = false
         guard output.readableBytes > 0 || hasUnflushedQueue else { return }
         guard let context else { return flushToRelay() }
+        if maybeSendDirectly() { return }
         queueOutput()
-        hasUnflushedQueue = false
+        (hasUnflushedQueue, mayHaveQueue) = (false, true)
         context.flush()
         if !isWritable, pendingOutputByteCount > limits.outputByteCountMax { cut(.outputOverflow) }
+    }
+
+    /// Gives the buffered output to the socket itself, unless earlier output is in the channel's queue. That costs a
+    /// fraction of a write through the pipeline.
+    ///
+    /// - Returns: Whether the socket has taken all of it.
+    private func maybeSendDirectly() -> Bool {
+        guard let socket, !hasUnflushedQueue, !mayHaveQueue || queuedRestByteCount == 0 else { return false }
+        mayHaveQueue = false
+        let count = unsafe output.readWithUnsafeReadableBytes { unsafe socket.send($0) }
+        queuedByteCount += count
+        loop.counters.sentByteCount &+= UInt64(count)
+        guard output.readableBytes == 0 else { return false }
+        loop.outputBuffers.give(exchange(&output, with: ByteBuffer()))
+        return true
     }
 
     /// Bytes written that the kernel has not taken yet, files included.
@@ -270,6 +290,7 @@ public final class FrameConnection: @unchecked Sendable {
     private func list() {
         isListed = true
         guard let socket = context.flatMap(DirectSocket.init) else { return }
+        if tls == nil { self.socket = socket }
         ledger.sockets.add(socket.handle, of: id, from: peer.host)
     }
 

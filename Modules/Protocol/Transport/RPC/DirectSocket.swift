@@ -53,6 +53,11 @@ struct DirectSocket {
         unsafe max(0, recv(handle, memory.baseAddress, memory.count, Int32(MSG_DONTWAIT)))
     }
 
+    /// Like the `send` for several pieces.
+    func send(_ bytes: UnsafeRawBufferPointer) -> Int {
+        unsafe max(0, Glibc.send(handle, bytes.baseAddress, bytes.count, Int32(MSG_DONTWAIT | MSG_NOSIGNAL)))
+    }
+
     /// Sends as much of `pieces` as the socket takes without blocking, and without copying them first.
     ///
     /// The caller sends the rest through the channel. The channel must be active, or the descriptor may have been

@@ -40,6 +40,30 @@ struct FrameConnectionTests {
         }
     }
 
+    @Test("an answer does not overtake one that the socket has taken only in part")
+    func ordersAfterPartialSend() async throws {
+        let large = flood(8 << 20)
+        let answering: HandlerMaker = { connection, journal in
+            ScriptedHandler(connection, journal) { connection, frame in
+                if frame.count == 11 { connection.write(large) } else { connection.write(frame) }
+            }
+        }
+        try await withListener(handler: answering) { listener, _, _ in
+            let client = try TestClient(port: listener.address.port)
+            for _ in 0..<2 {
+                await client.sendFrame(pattern(10))
+                #expect(await client.receive(10) == pattern(10))
+                await client.sendFrame(pattern(11))
+                // Each read makes room in the socket, which a later answer could take.
+                for _ in 0..<8 {
+                    #expect(await client.receive(1 << 20).elementsEqual(large.prefix(1 << 20)))
+                    await client.sendFrame(pattern(12))
+                }
+                #expect(await client.receive(8 * 12) == (0..<8).flatMap { _ in pattern(12) })
+            }
+        }
+    }
+
     @Test("a closed descriptor cannot be leased")
     func reportsClosedDescriptor() {
         #expect(throws: DescriptorFault(errno: EBADF)) { try DescriptorLease(duplicating: 1_000_000) }
@@ -110,13 +134,14 @@ struct FrameConnectionTests {
         var limits = ConnectionLimits()
         limits.stallMilliseconds = 5_000
         let flooding: HandlerMaker = { connection, journal in
-            ScriptedHandler(connection, journal) { connection, _ in connection.write(flood(4 << 20)) }
+            // The socket takes up to 4 MiB at once, and only the rest counts against the watermarks.
+            ScriptedHandler(connection, journal) { connection, _ in connection.write(flood(8 << 20)) }
         }
         try await withListener(limits: limits, handler: flooding) { listener, _, journal in
             let client = try TestClient(port: listener.address.port)
             await client.sendFrame(pattern(10))
             for _ in 0..<16 {
-                #expect(await client.receive(256 << 10).count == 256 << 10)
+                #expect(await client.receive(512 << 10).count == 512 << 10)
                 try await Task.sleep(for: .milliseconds(200))
             }
             #expect(journal.now.closed.isEmpty)
