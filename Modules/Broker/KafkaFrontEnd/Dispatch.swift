@@ -35,7 +35,6 @@ struct Dispatcher {
 
     /// Handles one request frame. The response goes to `slot` of the connection, now or later.
     func serve(_ frame: SharedBytes, on connection: KafkaConnection, slot: UInt64) {
-        if ProduceHandler(shard: shard).serveByRoute(frame, on: connection, slot: slot) { return }
         var reader = ByteReader(frame)
         do {
             switch try IncomingRequest(decoding: &reader) {
@@ -43,10 +42,11 @@ struct Dispatcher {
                 guard api == .produce || frame.count <= otherRequestByteCountMax else {
                     return refuse(frame, api, header, on: connection)
                 }
-                guard connection.login.admits(api, at: shard.now) else { return connection.reject(.notLoggedIn) }
+                let now = shard.now
+                guard connection.login.admits(api, at: now) else { return connection.reject(.notLoggedIn) }
                 let context = RequestContext(
                     connection: connection, slot: slot, api: api, version: header.apiVersion,
-                    correlationID: header.correlationID, clientID: header.clientID, arrival: shard.now,
+                    correlationID: header.correlationID, clientID: header.clientID, arrival: now,
                     byteCount: frame.count, rates: kafka.hasQuotas ? connection.rates(ofClient: header.clientID) : nil,
                     act: .begin(api, on: shard))
                 try dispatch(context, &reader)
@@ -95,7 +95,7 @@ struct Dispatcher {
     private func dispatch(_ context: RequestContext, _ reader: inout ByteReader) throws(DecodeError) {
         switch context.api {
         // Those without `pass` check access themselves, each time they look at a topic.
-        case .produce: ProduceHandler(shard: shard).handle(try context.decode(&reader), context)
+        case .produce: try ProduceHandler.handle(&reader, context, on: shard)
         case .fetch: FetchHandler(shard: shard).handle(try context.decode(&reader), context)
         case .shareFetch: ShareFetchHandler(shard: shard).handle(try context.decode(&reader), context)
         case .shareAcknowledge: ShareAcknowledgeHandler(shard: shard).handle(try context.decode(&reader), context)

@@ -100,11 +100,8 @@ package final class KafkaConnection: FrameHandler {
     var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
     /// The session of the latest fetch. Only such a session keeps its watches.
     var fetchSession: FetchSession? { didSet { if oldValue !== fetchSession { oldValue?.detach() } } }
-    /// Both kinds of routes are valid while `routeGeneration` is that of the `KafkaService`.
-    var routes: [ProduceRoute] = []
-    var topicRoutes = TopicRoutes()
-    var routeGeneration: UInt64 = 0
-    /// Present once the client has produced with a zone in its client id.
+    var produceRoute: ProduceRoute?
+    /// Present once the client has produced, with a zone in its client id, to a topic that uses the store.
     var forwardOrigin: ForwardOrigin?
     private(set) lazy var logEndChecks = LogEndChecks()
     /// The client's identity, as far as it has been authenticated.
@@ -247,8 +244,6 @@ package final class KafkaConnection: FrameHandler {
         unmute()
     }
 
-    func forgetRoutes() { (routes, topicRoutes) = ([], TopicRoutes()) }
-
     /// Ends the connection because of what it sent.
     func reject(_ reason: RejectReason) {
         kafka.metrics.count(reason)
@@ -293,7 +288,7 @@ package final class KafkaConnection: FrameHandler {
         if let loginTimer { shard.cancel(loginTimer) }
         (loginTimer, rates) = (nil, nil)
         joinBudgets(clientID: nil)
-        forgetRoutes()
+        produceRoute = nil
         kafka.loggedInConnections[ObjectIdentifier(self)] = self
         (stream as? FrameConnection)?.trust()
     }

@@ -42,9 +42,9 @@ package final class KafkaService: ShardFrontEnd {
     var encoder = ResponseEncoder()
     let metadataCache: MetadataCache
     let metadataQueue: MetadataQueue
-    var routedRequests = RoutedRequests()
+    var spareProduceHandlers: [ProduceHandler] = []
     var storeRequests: StoreRequests
-    /// Incremented whenever anything changes that a `ProduceRoute` or `TopicRoutes` remembers.
+    /// Incremented whenever the metadata changes, which outdates what connections remember of it.
     var routeGeneration: UInt64 = 0
     var sessions: FetchSessions
     var steering = RackSteering()
@@ -128,17 +128,12 @@ package final class KafkaService: ShardFrontEnd {
 
     // MARK: ShardFrontEnd
 
-    package func appended(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>) {
-        ProduceHandler(shard: shard).answerRouted(at: place, result)
-    }
-
     package func serve(_ request: Replicas.AskLeaderRequest, reply: @escaping (Replicas.AskLeaderResponse) -> Void) {
         LeaderQuery.serve(request, on: shard, reply: reply)
     }
 
     package func metadataChanged(_ changes: ClientRuleChanges) {
         routeGeneration += 1
-        storeRequests.forgetTopics()
         metadataCache.clear()
         refusesClients = shard.image.isRestoring
         if changes.hasMetricsSubscriptions { clientSubscriptions = shard.image.clientMetrics() }
@@ -169,7 +164,6 @@ package final class KafkaService: ShardFrontEnd {
     }
 
     package func abandon() {
-        routedRequests = RoutedRequests()
         metadataQueue.abandon()
         (loggedInConnections, mutedConnections) = ([:], [:])
     }

@@ -6,134 +6,113 @@ internal import Metadata
 internal import Primitives
 internal import Shard
 
-/// What a connection's produce request to one topic has found out: the topic's id, that the client may write to it, and
-/// the client's quotas. Later requests of the same pattern skip those steps, and are neither decoded nor encoded.
+/// What a connection's produce requests have found out: their terms, and the topics that the client may write to.
+///
+/// It is valid until the metadata or the login changes. It keeps only what the rules themselves grant, because a
+/// refusal must be audited each time, also if it is not enforced.
 final class ProduceRoute {
-    /// The most routes of a connection. Requests to further topics take the general path.
-    static let countMax = 16
+    /// All that precedes the topics in a request, but for the correlation id.
+    struct Head: Equatable {
+        /// Compared byte by byte, as access rules compare it.
+        struct TransactionalID: Primitives.Name { let rawValue: String }
 
-    fileprivate var pattern: ProducePattern
-    /// The first request without its records, for responses that are more than an acknowledgement.
-    fileprivate let request: ProduceRequest
-    fileprivate let terms: ProduceTerms
-    fileprivate let version: Int16
-    fileprivate let clientID: String?
-    fileprivate let topic: TopicID
-    fileprivate let partitionCount: Int
-    fileprivate let rates: ClientRates?
-    fileprivate let usesStore: Bool
+        let version: Int16
+        let clientID: String?
+        let transactionalID: TransactionalID?
+        let acks: Int16
+        let timeoutMilliseconds: Int32
 
-    fileprivate init(
-        _ pattern: ProducePattern, _ request: ProduceRequest, _ terms: ProduceTerms, _ context: RequestContext,
-        topic: TopicID, partitionCount: Int
-    ) {
-        var request = request
-        request.topicData[0].partitionData[0].records = nil
-        (self.pattern, self.request, self.topic, self.partitionCount) = (pattern, request, topic, partitionCount)
-        self.terms = terms
-        usesStore = context.connection.kafka.storeRequests.include(topic, on: context.connection.shard)
-        (version, clientID, rates) = (context.version, context.clientID, context.rates)
-    }
-}
-
-/// The requests that came by a route and wait for their append.
-struct RoutedRequests {
-    fileprivate struct Request {
-        let connection: KafkaConnection
-        let route: ProduceRoute
-        let slot: UInt64
-        let correlationID: Int32
-        let index: Int32
-        let arrival: Instant
-    }
-
-    private var waiters: [Request?] = []
-    private var freePlaces: [Int] = []
-
-    fileprivate mutating func add(_ waiter: consuming Request) -> Int {
-        guard let place = freePlaces.popLast() else {
-            waiters.append(waiter)
-            return waiters.count - 1
+        init(decoding reader: inout ByteReader, _ context: RequestContext) throws(DecodeError) {
+            (version, clientID) = (context.version, context.clientID)
+            let id = try reader.readNullableString(flexible: APIKey.produce.isFlexible(version))
+            transactionalID = id.map { TransactionalID($0) }
+            acks = try reader.readInt16()
+            timeoutMilliseconds = try reader.readInt32()
         }
-        waiters[place] = waiter
-        return place
     }
 
-    fileprivate mutating func remove(at place: Int) -> Request {
-        guard let waiter = waiters[place].take() else { preconditionFailure("request \(place) is answered twice") }
-        freePlaces.append(place)
-        return waiter
-    }
-}
+    /// A topic that a request names.
+    final class Topic {
+        /// As the request has them. One of the two is empty.
+        let name: String
+        let id: TopicID
+        /// Nil if the topic is unknown or refused.
+        fileprivate var found: (id: TopicID, partitionCount: Int)?
+        fileprivate var refusal: ErrorCode?
+        /// Whether it replicates through the object store.
+        fileprivate(set) var usesStore = false
 
-extension ProduceHandler {
-    /// Gives the connection a route for requests like this one, if they can do without the general path.
-    func addRoute(for request: ProduceRequest, to id: PartitionID, _ terms: ProduceTerms, _ context: RequestContext) {
-        let (connection, authorizer) = (context.connection, shard.authorizer)
-        guard connection.routes.count < ProduceRoute.countMax, let topic = shard.image.topic(id.topic),
-            // A route leads to this broker's own partitions, past any batches that wait to be forwarded.
-            context.entrances?.serve(topic.name) != true, connection.forwardOrigin?.isIdle != false,
-            // Ask for the rules themselves. A refusal that is only audited must be audited each time.
-            authorizer?.grants(connection.client, .write, .topic, topic.name) != false,
-            request.transactionalID.flatMap({ authorizer?.grants(connection.client, .write, .transactionalID, $0) })
-                != false,
-            let pattern = ProducePattern(of: request, version: context.version, clientID: context.clientID)
-        else { return }
-        connection.routes.append(
-            ProduceRoute(pattern, request, terms, context, topic: id.topic, partitionCount: topic.partitions.count))
+        fileprivate init(name: String, id: TopicID) { (self.name, self.id) = (name, id) }
+
+        func resolve(_ index: Int32, version: Int16) -> ResolvedPartition {
+            if let refusal { return .refused(refusal) }
+            guard let found else { return version >= 13 ? .unknownTopicID : .unknownPartition }
+            guard index >= 0, index < found.partitionCount else { return .unknownPartition }
+            return .known(PartitionID(topic: found.id, index: PartitionIndex(index)))
+        }
     }
 
-    /// Handles a produce request that fits one of the connection's routes.
+    /// A further topic is looked up for each request.
+    private static let topicCountMax = 1_000
+
+    let head: Head
+    let generation: UInt64
+    let terms: ProduceTerms
+    let entrances: Entrances?
+    /// The transactional id, if the rules do not grant it.
+    let deniedID: String?
+    /// By their names or ids, as they are encoded.
+    private var topics: [SharedBytes: Topic] = [:]
+
+    /// - Parameter previous: The connection's last route. Some clients choose a new timeout for each request.
+    init(_ head: Head, after previous: ProduceRoute?, _ context: RequestContext) {
+        let (client, shard) = (context.connection.client, context.connection.shard)
+        let patientMillisecondsMin =
+            QuotaEntity.tenant(of: client.principal.name) == nil
+            ? shard.limits.patientTimeoutMillisecondsMin : shard.limits.tenantPatientTimeoutMillisecondsMin
+        let id = head.transactionalID?.rawValue
+        (self.head, generation, entrances) = (head, KafkaService.of(shard).routeGeneration, context.entrances)
+        terms = ProduceTerms(
+            acks: RequiredAcks(rawValue: head.acks), timeoutMilliseconds: Int64(max(0, head.timeoutMilliseconds)),
+            isImpatient: head.acks != 0 && head.timeoutMilliseconds < patientMillisecondsMin, transactionalID: id,
+            version: head.version, client: shard.authorizer == nil ? nil : client,
+            principal: shard.usage == nil ? "" : client.principal.name, requestRate: context.rates?.request,
+            crossing: context.crossing)
+        deniedID = id.flatMap { context.gate(on: shard)?.allows(.write, .transactionalID, $0) == false ? $0 : nil }
+        if let previous, previous.generation == generation, previous.head.version == head.version {
+            topics = previous.topics
+        }
+    }
+
+    /// Reads the name or id of a topic, and resolves and authorizes it.
     ///
-    /// - Returns: False, having done nothing, for every other request.
-    func serveByRoute(_ frame: SharedBytes, on connection: KafkaConnection, slot: UInt64) -> Bool {
-        if connection.routeGeneration != kafka.routeGeneration {
-            connection.forgetRoutes()
-            connection.routeGeneration = kafka.routeGeneration
-        }
-        for route in connection.routes {
-            guard let match = route.pattern.match(frame) else { continue }
-            // A quota of processing time needs the exact start.
-            let arrival = route.rates == nil ? shard.roundTime.now : shard.now
-            guard match.index >= 0, match.index < route.partitionCount, connection.login.admits(.produce, at: arrival)
-            else { return false }
-            let request = RoutedRequests.Request(
-                connection: connection, route: route, slot: slot, correlationID: match.correlationID,
-                index: match.index, arrival: arrival)
-            let place = kafka.routedRequests.add(request)
-            charge(frame.count, to: route.rates, of: connection)
-            if route.usesStore { connection.setAsideLatest() }
-            let id = PartitionID(topic: route.topic, index: PartitionIndex(match.index))
-            connection.noteOwners(CollectionOfOne(shard.shard(of: id)))
-            shard.append(ProducedRecords(match.records, to: .known(id), route.terms), to: id, place: place)
-            _ = route.rates?.request?.use(Double(shard.now.nanoseconds - arrival.nanoseconds), at: shard.now)
-            return true
-        }
-        return false
-    }
+    /// - Parameters:
+    ///   - refusal: That of the whole request.
+    ///   - gate: The request's gate, which is made when it is first needed.
+    func readTopic(
+        from reader: inout ByteReader, flexible: Bool, refusal: ErrorCode?, _ gate: inout RequestGate?,
+        _ context: RequestContext
+    ) throws(DecodeError) -> Topic {
+        let (start, isByID) = (reader.position, head.version >= 13)
+        try reader.skip(isByID ? 16 : flexible ? Int(reader.readUnsignedVarint32()) - 1 : Int(reader.readInt16()))
+        let encoded = reader.bytes.slice(from: start, count: reader.position - start)
+        if refusal == nil, let known = topics[encoded] { return known }
 
-    /// Answers the request at `place` among the routed requests.
-    func answerRouted(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>) {
-        let asked = kafka.routedRequests.remove(at: place)
-        let (route, now) = (asked.route, shard.roundTime.now)
-        guard case .success(let batch) = result, route.request.acks != 0,
-            route.rates?.waitNanoseconds(at: now) ?? 0 == 0
-        else { return answerGenerally(asked, result) }
-        kafka.metrics.answered(.produce, 0, afterNanoseconds: now.nanoseconds - asked.arrival.nanoseconds)
-        let frame = route.pattern.response(
-            correlationID: asked.correlationID, index: asked.index, baseOffset: batch.baseOffset,
-            logAppendTime: batch.logAppendTime, logStartOffset: batch.logStartOffset)
-        asked.connection.complete(asked.slot, .bytes(frame))
-    }
-
-    private func answerGenerally(_ asked: RoutedRequests.Request, _ result: Result<ProducedBatch, ProduceFailure>) {
-        let route = asked.route
-        var request = route.request
-        request.topicData[0].partitionData[0].index = asked.index
-        let context = RequestContext(
-            connection: asked.connection, slot: asked.slot, api: .produce, version: route.version,
-            correlationID: asked.correlationID, clientID: route.clientID, arrival: asked.arrival, byteCount: 0,
-            rates: route.rates)
-        answerProduce(request, AppendOutcomes(result), context)
+        let shard = context.connection.shard
+        reader = ByteReader(reader.bytes, from: start)
+        let topic =
+            isByID
+            ? Topic(name: "", id: try reader.readTopicID())
+            : Topic(name: try reader.readString(flexible: flexible), id: .zero)
+        gate = gate ?? context.gate(on: shard)
+        topic.refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.id)
+        guard topic.refusal == nil,
+            let found = isByID ? shard.image.topic(topic.id) : shard.image.topic(named: topic.name)
+        else { return topic }
+        (topic.found, topic.usesStore) = ((found.id, found.partitions.count), shard.relay.carries(found.name))
+        if topics.count < Self.topicCountMax, gate?.allows(.write, .topic, found.name) != false {
+            topics[encoded.copied] = topic
+        }
+        return topic
     }
 }

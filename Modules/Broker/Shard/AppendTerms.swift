@@ -34,15 +34,15 @@ package struct ProducedBatch: Sendable, Equatable {
 
 /// Where the outcome of an append goes.
 enum ProduceReply {
-    /// To a request that waits at `place` in the front end of the shard `home`. This allocates nothing.
-    case routed(on: BrokerShard, home: Int, place: Int)
+    /// To the only append of a request that another shard has received. Unlike a callback, this allocates nothing.
+    case only(of: LoopConfined<AppendOutcomes.Collector>, on: BrokerShard)
     /// To one position among the appends of a request.
     case part(of: AppendOutcomes.Collector, position: Int)
     case callback((Result<ProducedBatch, ProduceFailure>) -> Void)
 
     func callAsFunction(_ result: Result<ProducedBatch, ProduceFailure>) {
         switch self {
-        case .routed(let shard, let home, let place): shard.answerRouted(on: home, at: place, result)
+        case .only(let outcomes, let shard): shard.tell(outcomes.home) { outcomes.value(on: $0).set(result, at: 0) }
         case .part(let outcomes, let position): outcomes.set(result, at: position)
         case .callback(let callback): callback(result)
         }

@@ -2,7 +2,7 @@
 
 internal import Governance
 internal import Metadata
-package import Primitives
+internal import Primitives
 internal import RecordBatch
 internal import Replication
 internal import StorageEngine
@@ -12,13 +12,15 @@ extension BrokerShard {
     ///
     /// Each other shard gets its parts in one message, and answers in one when the last of them is acknowledged.
     package func append(_ parts: [ProducedRecords], then continuation: @escaping (AppendOutcomes) -> Void) {
-        let outcomes = AppendOutcomes.Collector(count: parts.count, then: continuation)
-        var foreign = [[Int]](repeating: [], count: node.shardCount)
+        let outcomes = collectOutcomes(count: parts.count, then: continuation)
+        var foreign: [[Int]] = []
         for position in parts.indices {
             guard let id = parts[position].resolved.id, case let owner = shard(of: id), owner != index else {
                 appendProduced(parts[position], reply: .part(of: outcomes, position: position))
                 continue
             }
+            guard parts.count > 1 else { return append(only: parts[0], on: owner, collectingIn: outcomes) }
+            if foreign.isEmpty { foreign = Array(repeating: [], count: node.shardCount) }
             if foreign[owner].isEmpty { foreign[owner].reserveCapacity(parts.count / foreign.count + 1) }
             foreign[owner].append(position)
         }
@@ -32,7 +34,7 @@ extension BrokerShard {
     /// Appends this shard's parts of a request that another shard has received, and charges the client for the time.
     private func append(_ positions: [Int], of parts: [ProducedRecords], then reply: @escaping (AppendOutcomes) -> Void)
     {
-        let outcomes = AppendOutcomes.Collector(count: positions.count, then: reply)
+        let outcomes = collectOutcomes(count: positions.count, then: reply)
         charging(parts[0].terms.requestRate) {
             for (place, position) in positions.enumerated() {
                 appendProduced(parts[position], reply: .part(of: outcomes, position: place))
@@ -40,22 +42,11 @@ extension BrokerShard {
         }
     }
 
-    /// Has the owner of a partition append records, and gives the outcome to this shard's front end under `place`.
-    /// Unlike a callback, that allocates nothing.
-    package func append(_ records: ProducedRecords, to id: PartitionID, place: Int) {
-        let (home, owner) = (index, shard(of: id))
-        guard owner != home else { return appendProduced(records, reply: .routed(on: self, home: home, place: place)) }
+    private func append(only part: ProducedRecords, on owner: Int, collectingIn outcomes: AppendOutcomes.Collector) {
+        let outcomes = LoopConfined(outcomes, home: index)
         tell(owner) { shard in
-            shard.charging(records.terms.requestRate) {
-                shard.appendProduced(records, reply: .routed(on: shard, home: home, place: place))
-            }
+            shard.charging(part.terms.requestRate) { shard.appendProduced(part, reply: .only(of: outcomes, on: shard)) }
         }
-    }
-
-    /// Gives the outcome of an append to the front end of the shard `home`.
-    func answerRouted(on home: Int, at place: Int, _ result: Result<ProducedBatch, ProduceFailure>) {
-        guard home == index else { return tell(home) { $0.answerRouted(on: home, at: place, result) } }
-        frontEnd?.appended(at: place, result)
     }
 
     /// Validates what a client sent to a partition of this shard, and stages it.

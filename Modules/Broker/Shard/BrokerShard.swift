@@ -49,6 +49,7 @@ package final class BrokerShard {
     var fetchWatches: [ObjectIdentifier: FetchWatch] = [:]
     /// Those whose partitions have moved in this round.
     var wokenWatches: [FetchWatch] = []
+    var spareCollectors: [AppendOutcomes.Collector] = []
     package internal(set) var partitions: [PartitionID: Partition] = [:]
     /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
     package var peerCalls: (any PeerCalls)?

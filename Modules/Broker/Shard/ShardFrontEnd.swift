@@ -4,8 +4,6 @@ package import WireProtocol
 
 /// What a shard tells the front end that serves its clients. The shard calls it on its own loop.
 package protocol ShardFrontEnd: AnyObject {
-    /// An append that the front end asked for under `place` has ended.
-    func appended(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>)
     /// Another broker passes on what a client has asked about partitions that this one leads.
     func serve(_ request: Replicas.AskLeaderRequest, reply: @escaping (Replicas.AskLeaderResponse) -> Void)
     /// The shard has a new metadata image.

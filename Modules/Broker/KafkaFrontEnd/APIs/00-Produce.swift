@@ -6,153 +6,177 @@ internal import NodeRuntime
 internal import Primitives
 internal import Shard
 
-struct ProduceHandler {
-    let shard: BrokerShard
-    var kafka: KafkaService { .of(shard) }
+/// Serves one produce request at a time, from its arrival to its answer.
+///
+/// A shard reuses its handlers with their arrays, and a request is decoded straight into them. So a request to topics
+/// that its connection has written to before allocates nothing.
+final class ProduceHandler {
+    /// The most handlers that a shard keeps for reuse, and the largest request after which it keeps one.
+    private static let spareMax = (count: 256, topicCount: 4, partitionCount: 64)
 
-    /// The general path. After a connection's first request to a topic, requests for one partition take a
-    /// `ProduceRoute` instead, and those for many take its `TopicRoutes`.
-    func handle(_ request: ProduceRequest, _ context: RequestContext) {
-        charge(context.byteCount, to: context.rates, of: context.connection)
-        let terms = terms(of: request, context)
-        if let parts = routedParts(of: request, terms, context) {
-            return append(parts, of: request, context)
+    /// Nil while the handler is spare.
+    private var context: RequestContext?
+    private var acks: Int16 = 0
+    /// Empty once the shards have got the records.
+    private var parts: [ProducedRecords] = []
+    /// Names the topics and partitions of the request while it waits for their outcomes.
+    private var response = ProduceResponse()
+
+    static func handle(
+        _ reader: inout ByteReader, _ context: RequestContext, on shard: BrokerShard
+    ) throws(DecodeError) {
+        let (connection, kafka) = (context.connection, KafkaService.of(shard))
+        let head = try ProduceRoute.Head(decoding: &reader, context)
+        let route: ProduceRoute
+        if let known = connection.produceRoute, known.generation == kafka.routeGeneration, known.head == head {
+            route = known
+        } else {
+            route = ProduceRoute(head, after: connection.produceRoute, context)
+            connection.produceRoute = route
         }
-        let gate = context.gate(on: shard)
-        defer { gate?.tell() }
-        let refusal = request.transactionalID.flatMap { gate?.refusal(.write, .transactionalID, $0) }
-        var parts: [ProducedRecords] = []
-        for topic in request.topicData {
-            let refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.topicID)
-            for partition in topic.partitionData {
-                let resolved = refusal.map { .refused($0) } ?? resolve(partition.index, of: topic, context)
-                let expectedEnd = partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset)
-                parts.append(ProducedRecords(partition.records, to: resolved, expectedEnd: expectedEnd, terms))
-            }
-        }
-        if parts.count == 1, let id = parts[0].resolved.id { addRoute(for: request, to: id, terms, context) }
-        if parts.count > 1 { addTopicRoutes(for: request, context) }
-        append(parts, of: request, context)
+        let handler = kafka.spareProduceHandlers.popLast() ?? ProduceHandler()
+        let usesStore = try handler.readTopics(from: &reader, by: route, context)
+        (handler.context, handler.acks) = (context, head.acks)
+        handler.append(by: route, usingStore: usesStore, context, on: shard)
     }
 
-    private func append(_ parts: [ProducedRecords], of request: ProduceRequest, _ context: RequestContext) {
+    /// Reads the rest of a `ProduceRequest` into `parts` and `response`.
+    ///
+    /// - Returns: Whether a part waits for the object store.
+    private func readTopics(
+        from reader: inout ByteReader, by route: ProduceRoute, _ context: RequestContext
+    ) throws(DecodeError) -> Bool {
+        let (version, flexible) = (context.version, APIKey.produce.isFlexible(context.version))
+        var gate = route.deniedID == nil ? nil : context.gate(on: context.connection.shard)
+        let refusal = route.deniedID.flatMap { gate?.refusal(.write, .transactionalID, $0) }
+        var usesStore = false
+        let topicCount = try reader.readCount(flexible: flexible, elementByteCountMin: flexible ? 3 : 6)
+        if response.responses.count > topicCount { response.responses.removeSubrange(topicCount...) }
+        for place in 0..<topicCount {
+            let topic = try route.readTopic(from: &reader, flexible: flexible, refusal: refusal, &gate, context)
+            if place == response.responses.count { response.responses.append(ProduceResponse.TopicProduceResponse()) }
+            (response.responses[place].name, response.responses[place].topicID) = (topic.name, topic.id)
+            response.responses[place].partitionResponses.removeAll(keepingCapacity: true)
+            let count = try reader.readCount(flexible: flexible, elementByteCountMin: flexible ? 6 : 8)
+            response.responses[place].partitionResponses.reserveCapacity(count)
+            if place == 0 { parts.reserveCapacity(count) }
+            for _ in 0..<count {
+                let data = try ProduceRequest.PartitionProduceData(decoding: &reader, version: version)
+                let resolved = topic.resolve(data.index, version: version)
+                let expectedEnd = data.expectedEndOffset == -1 ? nil : Offset(data.expectedEndOffset)
+                parts.append(ProducedRecords(data.records, to: resolved, expectedEnd: expectedEnd, route.terms))
+                var answer = ProduceResponse.PartitionProduceResponse()
+                answer.index = data.index
+                response.responses[place].partitionResponses.append(answer)
+                if topic.usesStore, resolved.id != nil { usesStore = true }
+            }
+            if flexible { try reader.skipTaggedFields() }
+        }
+        if flexible { try reader.skipTaggedFields() }
+        gate?.tell()
+        return usesStore
+    }
+
+    private func append(by route: ProduceRoute, usingStore: Bool, _ context: RequestContext, on shard: BrokerShard) {
         let connection = context.connection
         connection.noteOwners(parts.lazy.compactMap { $0.resolved.id.map(shard.shard(of:)) })
-        if kafka.storeRequests.include(parts, on: shard) {
+        // A client that exceeds its quota is muted now rather than after the response. Otherwise all requests that
+        // arrive meanwhile would be accepted at once and add up to one long wait.
+        let wait = context.rates?.produce?.use(Double(context.byteCount), at: shard.now) ?? 0
+        if wait > 0 { connection.mute(forNanoseconds: wait) }
+        if usingStore {
             connection.setAsideLatest()
-            if parts.first?.isUrgent == true { warnOfBypass(by: context) }
+            if parts[0].isUrgent { warnOfBypass(by: connection.client, on: shard) }
+            if route.entrances != nil, connection.forwardOrigin == nil { connection.forwardOrigin = ForwardOrigin() }
         }
-        let entrances = context.entrances
-        if entrances != nil, connection.forwardOrigin == nil { connection.forwardOrigin = ForwardOrigin() }
-        guard let origin = connection.forwardOrigin else {
-            return shard.append(parts) { answerProduce(request, $0, context) }
+        // A batch must not overtake those that wait to be forwarded.
+        if let origin = connection.forwardOrigin, usingStore || !origin.isIdle {
+            shard.forwarder.append(parts, by: connection.client, from: origin, through: route.entrances, then: answer)
+        } else {
+            shard.append(parts, then: answer)
         }
-        shard.forwarder.append(parts, by: connection.client, from: origin, through: entrances) {
-            answerProduce(request, $0, context)
-        }
+        parts.removeAll(keepingCapacity: true)
     }
 
-    private func warnOfBypass(by context: RequestContext) {
-        let client = context.connection.client
+    private func warnOfBypass(by client: ClientIdentity, on shard: BrokerShard) {
         shard.logger.warning(
             "a producer of \(client.principal.name) at \(client.host) is not idempotent, so it bypasses the store",
             limitedBy: "urgent producer")
     }
 
-    /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
-    /// response. Otherwise all requests that arrive meanwhile would be accepted at once and add up to one long wait.
-    func charge(_ byteCount: Int, to rates: ClientRates?, of connection: KafkaConnection) {
-        let wait = rates?.produce?.use(Double(byteCount), at: shard.now) ?? 0
-        if wait > 0 { connection.mute(forNanoseconds: wait) }
-    }
+    // MARK: The answer
 
-    private func terms(of request: ProduceRequest, _ context: RequestContext) -> ProduceTerms {
-        let client = context.connection.client
-        return ProduceTerms(
-            acks: RequiredAcks(rawValue: request.acks), timeoutMilliseconds: Int64(max(0, request.timeoutMs)),
-            isImpatient: request.acks != 0 && request.timeoutMs < patientTimeoutMillisecondsMin(of: client),
-            transactionalID: request.transactionalID, version: context.version,
-            client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : client.principal.name,
-            requestRate: context.rates?.request, crossing: context.crossing)
-    }
-
-    private func patientTimeoutMillisecondsMin(of client: ClientIdentity) -> Int64 {
-        QuotaEntity.tenant(of: client.principal.name) == nil
-            ? shard.limits.patientTimeoutMillisecondsMin : shard.limits.tenantPatientTimeoutMillisecondsMin
-    }
-
-    private func resolve(
-        _ index: Int32, of topic: ProduceRequest.TopicProduceData, _ context: RequestContext
-    ) -> ResolvedPartition {
-        context.version >= 13 ? shard.resolve(topic.topicID, index) : shard.resolve(topic.name, index)
-    }
-
-    func answerProduce(_ request: ProduceRequest, _ answers: AppendOutcomes, _ context: RequestContext) {
+    private func answer(_ answers: AppendOutcomes) {
+        guard let context = context.take() else { preconditionFailure("a produce request is answered twice") }
+        let shard = context.connection.shard
+        let kafka = KafkaService.of(shard)
         let wait = context.rates?.produce?.waitNanoseconds(at: shard.now) ?? 0
-        guard request.acks != 0 else {
+        let failures = answers.failuresInOrder
+        for failure in failures { kafka.metrics.rejectedBatch(failure.kafkaCode) }
+        if acks == 0 {
             // With acks=0, only closing the connection can report an error. The client then refreshes its metadata.
-            let failures = answers.failuresInOrder
-            for failure in failures { kafka.metrics.rejectedBatch(failure.kafkaCode) }
             if !failures.isEmpty { context.connection.stream?.close() }
             context.respondNothing(errorCode: (failures.first?.kafkaCode ?? .none).rawValue, on: shard)
             if let rates = context.rates {
                 context.connection.mute(Throttle(rates, wait, for: .producerByteRate, at: shard.now))
             }
-            return
+        } else {
+            fillResponse(with: answers, context)
+            context.respond(response, waitNanoseconds: wait, for: .producerByteRate)
         }
-        var response = ProduceResponse()
-        var leaders = CurrentLeaders()
-        var next = 0
-        response.responses.reserveCapacity(request.topicData.count)
-        for topic in request.topicData {
-            var topicResponse = ProduceResponse.TopicProduceResponse()
-            topicResponse.name = topic.name
-            topicResponse.topicID = topic.topicID
-            topicResponse.partitionResponses.reserveCapacity(topic.partitionData.count)
-            for partition in topic.partitionData {
-                let answer = answers[next]
-                var one = partitionResponse(partition.index, answer, version: context.version)
-                if context.version >= 10, case .failure(let failure) = answer,
-                    let leader = leaders.leader(
-                        of: resolve(partition.index, of: topic, context), refused: failure.kafkaCode, to: context)
-                {
-                    one.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
+        guard failures.isEmpty, kafka.spareProduceHandlers.count < Self.spareMax.count,
+            response.responses.count <= Self.spareMax.topicCount, answers.count <= Self.spareMax.partitionCount
+        else { return }
+        kafka.spareProduceHandlers.append(self)
+    }
+
+    private func fillResponse(with answers: AppendOutcomes, _ context: RequestContext) {
+        var (leaders, position) = (CurrentLeaders(), 0)
+        for topic in response.responses.indices {
+            for place in response.responses[topic].partitionResponses.indices {
+                defer { position += 1 }
+                switch answers[position] {
+                case .success(let batch): response.responses[topic].partitionResponses[place].acknowledge(batch)
+                case .failure(let failure):
+                    response.responses[topic].refuse(at: place, failure, &leaders, context)
                 }
-                topicResponse.partitionResponses.append(one)
-                next += 1
             }
-            response.responses.append(topicResponse)
         }
         response.nodeEndpoints = leaders.endpoints(reachedBy: context.connection)
             .map { ProduceResponse.NodeEndpoint($0) }
-        context.respond(response, waitNanoseconds: wait, for: .producerByteRate)
     }
+}
 
-    private func partitionResponse(
-        _ index: Int32, _ answer: Result<ProducedBatch, ProduceFailure>, version: Int16
-    ) -> ProduceResponse.PartitionProduceResponse {
-        var response = ProduceResponse.PartitionProduceResponse()
-        response.index = index
-        switch answer {
-        case .success(let batch):
-            response.baseOffset = batch.baseOffset.rawValue
-            response.logAppendTimeMs = batch.logAppendTime.rawValue
-            response.logStartOffset = batch.logStartOffset.rawValue
-        case .failure(let failure):
-            kafka.metrics.rejectedBatch(failure.kafkaCode)
-            response.errorCode = failure.kafkaCode.rawValue
-            response.baseOffset = failure.offsets.base.rawValue
-            response.logStartOffset = failure.offsets.logStart.rawValue
-            if version >= 8 {
-                response.errorMessage = failure.message
-                response.recordErrors = failure.recordErrors.map { index, reason in
-                    var record = ProduceResponse.BatchIndexAndErrorMessage()
-                    record.batchIndex = Int32(index)
-                    record.batchIndexErrorMessage = reason
-                    return record
-                }
-            }
+extension ProduceResponse.PartitionProduceResponse {
+    fileprivate mutating func acknowledge(_ batch: ProducedBatch) {
+        baseOffset = batch.baseOffset.rawValue
+        logAppendTimeMs = batch.logAppendTime.rawValue
+        logStartOffset = batch.logStartOffset.rawValue
+    }
+}
+
+extension ProduceResponse.TopicProduceResponse {
+    fileprivate mutating func refuse(
+        at place: Int, _ failure: ProduceFailure, _ leaders: inout CurrentLeaders, _ context: RequestContext
+    ) {
+        var answer = partitionResponses[place]
+        defer { partitionResponses[place] = answer }
+        answer.errorCode = failure.kafkaCode.rawValue
+        answer.baseOffset = failure.offsets.base.rawValue
+        answer.logStartOffset = failure.offsets.logStart.rawValue
+        guard context.version >= 8 else { return }
+        answer.errorMessage = failure.message
+        answer.recordErrors = failure.recordErrors.map { index, reason in
+            var record = ProduceResponse.BatchIndexAndErrorMessage()
+            record.batchIndex = Int32(index)
+            record.batchIndexErrorMessage = reason
+            return record
         }
-        return response
+        guard context.version >= 10 else { return }
+        let shard = context.connection.shard
+        let address = context.version >= 13 ? shard.resolve(topicID, answer.index) : shard.resolve(name, answer.index)
+        if let leader = leaders.leader(of: address, refused: failure.kafkaCode, to: context) {
+            answer.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
+        }
     }
 }

@@ -43,7 +43,7 @@ package final class Forwarder {
         _ parts: [ProducedRecords], by client: ClientIdentity, from origin: ForwardOrigin,
         through entrances: Entrances?, then continuation: @escaping (AppendOutcomes) -> Void
     ) {
-        let outcomes = AppendOutcomes.Collector(count: parts.count, then: continuation)
+        let outcomes = shard.collectOutcomes(count: parts.count, then: continuation)
         var local: [Int] = []
         for (position, part) in parts.enumerated() {
             let reply = ProduceReply.part(of: outcomes, position: position)

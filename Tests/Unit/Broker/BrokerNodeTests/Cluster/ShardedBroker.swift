@@ -160,9 +160,15 @@ final class ShardedBroker {
 
         func send<Sent: ProtocolRequest>(_ request: Sent) {
             var writer = ByteWriter()
-            RequestHeader(apiKey: Sent.apiKey.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
-                .encode(into: &writer, headerVersion: Sent.apiKey.requestHeaderVersion(for: version))
             request.encode(into: &writer, version: version)
+            send(body: writer.bytes, to: Sent.apiKey)
+        }
+
+        func send(body: [UInt8], to api: APIKey = Request.apiKey) {
+            var writer = ByteWriter()
+            RequestHeader(apiKey: api.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
+                .encode(into: &writer, headerVersion: api.requestHeaderVersion(for: version))
+            writer.writeBytes(body)
             connection.received(writer.shared)
         }
 

@@ -43,7 +43,7 @@ struct TopicRoutesTests {
         }
     }
 
-    @Test("keep their order among requests that take other paths")
+    @Test("keep their order among requests for one partition")
     func order() throws {
         let broker = try ShardedBroker()
         try broker.create("orders", partitionCount: 3)
@@ -121,6 +121,38 @@ struct TopicRoutesTests {
         #expect(try write(as: "mine") == [-53, -53])
     }
 
+    @Test("end the connection exactly if the generated decoder refuses them", arguments: [3, 9, 13] as [Int16])
+    func malformed(version: Int16) throws {
+        let broker = try ShardedBroker()
+        try broker.create("orders", partitionCount: 2)
+        var request = broker.request(["orders": [0, 1], "orders": []])
+        request.transactionalID = "t"
+        request.topicData[0].partitionData[0].records = [1]
+        request.topicData[0].partitionData[1].records = nil
+        var writer = ByteWriter()
+        request.encode(into: &writer, version: version)
+        let whole = writer.bytes
+        var bodies = (0...whole.count).map { Array(whole.prefix($0)) }
+        for position in whole.indices {
+            for byte in [0, 1, 0x7f, 0xff] as [UInt8] {
+                bodies.append(whole)
+                bodies[bodies.count - 1][position] = byte
+            }
+        }
+        for body in bodies {
+            var reader = ByteReader(SharedBytes(body))
+            let decoded = try? ProduceRequest(decoding: &reader, version: version)
+            guard decoded?.acks != 0 else { continue }
+            let producer = Producer(to: broker, version: version)
+            _ = try producer.ask(request)
+            producer.send(body: body)
+            broker.run(rounds: 3)
+            #expect(producer.client.isClosed == (decoded == nil))
+            let expected = decoded.map { [$0.refusal(.none, version: version).partitions] } ?? []
+            #expect(try producer.responses().map(\.partitions) == expected)
+        }
+    }
+
     @Test("are throttled as on a connection that has no routes")
     func quota() throws {
         let (routed, general) = (try ShardedBroker(), try ShardedBroker())
@@ -136,5 +168,12 @@ struct TopicRoutesTests {
         #expect(try answers == (0..<4).flatMap { _ in try Producer(to: general).ask(request) })
         #expect(answers.map { $0.throttleTimeMs > 0 } == [false, false, false, true])
         #expect(try producer.ask(request).isEmpty)
+    }
+}
+
+extension ProduceResponse {
+    /// The topics and partitions that it names.
+    fileprivate var partitions: [String] {
+        responses.map { "\($0.name) \($0.topicID) \($0.partitionResponses.map(\.index))" }
     }
 }
