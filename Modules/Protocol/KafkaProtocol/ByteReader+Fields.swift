@@ -101,6 +101,7 @@ extension ByteReader {
     ) throws(DecodeError) -> [Element]? {
         let claimed = try readCount(flexible: flexible, nullable: nullable, elementByteCountMin: elementByteCountMin)
         guard let count = claimed else { return nil }
+        guard count > 0 else { return [] }
         var elements: [Element] = []
         elements.reserveCapacity(reservation(count, of: type))
         for _ in 0..<count { elements.append(try Element(decoding: &self, version: version)) }
