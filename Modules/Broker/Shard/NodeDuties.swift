@@ -8,7 +8,12 @@ internal import StorageEngine
 /// What a broker has once and not for each shard. It belongs to `BrokerShard.controllerShard`.
 package final class NodeDuties {
     /// Present in a standalone node, which runs its own controller.
-    package var controller: MetadataController?
+    package var controller: MetadataController? {
+        didSet {
+            mayControllerBeDue = true
+            controller?.quorum.scheduleChanged = { [weak self] in self?.mayControllerBeDue = true }
+        }
+    }
     /// The way to the active controller.
     package var controllerPort: (any ControllerPort)?
     /// Keeps the broker registered with the cluster.
@@ -43,21 +48,26 @@ package final class NodeDuties {
     var runsQuotaRounds = false
     /// The deadline of the timer that is set to wake the controller.
     private var controllerDeadline: Instant?
+    /// Spares most rounds the questions to the controller, whose module is not optimized.
+    private var mayControllerBeDue = false
 
     /// Whether any topic has replicated through the object store since this broker started.
     package var hasSeenRelay: Bool { relayJanitor?.hasSeenUse ?? false }
 
     /// Lets the node's own controller do its pending work, and sets a timer so that a round runs at its next deadline.
     func turnController(on shard: BrokerShard) {
-        guard let controller else { return }
+        guard mayControllerBeDue, let controller else { return }
         if controller.hasWork || controller.nextDeadline <= shard.now {
             controller.turn(at: shard.wallClock, now: shard.now)
         }
         let deadline = controller.nextDeadline
+        mayControllerBeDue = controller.hasWork || deadline <= shard.now
         guard deadline != controllerDeadline else { return }
         controllerDeadline = deadline
         guard deadline != .distantFuture else { return }
-        shard.schedule(at: deadline) { [self] in if controllerDeadline == deadline { controllerDeadline = nil } }
+        shard.schedule(at: deadline) { [self] in
+            if controllerDeadline == deadline { (controllerDeadline, mayControllerBeDue) = (nil, true) }
+        }
     }
 
     /// Call this after new metadata has been applied.

@@ -31,6 +31,7 @@ extension QuorumController {
             return reply(.failure(refusal), .zero)
         }
         waiting.append(WaitingCommand(command, validateOnly: validateOnly, reply: reply))
+        scheduleChanged?()
     }
 
     private var refusalNow: SubmitRefusal? {

@@ -157,7 +157,9 @@ public final class QuorumController {
     private var told: (leader: NodeID?, end: Offset) = (nil, .zero)
     private var isTurning = false
     /// The cached `nextDeadline`, cleared after each step and turn.
-    var knownDeadline: Instant?
+    var knownDeadline: Instant? { didSet { if knownDeadline == nil { scheduleChanged?() } } }
+    /// Called whenever `hasWork` or `nextDeadline` may have changed. It must not call the controller.
+    public var scheduleChanged: (() -> Void)?
 
     /// A voter change or leadership transfer in progress.
     struct QuorumChange {
@@ -233,7 +235,7 @@ public final class QuorumController {
 
     /// When `turn` is due without an event.
     ///
-    /// - Complexity: O(1) until the next event: a broker that runs its controller asks at the end of every round.
+    /// - Complexity: O(1) until the next event.
     public var nextDeadline: Instant {
         if let knownDeadline { return knownDeadline }
         let deadline = earliestDeadline()
