@@ -101,6 +101,7 @@ package final class KafkaConnection: FrameHandler {
     /// The session of the latest fetch. Only such a session keeps its watches.
     var fetchSession: FetchSession? { didSet { if oldValue !== fetchSession { oldValue?.detach() } } }
     var produceRoute: ProduceRoute?
+    var fetchRoute: FetchRoute?
     /// Present once the client has produced, with a zone in its client id, to a topic that uses the store.
     var forwardOrigin: ForwardOrigin?
     private(set) lazy var logEndChecks = LogEndChecks()
@@ -288,7 +289,7 @@ package final class KafkaConnection: FrameHandler {
         if let loginTimer { shard.cancel(loginTimer) }
         (loginTimer, rates) = (nil, nil)
         joinBudgets(clientID: nil)
-        produceRoute = nil
+        (produceRoute, fetchRoute) = (nil, nil)
         kafka.loggedInConnections[ObjectIdentifier(self)] = self
         (stream as? FrameConnection)?.trust()
     }
@@ -388,8 +389,10 @@ package final class KafkaConnection: FrameHandler {
     /// Runs `work` once all requests before `slot` are answered, for a request that must see their effects. Its
     /// response would have to wait for theirs anyway.
     func whenInTurn(_ slot: UInt64, _ work: @escaping () -> Void) {
-        if slot <= firstSlot { work() } else { inTurn[slot] = work }
+        if isInTurn(slot) { work() } else { inTurn[slot] = work }
     }
+
+    func isInTurn(_ slot: UInt64) -> Bool { slot <= firstSlot }
 
     /// Stores the response for `slot`, and sends every response that no longer waits for an earlier one.
     func complete(_ slot: UInt64, _ answer: Answer) {
@@ -416,7 +419,7 @@ package final class KafkaConnection: FrameHandler {
 
     /// Runs the work whose turn has come. It loops, because thousands of immediate answers would recurse too deeply.
     private func takeTurns() {
-        guard !isTakingTurns else { return }
+        guard !inTurn.isEmpty, !isTakingTurns else { return }
         isTakingTurns = true
         while let work = inTurn.removeValue(forKey: firstSlot) { work() }
         isTakingTurns = false

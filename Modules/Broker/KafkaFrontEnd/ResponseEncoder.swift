@@ -40,7 +40,7 @@ struct ResponseEncoder {
         var cuts: [RecordsCut] = []
         response.encodeLayout(into: &writer, version: request.version, cuts: &cuts)
         endFrame(recordByteCount: cuts.reduce(0) { $0 + $1.byteCount })
-        return .records(writer.bytes, cuts: cuts, records: records)
+        return cuts.isEmpty ? .bytes(writer.bytes) : .records(writer.bytes, cuts: cuts, records: records)
     }
 
     private mutating func beginFrame(_ request: RequestContext) {

@@ -15,20 +15,21 @@ struct FetchHandler {
         guard request.replicaID < 0, request.replicaState.replicaID < 0 else {
             return refuseFetch(.clusterAuthorizationFailed, context)
         }
-        guard request.sessionEpoch > 0 else { return serve(request, context) }
         // A session serves one fetch at a time.
+        if request.sessionEpoch <= 0 || context.connection.isInTurn(context.slot) { return serve(request, context) }
         context.connection.whenInTurn(context.slot) { serve(request, context) }
     }
 
     private func serve(_ request: FetchRequest, _ context: RequestContext) {
         let usesTopicIDs = context.version >= 13
-        let targets = request.topics.flatMap { topic in
-            topic.partitions.map { FetchTarget($0, of: topic, usesTopicID: usesTopicIDs) }
+        var (targets, forgotten) = ([FetchTarget](), [FetchSession.Key]())
+        for topic in request.topics {
+            let name = usesTopicIDs ? FetchTopic.id(topic.topicID) : .name(topic.topic)
+            for partition in topic.partitions { targets.append(FetchTarget(partition, of: name)) }
         }
-        let forgotten = request.forgottenTopicsData.flatMap { topic in
-            topic.partitions.map {
-                FetchSession.Key(usesTopicIDs ? .id(topic.topicID) : .name(topic.topic), PartitionIndex($0))
-            }
+        for topic in request.forgottenTopicsData {
+            let name = usesTopicIDs ? FetchTopic.id(topic.topicID) : .name(topic.topic)
+            for index in topic.partitions { forgotten.append(FetchSession.Key(name, PartitionIndex(index))) }
         }
         do throws(FetchSessions.Refusal) {
             let named =
@@ -36,12 +37,11 @@ struct FetchHandler {
                 ? nil
                 : try kafka.sessions.begin(
                     session: request.sessionID, epoch: request.sessionEpoch, targets: targets, forgotten: forgotten,
-                    usesTopicIDs: usesTopicIDs, at: shard.now)
+                    usesTopicIDs: usesTopicIDs, at: context.arrival)
             let session = named ?? unnamedSession(for: targets, of: context.connection)
             context.connection.fetchSession = session
-            var resolved = request
-            resolved.rackID = context.resolve(rackID: request.rackID)
-            LongPoll(resolved, context, in: session, on: shard).begin()
+            let route = FetchRoute.of(FetchRoute.Head(of: request, context, on: shard), context, on: shard)
+            LongPoll(context, by: route, in: session, waitMilliseconds: request.maxWaitMs, on: shard).begin()
             context.connection.noteOwners(session.parts.indices.lazy.filter { session.parts[$0] != nil })
         } catch {
             refuseFetch(error.kafkaCode, context)
@@ -70,11 +70,9 @@ extension FetchTopic {
 }
 
 extension FetchTarget {
-    init(
-        _ partition: FetchRequest.FetchPartition, of topic: FetchRequest.FetchTopic, usesTopicID: Bool
-    ) {
+    fileprivate init(_ partition: FetchRequest.FetchPartition, of topic: FetchTopic) {
         self.init(
-            topic: usesTopicID ? .id(topic.topicID) : .name(topic.topic), index: PartitionIndex(partition.partition),
+            topic: topic, index: PartitionIndex(partition.partition),
             fetchOffset: Offset(partition.fetchOffset), byteCountMax: max(0, Int(partition.partitionMaxBytes)),
             currentLeaderEpoch: LeaderEpoch(partition.currentLeaderEpoch),
             lastFetchedEpoch: LeaderEpoch(partition.lastFetchedEpoch))

@@ -26,21 +26,9 @@ struct FetchAccess {
     typealias Resolved = (address: ResolvedPartition, isMasked: Bool)
 
     let context: RequestContext
-    /// The cluster that the request names.
-    let clusterID: String?
-    /// The encryption rules that a link has copied; nil if it copies no schemas.
-    let copiedKeyNeeds: [Int32]?
+    let route: FetchRoute
 
     private var kafka: KafkaService { context.connection.kafka }
-
-    var authority: FetchAuthority {
-        let copies = kafka.fence.destination(of: context) != nil
-        return FetchAuthority(
-            client: context.connection.client, clientID: context.clientID, version: context.version,
-            clusterID: clusterID, copiedKeyNeeds: copiedKeyNeeds, securityGeneration: kafka.securityGeneration,
-            routeGeneration: copies ? kafka.routeGeneration : nil,
-            schemaGeneration: copies ? context.connection.shard.node.registry.port?.generation : nil)
-    }
 
     func resolve(_ targets: [FetchTarget]) -> [Resolved] {
         let shard = context.connection.shard
@@ -63,7 +51,7 @@ struct FetchAccess {
         let barred = destination.barred(topics, of: context, on: shard)
         // A mirror fetches with version 12 or later. A drill uses an older one for its samples, and keeps none of them.
         let mirrored = context.version >= 12 ? topics : []
-        let unprotected = destination.unprotected(mirrored, in: clusterID, on: shard)
+        let unprotected = destination.unprotected(mirrored, in: route.head.clusterID, on: shard)
         let keyless = destination.link.map { keylessTopics(among: mirrored, of: $0) } ?? [:]
         return resolved.map { one in
             guard let topic = one.address.id?.topic else { return one }
@@ -76,6 +64,7 @@ struct FetchAccess {
     /// The refusals of those topics whose records would reach a link without their encryption keys.
     private func keylessTopics(among topics: [TopicID], of link: String) -> [TopicID: ErrorCode] {
         let (client, shard) = (context.connection.client, context.connection.shard)
+        let (clusterID, copiedKeyNeeds) = (route.head.clusterID, route.head.copiedKeyNeeds)
         guard let copied = copiedKeyNeeds ?? (context.version < Link.keyCopyingFetchVersion ? [] : nil),
             let fence = EncryptedTopicFence(forLink: client, in: clusterID, thatHas: copied, on: shard)
         else { return [:] }

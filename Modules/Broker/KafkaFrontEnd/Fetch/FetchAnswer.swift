@@ -2,43 +2,30 @@
 
 internal import ClusterSecurity
 internal import KafkaProtocol
-internal import Metadata
 internal import Primitives
 internal import Shard
 internal import StorageEngine
 
 /// Builds a fetch response, and meters its records.
 struct FetchAnswer {
-    private let shard: BrokerShard
-    private let request: FetchRequest
-    private let context: RequestContext
+    /// Up to this size, copying the records into the encoding costs less than sending them apart from it.
+    private static let inlineByteCountMax = 4096
+
+    private let route: FetchRoute
     private let session: FetchSession
-    private let byteCountMax: Int
-    private let isByLink: Bool
-    private let crossing: RackCrossing
     private var topics: [FetchResponse.FetchableTopicResponse] = []
     private var records: [FetchedRecords] = []
     private var leaders = CurrentLeaders()
     private var byteCount = 0
     private var lastTopic: FetchTopic?
 
-    init(to request: FetchRequest, _ context: RequestContext, in session: FetchSession, byteCountMax: Int) {
-        (self.request, self.context, self.session, self.byteCountMax) = (request, context, session, byteCountMax)
-        let shard = context.connection.shard
-        // A link's bytes are metered at its target, and it is none of the topic's consumers. Any client can take a
-        // link's client id, so the login must also have a right that no team's application has.
-        isByLink =
-            context.clientID?.hasPrefix(Link.clientIDPrefix) == true
-            && shard.allows(context.connection.client, .describe)
-        crossing = request.rackID.isEmpty ? context.crossing : RackCrossing(from: request.rackID, to: shard.node.rack)
-        self.shard = shard
-    }
+    init(by route: FetchRoute, in session: FetchSession) { (self.route, self.session) = (route, session) }
 
     /// An incremental response leaves the partition out if the client knows all of the outcome.
-    mutating func add(_ outcome: FetchReport.Outcome, of partition: SessionPartition) {
+    mutating func add(_ outcome: FetchReport.Outcome, of partition: SessionPartition, _ context: RequestContext) {
         var data = FetchResponse.PartitionData()
         data.partitionIndex = partition.wanted.target.index.rawValue
-        (data.records, data.abortedTransactions) = (.inline(.empty), request.isolationLevel == 1 ? [] : nil)
+        (data.records, data.abortedTransactions) = (.inline(.empty), route.head.readsCommitted ? [] : nil)
         // After an error, the next success is news.
         let known = partition.sent.take()
         switch outcome {
@@ -47,8 +34,11 @@ struct FetchAnswer {
             let offsets = (read.highWatermark, read.lastStableOffset, read.logStartOffset)
             if !outcome.endsLongPoll { partition.sent = offsets }
             // The first records always fit, so that a consumer gets past a batch larger than its limit (KIP-74).
-            if case let count = read.records.byteCount, count > 0, byteCount == 0 || byteCount + count <= byteCountMax {
+            if case let count = read.records.byteCount, count > 0,
+                byteCount == 0 || byteCount + count <= route.head.byteCountMax
+            {
                 addRecords(read, of: partition, to: &data)
+                meter(read, of: partition, sentTo: context.connection)
             } else if session.isIncremental, !outcome.endsLongPoll, let known, known == offsets {
                 return
             }
@@ -76,10 +66,10 @@ struct FetchAnswer {
         add(data, of: partition.wanted.target.topic)
     }
 
-    func send() {
+    func send(_ context: RequestContext) {
         // The cluster's own processes and tools read over RPC.
-        if crossing == .unknown, byteCount > 0, context.connection.listener != nil, !isByLink {
-            KafkaService.of(shard).racklessReaders.note(context.connection.client, at: context.arrival)
+        if route.crossing == .unknown, byteCount > 0, context.connection.listener != nil, !route.isByLink {
+            context.connection.kafka.racklessReaders.note(context.connection.client, at: context.arrival)
         }
         var response = FetchResponse()
         response.nodeEndpoints = leaders.endpoints(reachedBy: context.connection).map { FetchResponse.NodeEndpoint($0) }
@@ -90,21 +80,27 @@ struct FetchAnswer {
     private mutating func addRecords(
         _ read: PartitionRead, of partition: SessionPartition, to data: inout FetchResponse.PartitionData
     ) {
-        data.records = .external(byteCount: read.records.byteCount)
-        data.abortedTransactions? += read.abortedTransactions.map { FetchResponse.AbortedTransaction($0) }
-        records.append(read.records)
         byteCount += read.records.byteCount
+        if byteCount <= Self.inlineByteCountMax, case .bytes(let bytes) = read.records {
+            data.records = .inline(bytes)
+        } else {
+            data.records = .external(byteCount: read.records.byteCount)
+            records.append(read.records)
+        }
+        for aborted in read.abortedTransactions { data.abortedTransactions?.append(.init(aborted)) }
         session.moveToEnd(partition)
-        if let id = partition.wanted.address.id { meter(read, of: id, from: partition.wanted.target.fetchOffset) }
     }
 
     /// Leaves out the withheld records, so that the completeness audit does not take them for read.
-    private func meter(_ read: PartitionRead, of id: PartitionID, from start: Offset) {
-        guard let usage = shard.usage else { return }
+    private func meter(_ read: PartitionRead, of partition: SessionPartition, sentTo connection: KafkaConnection) {
+        guard let usage = connection.shard.usage, let id = partition.wanted.address.id else { return }
+        let (start, crossing) = (partition.wanted.target.fetchOffset, route.crossing)
         // Only the source can tell whether a link's bytes leave their rack.
-        guard !isByLink else { return usage.transfers.sent(read.records.byteCount, of: id.topic, to: "", crossing) }
+        guard !route.isByLink else {
+            return usage.transfers.sent(read.records.byteCount, of: id.topic, to: "", crossing)
+        }
         func note(_ offsets: Range<Offset>, byteCount: Int) {
-            usage.sent(offsets, byteCount: byteCount, of: id, to: context.connection.client, crossing)
+            usage.sent(offsets, byteCount: byteCount, of: id, to: connection.client, crossing)
         }
         guard !read.withheld.isEmpty else { return note(start..<read.nextOffset, byteCount: read.records.byteCount) }
         for (place, offsets) in read.offsets(from: start).enumerated() where place == 0 || !offsets.isEmpty {

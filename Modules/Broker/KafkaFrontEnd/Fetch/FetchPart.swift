@@ -11,6 +11,11 @@ final class FetchPart {
         var isNew = false
     }
 
+    private struct Expected {
+        let slot: Int
+        let target: FetchTarget
+    }
+
     /// What the current fetch has from the watch; nil while an order is unanswered.
     private(set) var found: (byteCount: Int, isFinal: Bool)?
 
@@ -29,8 +34,10 @@ final class FetchPart {
     private var reported: [SessionPartition] = []
     private var order: (number: Int, terms: FetchOrder.Terms)?
     private var lastReport = 0
-    /// The targets that the watch assumes the client to change to; nil if the watch needs an order in any case.
-    private var expected: [(slot: Int, target: FetchTarget)]?
+    /// The targets that the watch assumes the client to change to.
+    private var expected: [Expected] = []
+    /// Whether the watch needs an order, whatever the client asks for.
+    private var needsOrder = true
     /// How many targets the client has changed since the last fetch.
     private var changeCount = 0
     /// Nil between two fetches.
@@ -46,13 +53,13 @@ final class FetchPart {
     func add(_ partition: SessionPartition) -> Int {
         let slot = freeSlots.popLast() ?? slots.count
         if slot == slots.count { slots.append(Slot()) }
-        (slots[slot].partition, slots[slot].isNew, expected) = (partition, true, nil)
+        (slots[slot].partition, slots[slot].isNew, needsOrder) = (partition, true, true)
         markUnsent(slot)
         return slot
     }
 
     func remove(_ slot: Int) {
-        (slots[slot].partition, expected) = (nil, nil)
+        (slots[slot].partition, needsOrder) = (nil, true)
         freeSlots.append(slot)
         markUnsent(slot)
     }
@@ -73,36 +80,37 @@ final class FetchPart {
     /// Has the watch serve `poll` without a message, if the client asks for what it expects and no partition has moved.
     /// Otherwise `found` is nil, and the caller must call `sendOrder`.
     func begin(_ poll: LongPoll, _ terms: FetchOrder.Terms, mayResume: Bool) {
-        var terms = terms
-        if owner == shard.index { terms.rate = nil }
         let isExpected =
-            expected?.count == changeCount && order?.terms.matches(terms) == true
-            && expected?.allSatisfy { slots[$0.slot].partition?.wanted.target == $0.target } == true
+            !needsOrder && expected.count == changeCount && order?.terms.matches(terms) == true
+            && expected.allSatisfy { slots[$0.slot].partition?.wanted.target == $0.target }
         (self.poll, changeCount) = (poll, 0)
+        if !expected.isEmpty { expected.removeAll(keepingCapacity: true) }
         if mayResume, isExpected, demand.resume(after: lastReport) {
-            (found, expected) = ((0, false), [])
+            found = (0, false)
         } else {
-            (found, expected, order) = (nil, nil, ((order?.number ?? 0) + 1, terms))
+            (found, needsOrder, order) = (nil, true, ((order?.number ?? 0) + 1, terms))
         }
     }
 
     /// If the owner is this shard, the poll may get the report before this returns.
-    func sendOrder(for connection: KafkaConnection) {
+    func sendOrder(until deadline: Instant, for connection: KafkaConnection) {
         guard let (number, terms) = order else { return }
-        let changes = unsent.map { slot -> (slot: Int, change: FetchOrder.Change) in
+        let changes = unsent.map { slot in
             defer { (slots[slot].isUnsent, slots[slot].isNew) = (false, false) }
-            guard let wanted = slots[slot].partition?.wanted else { return (slot, .removed) }
-            return (slot, slots[slot].isNew ? .added(wanted) : .updated(wanted))
+            return FetchOrder.Change(slot: slot, wanted: slots[slot].partition?.wanted, isNew: slots[slot].isNew)
         }
         unsent.removeAll(keepingCapacity: true)
-        let (order, watch) = (FetchOrder(number: number, terms, changes: changes), watch ?? makeWatch(for: connection))
+        let order = FetchOrder(number: number, terms, until: deadline, changes: changes)
+        let (watch, shard) = (watch ?? makeWatch(for: connection), shard)
         self.watch = watch
+        guard owner != shard.index else { return watch.value(on: shard).take(order, on: shard) }
         shard.tell(owner) { watch.value(on: $0).take(order, on: $0) }
     }
 
     private func makeWatch(for connection: KafkaConnection) -> LoopConfined<FetchWatch> {
         let (home, part) = (shard.index, LoopConfined(self, home: shard.index))
-        let watch = FetchWatch(demand: demand, account: connection.account) { report, owner in
+        let watch = FetchWatch(demand: demand, account: connection.account, isRemote: owner != home) { report, owner in
+            guard owner.index != home else { return part.value(on: owner).receive(report) }
             owner.tell(home) { part.value(on: $0).receive(report) }
         }
         return LoopConfined(watch, home: owner)
@@ -112,15 +120,16 @@ final class FetchPart {
         guard watch != nil else { return }
         // The records of a report that comes too late are dropped. The next order has the watch read them again.
         let poll = report.order == order?.number ? poll : nil
-        expected = poll != nil && report.isCaughtUp ? [] : nil
-        for (slot, outcome) in report.outcomes {
-            guard let partition = slots[slot].partition else { continue }
-            partition.outcome = poll == nil ? outcome.map(\.delivered) : outcome
+        needsOrder = poll == nil || !report.isCaughtUp
+        if !expected.isEmpty { expected.removeAll(keepingCapacity: true) }
+        for item in report.items {
+            guard let partition = slots[item.slot].partition else { continue }
+            partition.outcome = poll == nil ? item.outcome.map(\.delivered) : item.outcome
             reported.append(partition)
-            guard case .success(let read) = outcome, read.records.byteCount > 0 else { continue }
+            guard !needsOrder, case .success(let read) = item.outcome, read.records.byteCount > 0 else { continue }
             var target = partition.wanted.target
             target.fetchOffset = read.nextOffset
-            expected?.append((slot, target))
+            expected.append(Expected(slot: item.slot, target: target))
         }
         // A fetch that waits for many bytes gets the same partitions again and again.
         if reported.count > 2 * slots.count { reported = slots.compactMap(\.partition) }
@@ -137,8 +146,7 @@ final class FetchPart {
     func pause(adding news: inout [SessionPartition]) {
         poll = nil
         demand.pause(after: lastReport)
-        news += reported
-        reported.removeAll(keepingCapacity: true)
+        while let partition = reported.popLast() { news.append(partition) }
     }
 
     /// The owner is not woken for this. It learns of it with the next work for it.

@@ -39,6 +39,8 @@ package final class FetchSession {
     private(set) var isBusy = false
     /// One for each shard that owns some of the partitions, by shard.
     private(set) var parts: [FetchPart?] = []
+    /// The partitions that the fetch in progress has had reports of.
+    private var reported: [SessionPartition] = []
 
     private var partitions: [Key: SessionPartition] = [:]
     /// All partitions in the order of the request, if that was a full one.
@@ -46,7 +48,7 @@ package final class FetchSession {
     /// The new partitions, and those that have failed.
     private var unresolved: [SessionPartition] = []
     /// What the others were authorized by.
-    private var authority: FetchAuthority?
+    private var route: FetchRoute?
     private var lastRank = 0
     private var pass = 0
     private var mustDetach = false
@@ -70,15 +72,21 @@ package final class FetchSession {
     /// Applies a full request. As in Kafka, a partition that is named twice is answered once.
     func replace(with targets: [FetchTarget]) {
         pass += 1
-        var listed: [SessionPartition] = []
-        listed.reserveCapacity(targets.count)
+        var (listed, count) = (self.listed.take() ?? [], 0)
         for target in targets {
-            let partition = set(target)
+            // Most clients name their partitions in the same order each time, which spares the look-up.
+            let isSame =
+                count < listed.count && listed[count].wanted.target.index == target.index
+                && listed[count].wanted.target.topic == target.topic
+            let partition = isSame ? listed[count] : partition(of: target)
+            set(target, of: partition)
             guard partition.pass != pass else { continue }
             partition.pass = pass
             moveToEnd(partition)
-            listed.append(partition)
+            if count < listed.count { listed[count] = partition } else { listed.append(partition) }
+            count += 1
         }
+        if count < listed.count { listed.removeSubrange(count...) }
         if partitions.count > listed.count {
             for left in ranked(partitions.values.filter { $0.pass != pass }) {
                 forget(Key(left.wanted.target.topic, left.wanted.target.index))
@@ -89,24 +97,26 @@ package final class FetchSession {
 
     /// Applies an incremental request.
     func update(_ targets: [FetchTarget], forgetting forgotten: [Key]) {
-        for target in targets { _ = set(target) }
+        for target in targets { set(target, of: partition(of: target)) }
         for key in forgotten { forget(key) }
         listed = nil
     }
 
-    private func set(_ target: FetchTarget) -> SessionPartition {
+    /// Adds the partition if it is new.
+    private func partition(of target: FetchTarget) -> SessionPartition {
         let key = Key(target.topic, target.index)
-        guard let partition = partitions[key] else {
-            let added = SessionPartition(target)
-            partitions[key] = added
-            unresolved.append(added)
-            moveToEnd(added)
-            return added
-        }
-        guard partition.wanted.target != target else { return partition }
+        if let known = partitions[key] { return known }
+        let added = SessionPartition(target)
+        partitions[key] = added
+        unresolved.append(added)
+        moveToEnd(added)
+        return added
+    }
+
+    private func set(_ target: FetchTarget, of partition: SessionPartition) {
+        guard partition.wanted.target != target else { return }
         partition.wanted.target = target
         if let (owner, slot) = partition.place { parts[owner]?.targetChanged(in: slot) }
-        return partition
     }
 
     private func forget(_ key: Key) {
@@ -129,23 +139,22 @@ package final class FetchSession {
 
     // MARK: A fetch
 
-    /// Whether its client copies records elsewhere, so that more than the access rules decides what it may read.
-    var isCopying: Bool { authority?.routeGeneration != nil }
-
     /// Resolves and authorizes the partitions that need it: all of them, if the client or the rules have changed.
     ///
     /// - Returns: Whether any of them is to be read in another way than before.
     @discardableResult
-    func resolve(by access: FetchAccess, on shard: BrokerShard) -> Bool {
+    func resolve(by route: FetchRoute, _ context: RequestContext, on shard: BrokerShard) -> Bool {
         isBusy = true
         if parts.isEmpty { parts = Array(repeating: nil, count: shard.node.shardCount) }
-        if case let current = access.authority, current != authority {
-            (authority, unresolved) = (current, listed ?? ranked(partitions.values))
+        if route !== self.route {
+            if route.authority != self.route?.authority { unresolved = listed ?? ranked(partitions.values) }
+            self.route = route
         }
         var hasChanged = false
         if !unresolved.isEmpty {
             let open = exchange(&unresolved, with: []).filter { !$0.isForgotten }
-            for (partition, (address, isMasked)) in zip(open, access.resolve(open.map(\.wanted.target))) {
+            let resolved = FetchAccess(context: context, route: route).resolve(open.map(\.wanted.target))
+            for (partition, (address, isMasked)) in zip(open, resolved) {
                 guard partition.place == nil || (partition.wanted.address, partition.isMasked) != (address, isMasked)
                 else { continue }
                 (partition.wanted.address, partition.isMasked, hasChanged) = (address, isMasked, true)
@@ -163,26 +172,27 @@ package final class FetchSession {
         (parts[owner], partition.place) = (part, (owner, part.add(partition)))
     }
 
-    /// Pauses the watches, and returns the partitions that the response may have to name, in its order.
-    ///
-    /// - Parameter earlier: What an earlier call for the same fetch has returned.
-    func pause(after earlier: [SessionPartition]) -> [SessionPartition] {
-        var news = earlier
-        for part in parts { part?.pause(adding: &news) }
-        if let listed { return listed }
+    /// After `pause`, the partitions that the response may have to name, in its order.
+    var news: [SessionPartition] { listed ?? reported }
+
+    /// Pauses the watches. A fetch that reads again calls this again.
+    func pause() {
+        for part in parts { part?.pause(adding: &reported) }
+        guard listed == nil, !reported.isEmpty else { return }
         pass += 1
-        news.removeAll { $0.isForgotten || exchange(&$0.pass, with: pass) == pass }
-        return news.count > 1 ? ranked(news) : news
+        reported.removeAll { $0.isForgotten || exchange(&$0.pass, with: pass) == pass }
+        if reported.count > 1 { reported.sort { $0.wanted.rank < $1.wanted.rank } }
     }
 
     /// Ends a fetch, and lets go of its records.
-    func endFetch(of answered: [SessionPartition]) {
-        for partition in answered {
+    func endFetch() {
+        for partition in news {
             switch partition.outcome {
             case .success(let read): if read.records.byteCount > 0 { partition.outcome = .success(read.delivered) }
             case .failure: unresolved.append(partition)
             }
         }
+        while reported.popLast() != nil {}
         for part in parts { part?.charge = nil }
         isBusy = false
         if mustDetach { detach() }
@@ -194,6 +204,6 @@ package final class FetchSession {
         guard !isBusy else { return }
         for part in parts { part?.end() }
         for partition in partitions.values { partition.place = nil }
-        (parts, authority) = ([], nil)
+        (parts, route) = ([], nil)
     }
 }

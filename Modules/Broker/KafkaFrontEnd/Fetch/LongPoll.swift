@@ -2,7 +2,6 @@
 
 internal import ClusterSecurity
 internal import KafkaProtocol
-internal import Metadata
 internal import Primitives
 internal import Shard
 
@@ -10,67 +9,65 @@ internal import Shard
 final class LongPoll {
     private let shard: BrokerShard
     private let context: RequestContext
-    private let request: FetchRequest
+    private var route: FetchRoute
     private let session: FetchSession
-    private let byteCountMax: Int
     private let deadline: Instant
     private var deadlineTimer: TimerID?
     private var mayWait: Bool
-    /// The generation of the access rules that the session was checked against.
-    private var securityGeneration: UInt64 = 0
-    /// The partitions that the response may have to name.
-    private var news: [SessionPartition] = []
     private var kafka: KafkaService { .of(shard) }
 
-    init(_ request: FetchRequest, _ context: RequestContext, in session: FetchSession, on shard: BrokerShard) {
-        (self.request, self.context, self.session, self.shard) = (request, context, session, shard)
-        let wait = min(Int64(max(0, request.maxWaitMs)), shard.limits.fetchWaitMillisecondsMax)
+    init(
+        _ context: RequestContext, by route: FetchRoute, in session: FetchSession, waitMilliseconds: Int32,
+        on shard: BrokerShard
+    ) {
+        (self.context, self.route, self.session, self.shard) = (context, route, session, shard)
+        let wait = min(Int64(max(0, waitMilliseconds)), shard.limits.fetchWaitMillisecondsMax)
         deadline = shard.now.advanced(byMilliseconds: wait)
-        byteCountMax = context.fetchByteCountMax(asked: request.maxBytes, on: shard)
-        mayWait = wait > 0 && min(Int(request.minBytes), byteCountMax) > 0
+        mayWait = wait > 0 && route.head.byteCountMin > 0
     }
 
-    private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
-
-    /// The rack to which a consumer that names none is sent. Links and RPC clients name their rack whenever they can
-    /// follow a redirect.
-    private var inferredRack: String? {
-        guard context.version >= 11, let rack = context.rack, context.connection.listener != nil,
-            context.clientID?.hasPrefix(Link.clientIDPrefix) != true
-        else { return nil }
+    /// Nil unless the consumer is sent to a rack that it has not named.
+    private var steeringTerms: FetchOrder.Terms? {
+        guard let terms = route.steeringTerms else { return nil }
         if let end = context.connection.steeringPausedUntil, context.arrival < end { return nil }
-        return rack
+        return terms
     }
 
     /// A fetch that does not wait needs no message either if nothing has moved. Only if it asks for more than one byte
     /// can a report with too few records be on its way, which it would miss.
-    func begin() { read(mayResume: mayWait || byteCountMin <= 1) }
+    func begin() {
+        session.resolve(by: route, context, on: shard)
+        order(mayResume: mayWait || route.head.byteCountMin <= 1)
+    }
+
+    private var haveRulesChanged: Bool { route.authority.securityGeneration != kafka.securityGeneration }
 
     /// - Returns: Whether a partition is to be read in another way than before.
     @discardableResult
-    private func authorize() -> Bool {
-        securityGeneration = kafka.securityGeneration
-        let access = FetchAccess(context: context, clusterID: request.clusterID, copiedKeyNeeds: request.copiedKeyNeeds)
-        return session.resolve(by: access, on: shard)
+    private func authorizeAgain() -> Bool {
+        route = FetchRoute.of(route.head, context, on: shard)
+        return session.resolve(by: route, context, on: shard)
+    }
+
+    private func readAgain() {
+        authorizeAgain()
+        order(mayResume: false)
     }
 
     /// Has each shard read what has moved.
-    private func read(mayResume: Bool = false) {
-        authorize()
-        // From version 11 on, a consumer can send its rack and read from a follower (KIP-392).
-        var reader = RecordReader(
-            mayReadFollower: context.version >= 11, readsCommitted: request.isolationLevel == 1,
-            rack: request.rackID.isEmpty ? inferredRack : request.rackID, deadline: deadline)
-        reader.takesFiles = context.connection.listener?.securityProtocol.isEncrypted == false
-        let terms = FetchOrder.Terms(
-            reader: reader, byteCountMin: byteCountMin, byteCountMax: byteCountMax, rate: context.rates?.request)
-        var ordered: [FetchPart] = []
+    private func order(mayResume: Bool) {
+        let terms = steeringTerms ?? route.terms
+        var last: FetchPart?
         for case let part? in session.parts {
             part.begin(self, terms, mayResume: mayResume)
-            if part.found == nil { ordered.append(part) }
+            if part.found == nil { last = part }
         }
-        guard !ordered.isEmpty else { return decide() }
-        for part in ordered { part.sendOrder(for: context.connection) }
+        guard let last else { return decide() }
+        // The last report can end this fetch, and let the connection go on to the session's next one.
+        for case let part? in session.parts where part.found == nil && part !== last {
+            part.sendOrder(until: deadline, for: context.connection)
+        }
+        last.sendOrder(until: deadline, for: context.connection)
     }
 
     /// Answers the fetch if all parts have reported and there is enough.
@@ -83,8 +80,8 @@ final class LongPoll {
         }
         guard context.connection.isOpen else { return finish() }
         // The client may have lost its permission while it was waiting.
-        if securityGeneration != kafka.securityGeneration || session.isCopying && authorize() { return read() }
-        if isFinal || byteCount >= byteCountMin { finish() } else { wait() }
+        if haveRulesChanged || route.isCopying && authorizeAgain() { return readAgain() }
+        if isFinal || byteCount >= route.head.byteCountMin { finish() } else { wait() }
     }
 
     private func wait() {
@@ -92,7 +89,7 @@ final class LongPoll {
         kafka.metrics.waitingFetchCount += 1
         deadlineTimer = shard.schedule(at: deadline) { [self] in
             mayWait = false
-            read()
+            readAgain()
         }
     }
 
@@ -101,18 +98,16 @@ final class LongPoll {
             kafka.metrics.waitingFetchCount -= 1
             shard.cancel(deadlineTimer)
         }
-        news = session.pause(after: news)
-        if maybePauseSteering() { return read() }
-        // A late report can replace the outcomes in the session while these are masked.
-        let outcomes = news.map(\.outcome)
-        if context.connection.isOpen, news.contains(where: \.isMasked) { mask(outcomes) } else { respond(outcomes) }
+        session.pause()
+        if maybePauseSteering() { return readAgain() }
+        if context.connection.isOpen, session.news.contains(where: \.isMasked) { mask() } else { respond() }
     }
 
     /// Counts the redirects that the consumer has not asked for, and stops them for a while if one is futile.
     private func maybePauseSteering() -> Bool {
-        guard request.rackID.isEmpty, context.connection.isOpen, inferredRack != nil else { return false }
+        guard steeringTerms != nil, context.connection.isOpen else { return false }
         var isFutile = false
-        for partition in news {
+        for partition in session.news {
             guard case .success(let read) = partition.outcome, read.preferredReplica != nil,
                 let id = partition.wanted.address.id
             else { continue }
@@ -127,7 +122,9 @@ final class LongPoll {
     }
 
     /// Masks last, so that watches, sessions and every source of records need not know of masks.
-    private func mask(_ outcomes: [FetchReport.Outcome]) {
+    private func mask() {
+        // A late report can replace the outcomes in the session while these are masked.
+        let (news, outcomes) = (session.news, session.news.map(\.outcome))
         var (places, runs): ([Int], [MaskingRun]) = ([], [])
         for (place, partition) in news.enumerated() where partition.isMasked && outcomes[place].recordByteCount > 0 {
             guard let id = partition.wanted.address.id, case .success(let read) = outcomes[place] else { continue }
@@ -138,21 +135,25 @@ final class LongPoll {
                     highWatermark: read.highWatermark))
         }
         shard.masking.mask(
-            runs, byteCountMax: byteCountMax, for: context.connection.client, charging: context.rates?.request
+            runs, byteCountMax: route.head.byteCountMax, for: context.connection.client,
+            charging: context.rates?.request
         ) { [self] results in
-            if securityGeneration != kafka.securityGeneration, authorize() { return read() }
+            if haveRulesChanged, authorizeAgain() { return readAgain() }
             var outcomes = outcomes
             for (place, result) in zip(places, results) { outcomes[place] = outcomes[place].flatMap(result.replacing) }
-            respond(outcomes)
+            respond(with: outcomes)
         }
     }
 
-    private func respond(_ outcomes: [FetchReport.Outcome]) {
-        guard context.connection.isOpen else { return session.endFetch(of: news) }
-        var answer = FetchAnswer(to: request, context, in: session, byteCountMax: byteCountMax)
-        for place in news.indices { answer.add(outcomes[place], of: news[place]) }
+    /// - Parameter masked: The outcomes to send in place of those that the session has.
+    private func respond(with masked: [FetchReport.Outcome]? = nil) {
+        guard context.connection.isOpen else { return session.endFetch() }
+        var answer = FetchAnswer(by: route, in: session)
+        for (place, partition) in session.news.enumerated() {
+            answer.add(masked?[place] ?? partition.outcome, of: partition, context)
+        }
         // The response can let the connection go on to the session's next fetch.
-        session.endFetch(of: news)
-        answer.send()
+        session.endFetch()
+        answer.send(context)
     }
 }

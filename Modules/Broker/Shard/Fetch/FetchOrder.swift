@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Primitives
+
 /// What a session tells its `FetchWatch` on one shard. The watch answers with a `FetchReport`.
 package struct FetchOrder: Sendable {
-    package struct Terms: Sendable {
+    /// What consecutive orders mostly have in common. It is a class, so that they share it without a copy.
+    package final class Terms: Sendable {
         let reader: RecordReader
         let byteCountMin: Int
         let byteCountMax: Int
-        /// The client's quota of processing time, if the session's shard does not charge the work itself.
-        package var rate: SharedRate?
+        /// The client's quota of processing time.
+        let rate: SharedRate?
 
         package init(reader: RecordReader, byteCountMin: Int, byteCountMax: Int, rate: SharedRate?) {
             (self.reader, self.byteCountMin, self.byteCountMax, self.rate) = (reader, byteCountMin, byteCountMax, rate)
@@ -15,14 +18,15 @@ package struct FetchOrder: Sendable {
 
         /// Whether a quiet partition gives the same outcome under both terms.
         func hasReader(of other: Terms) -> Bool {
-            reader.mayReadFollower == other.reader.mayReadFollower && reader.rack == other.reader.rack
-                && reader.readsCommitted == other.reader.readsCommitted
+            self === other
+                || reader.mayReadFollower == other.reader.mayReadFollower && reader.rack == other.reader.rack
+                    && reader.readsCommitted == other.reader.readsCommitted
         }
 
-        /// Whether only the deadlines differ.
         package func matches(_ other: Terms) -> Bool {
-            hasReader(of: other) && rate === other.rate
-                && (byteCountMin, byteCountMax) == (other.byteCountMin, other.byteCountMax)
+            self === other
+                || hasReader(of: other) && rate === other.rate
+                    && (byteCountMin, byteCountMax) == (other.byteCountMin, other.byteCountMax)
         }
     }
 
@@ -38,20 +42,28 @@ package struct FetchOrder: Sendable {
         }
     }
 
-    package enum Change: Sendable {
-        /// Replaces any partition that had the slot.
-        case added(Wanted)
-        case updated(Wanted)
-        case removed
+    package struct Change: Sendable {
+        /// A small number, which the session reuses.
+        let slot: Int
+        /// Nil if the partition is removed.
+        let wanted: Wanted?
+        /// Whether it replaces any partition that had the slot.
+        let isNew: Bool
+
+        package init(slot: Int, wanted: Wanted?, isNew: Bool) {
+            (self.slot, self.wanted, self.isNew) = (slot, wanted, isNew)
+        }
     }
 
     let number: Int
     let terms: Terms
-    /// All that differs from the previous order. Slots are small numbers, which the session reuses.
-    let changes: [(slot: Int, change: Change)]
+    /// How long a read waits for a busy disk.
+    let deadline: Instant
+    /// All that differs from the previous order.
+    let changes: [Change]
 
-    package init(number: Int, _ terms: Terms, changes: [(slot: Int, change: Change)]) {
-        (self.number, self.terms, self.changes) = (number, terms, changes)
+    package init(number: Int, _ terms: Terms, until deadline: Instant, changes: [Change]) {
+        (self.number, self.terms, self.deadline, self.changes) = (number, terms, deadline, changes)
     }
 }
 
@@ -59,10 +71,15 @@ package struct FetchOrder: Sendable {
 package struct FetchReport: Sendable {
     package typealias Outcome = Result<PartitionRead, ReadFailure>
 
+    package struct Item: Sendable {
+        package let slot: Int
+        package let outcome: Outcome
+    }
+
     package let number: Int
     /// The number of the latest order.
     package let order: Int
-    package let outcomes: [(slot: Int, outcome: Outcome)]
+    package let items: [Item]
     package let byteCount: Int
     /// What the records hold of the `ResponseBudget`; nil if they are few.
     package let charge: ResponseCharge?

@@ -40,7 +40,10 @@ package final class FetchWatch {
 
     /// Nil until the first order, because the session's shard creates the watch.
     private var current: (shard: BrokerShard, order: Int, terms: FetchOrder.Terms)?
+    private var deadline = Instant.distantFuture
     private let demand: FetchDemand
+    /// Whether the session is on another shard, which therefore cannot charge the client for the reads.
+    private let isRemote: Bool
     private var report: ((FetchReport, BrokerShard) -> Void)?
     private var state = State.lapsed
     /// By slot.
@@ -54,15 +57,19 @@ package final class FetchWatch {
 
     // The read in progress.
     private var reading: [Entry] = []
-    private var outcomes: [(slot: Int, outcome: FetchReport.Outcome)] = []
+    private var outcomes: [FetchReport.Item] = []
     private var byteCount = 0
     private var awaitsDevice = false
     private var allowance: FetchAllowance
     /// Whether the shard's `RoomQueue` has this watch.
     private var waitsForRoom = false
 
-    package init(demand: FetchDemand, account: ResponseAccount, report: @escaping (FetchReport, BrokerShard) -> Void) {
-        (self.demand, self.report, allowance) = (demand, report, FetchAllowance(of: account))
+    package init(
+        demand: FetchDemand, account: ResponseAccount, isRemote: Bool,
+        report: @escaping (FetchReport, BrokerShard) -> Void
+    ) {
+        (self.demand, self.isRemote, self.report) = (demand, isRemote, report)
+        allowance = FetchAllowance(of: account)
     }
 
     package func take(_ order: FetchOrder, on shard: BrokerShard) {
@@ -87,17 +94,20 @@ package final class FetchWatch {
             for case let entry? in entries { markDue(entry) }
         }
         if current == nil { shard.fetchWatches[ObjectIdentifier(self)] = self }
-        current = (shard, order.number, order.terms)
-        for (slot, change) in order.changes {
+        (current, deadline) = ((shard, order.number, order.terms), order.deadline)
+        for change in order.changes {
+            let slot = change.slot
             while entries.count <= slot { entries.append(nil) }
-            switch change {
-            case .removed: entries[slot].take()?.unwatch()
-            case .added(let wanted):
+            guard let wanted = change.wanted else {
+                entries[slot].take()?.unwatch()
+                continue
+            }
+            if change.isNew {
                 entries[slot]?.unwatch()
                 let entry = Entry(wanted, in: slot)
                 entries[slot] = entry
                 markDue(entry)
-            case .updated(let wanted):
+            } else {
                 guard let entry = entries[slot] else { preconditionFailure("an order updates the free slot \(slot)") }
                 if entry.wanted.target != wanted.target { markDue(entry) }
                 (entry.wanted, entry.confirmedOffset) = (wanted, nil)
@@ -164,7 +174,7 @@ package final class FetchWatch {
         if reading.count > 1 { reading.sort { $0.wanted.rank < $1.wanted.rank } }
         for entry in reading { entry.isDue = false }
         outcomes.reserveCapacity(reading.count)
-        shard.charging(terms.rate) { readOn() }
+        shard.charging(isRemote ? terms.rate : nil) { readOn() }
     }
 
     /// Reads the partitions in order until `byteCountMax` or the allowance is used up. The remaining ones report only
@@ -175,7 +185,7 @@ package final class FetchWatch {
             guard case .reading = state else { return }
             byteCount += outcome.recordByteCount
             allowance.add(outcome, hasBacklog: isCutShort(outcome))
-            outcomes.append((reading[outcomes.count].slot, outcome))
+            outcomes.append(FetchReport.Item(slot: reading[outcomes.count].slot, outcome: outcome))
             if awaitsDevice { readOn() }
         }
         awaitsDevice = false
@@ -184,6 +194,7 @@ package final class FetchWatch {
             if let partition = watchedPartition(of: entry, on: shard) {
                 let asked = min(entry.wanted.target.byteCountMax, max(0, terms.byteCountMax - byteCount))
                 var reader = terms.reader
+                reader.deadline = deadline
                 if !allowance.account.hasDescriptor { (reader.needsBytes, reader.takesFiles) = (true, false) }
                 shard.read(
                     partition, entry.wanted.target, for: reader,
@@ -245,7 +256,7 @@ package final class FetchWatch {
         reading.removeAll(keepingCapacity: true)
         reportCount += 1
         let next = FetchReport(
-            number: reportCount, order: order, outcomes: outcomes, byteCount: byteCount, charge: allowance.end(),
+            number: reportCount, order: order, items: outcomes, byteCount: byteCount, charge: allowance.end(),
             isFinal: isFinal, isCaughtUp: due.isEmpty)
         if allowance.wasRefused, !exchange(&waitsForRoom, with: true) {
             shard.resources.roomQueue.add(self, of: allowance.account)
