@@ -121,7 +121,9 @@ struct TopicRoutesTests {
         #expect(try write(as: "mine") == [-53, -53])
     }
 
-    @Test("end the connection exactly if the generated decoder refuses them", arguments: [3, 9, 13] as [Int16])
+    @Test(
+        "end the connection exactly if the generated decoder refuses them",
+        arguments: [3, 9, ProduceRequest.validVersions.upperBound])
     func malformed(version: Int16) throws {
         let broker = try ShardedBroker()
         try broker.create("orders", partitionCount: 2)
