@@ -41,6 +41,8 @@ PROGRAMS = {
     "tail": ("Clients/tail.c", ["-lrdkafka", "-pthread"]),
     "writable_mask.so": ("Baselines/writable_mask.c", ["-shared", "-fPIC"]),
 }
+# Few rows need librdkafka's headers, and those rows compile their programs themselves.
+COMMON_PROGRAMS = [name for name, (_, flags) in PROGRAMS.items() if "-lrdkafka" not in flags]
 
 
 class BenchmarkFailed(Exception):
@@ -53,7 +55,7 @@ def raise_descriptor_limit():
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
 
 
-def compile_all(names: Iterable[str] = PROGRAMS) -> None:
+def compile_all(names: Iterable[str] = COMMON_PROGRAMS) -> None:
     BUILD.mkdir(exist_ok=True)
     for program in names:
         source, flags = PROGRAMS[program]
