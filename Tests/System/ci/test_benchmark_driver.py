@@ -7,7 +7,7 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
-from Driver import benchmarks, machine, manual, pairs, production, report
+from Driver import benchmarks, machine, manual, pairs, production, programs, report
 from Driver.production import GIB, MIB
 from Driver.rounds import alternating, paired_ratio
 from Driver.turns import Turns
@@ -90,6 +90,10 @@ def test_the_manual_describes_a_row_only_if_it_has_its_figures() -> None:
     method = manual.method([report.Figure("production/rf3/write-tls/cpu", "CPU s/GiB")])
     assert "`rf3`" in method and "no replicated cluster" not in method
     assert "`half-load`" not in method and "no tail latency" in method
+
+
+def test_every_program_has_its_source() -> None:
+    assert [source for source, _ in programs.PROGRAMS.values() if not (programs.BENCHMARKS / source).is_file()] == []
 
 
 def test_a_second_table_divides_the_median_of_every_server_by_kafkas() -> None:
