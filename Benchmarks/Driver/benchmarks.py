@@ -167,7 +167,6 @@ def memory_after_load():
 # MARK: Allocations
 
 def allocations(value: int, batch: int, depth: int, has_one_shard: bool = False) -> Case:
-    """With several shards, chance decides whether the requests of a run cross to another shard, which allocates more."""
     requests = 20_000 if batch == KIB else 2_000
 
     def measure(make_server):

@@ -3,8 +3,8 @@
 
     Benchmarks/run request [--node DIR]
 
-The node has two shards and its default settings. Each request is measured on a connection to either shard, and the
-higher count is shown: that of the request which has to cross to the shard of its partition.
+The node has two shards and its default settings. Each request is measured on a new connection to either shard, and the
+higher count is shown. A connection moves to the shard of its partition, but a commit may have to cross to its group's.
 """
 
 import argparse
@@ -101,14 +101,15 @@ def main() -> int:
     counts.CountedNode.executable = parser.parse_args().node / "myelin-standalone"
     programs.compile_all([*counts.LIBRARIES, "load"])
     is_within = True
-    with (tempfile.TemporaryDirectory() as folder, counts.CountedNode(Path(folder, "node")) as node, ThreadPoolExecutor(1) as threads,
-          wire.Connection(node.port) as first, wire.Connection(node.port) as second):
-        first.ask(wire.FIND_COORDINATOR, 0, wire.string(GROUP))
-        until(lambda: commit(first) == cluster_wire.NONE, "the group's coordinator has started")
-        # The listener hands consecutive connections to consecutive shards.
-        clients = [Client(first, second, threads), Client(second, first, threads)]
+    with tempfile.TemporaryDirectory() as folder, counts.CountedNode(Path(folder, "node")) as node, ThreadPoolExecutor(1) as threads:
+        with wire.Connection(node.port) as connection:
+            connection.ask(wire.FIND_COORDINATOR, 0, wire.string(GROUP))
+            until(lambda: commit(connection) == cluster_wire.NONE, "the group's coordinator has started")
         for name, (request, budgets) in LOADS.items():
-            found = [measure(node, client, request) for client in clients]
+            # The listener hands consecutive connections to consecutive shards.
+            with wire.Connection(node.port) as first, wire.Connection(node.port) as second:
+                clients = [Client(first, second, threads), Client(second, first, threads)]
+                found = [measure(node, client, request) for client in clients]
             highest = {figure: max(one[figure] for one in found) for figure in FIGURES}
             is_within &= counts.report(name, highest, dict(zip(FIGURES, budgets, strict=True)))
     return int(not is_within)
