@@ -89,7 +89,8 @@ package actor DerivationEngine {
 
     /// Ends the slice before a record that needs other columns. It is a fault once its partition has reached it.
     private func fitting(_ input: SliceInput, of batches: [InputBatches]) throws(DerivationFault) -> SliceInput {
-        guard let (number, outgrowth) = try outgrowths.first(in: input, written: writer.schema) else { return input }
+        let found = [try outgrowths.first(in: input, written: writer.schema), input.firstCutTime(in: plan)]
+        guard let (number, outgrowth) = found.compactMap(\.self).min(by: { $0.0 < $1.0 }) else { return input }
         guard !input.parts.contains(where: { $0.numbers.lowerBound == number }) else { throw .outgrown(outgrowth) }
         var shorter = limits
         shorter.inputCountMax = number

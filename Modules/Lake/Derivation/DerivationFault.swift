@@ -38,11 +38,14 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
         case .maskedColumns(let names):
             "The query reads fields that are now masked for its team: \(names.joined(separator: ", ")). Edit the query."
         case .outgrown(let outgrowth):
-            if case .secondColumn(let field) = outgrowth.need {
+            switch outgrowth.need {
+            case .secondColumn(let field):
                 "\(outgrowth.record) has another type in '\(field)' than its column. Save the query again. If records "
                     + "of both types remain, edit it to read both columns, of which the second ends in __2."
-            } else {
-                "\(outgrowth.record) needs wider columns than the query has."
+            case .truncation(let field):
+                "\(outgrowth.record) has nanoseconds in '\(field)', and the output would keep only its microseconds. To "
+                    + "accept that, edit the query to select date_trunc('microseconds', \(field))."
+            case .columns: "\(outgrowth.record) needs wider columns than the query has."
             }
         case .lookupChanged(let table):
             "A column of \(table) that the query uses is gone or is masked. Edit the query."

@@ -369,6 +369,18 @@ def test_a_protobuf_input_gives_protobuf_that_old_and_new_consumers_read_after_a
     assert second_by_new.note == "new" and not first_by_new.HasField("note") and not second.HasField("at")
 
 
+def test_nanoseconds_stop_a_query_until_it_truncates_them(shop: Team) -> None:
+    source = Source(shop, "ticks", {"id": "long", "paid": {"type": "long", "logicalType": "timestamp-nanos"}})
+    query = f"SELECT id, paid FROM {source.topic}"
+    derived = Derived(shop, "copy", query)
+    source.write([{"id": 1, "paid": 1_000}, {"id": 2, "paid": 1_001}])
+    assert "date_trunc('microseconds', paid)" in derived.reaches("stopped")["cause"] and len(derived.rows(1)) == 1
+    assert "has nanoseconds in 'paid'" in derived.edit(query, 422)["detail"]
+    assert "cast it to TIMESTAMP" in derived.edit(f"SELECT id, make_timestamp_ns(id) AS fine FROM {source.topic}", 422)["detail"]
+    derived.edit(f"SELECT id, date_trunc('microseconds', paid) AS paid FROM {source.topic}")
+    assert [row["id"] for row in derived.rows(2)] == [1, 2]
+
+
 def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team) -> None:
     topic = shop.topic("trades")
     assert not shop.application("writer").write(topic, [{"key": "a", "value": '{"e":1,"E":2}'}])

@@ -58,6 +58,13 @@ package struct StreamSource: Sendable {
         return nil
     }
 
+    /// Refuses a query that would stop at the time of a sampled record. Call `columns(sampling:)` first.
+    package func requireWholeTimes(of samples: [InputBatches], in plan: DerivationPlan) throws(DerivationFault) {
+        guard !plan.passedTimes.isEmpty else { return }
+        let input = try SliceInput(samples, by: writer(of: plan.writtenColumns), masking, DerivationLimits())
+        if let (_, outgrowth) = input.firstCutTime(in: plan) { throw .outgrown(outgrowth) }
+    }
+
     func writer(of columns: IcebergSchema?, widens: Bool = false) -> StreamWriter {
         let writer = StreamWriter(
             topic: topic, maskedFields: maskedFields, home: home, columns: columns, widens: widens)

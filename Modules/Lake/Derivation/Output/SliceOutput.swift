@@ -10,7 +10,6 @@ struct SliceOutput {
     let input: SliceInput
     private let limits: DerivationLimits
     private let keepsKeys: Bool
-    private let passedTimes: [[String]]
     private var slice = DerivedSlice()
     private var byteCount = 0
 
@@ -18,7 +17,6 @@ struct SliceOutput {
         self.input = input
         self.limits = limits
         keepsKeys = plan.query.key == nil
-        passedTimes = input.lines.cutTimes.isEmpty ? [] : plan.passedTimes
     }
 
     /// The numbers of the records that are not dealt with.
@@ -48,7 +46,7 @@ struct SliceOutput {
                 failNext(error: UnmatchedRecords.error, reason: unmatched.reason)
             } else if rows.contains(where: { byteCount(of: $0) > limits.recordByteCountMax }) {
                 failNext(error: "RecordTooLarge", reason: "A row has more than \(limits.recordByteCountMax) bytes.")
-            } else if let misfit = rows.lazy.compactMap(\.misfit).first ?? (rows.isEmpty ? nil : cutTime(of: number)) {
+            } else if let misfit = rows.lazy.compactMap(\.misfit).first {
                 failNext(error: "ConversionError", reason: misfit)
             } else {
                 addNext(rows, in: encoded)
@@ -72,14 +70,6 @@ struct SliceOutput {
             if isDone, part.awaitsSchema { slice.awaitingSchemas.insert(part.partition) }
         }
         return slice
-    }
-
-    /// Why the record's rows would have another time than the record; nil if they would not.
-    private func cutTime(of number: Int) -> String? {
-        input.lines.cutTimes[number]?.first { path in passedTimes.contains { path.starts(with: $0) } }.map {
-            "'\($0.joined(separator: "."))' has nanoseconds, and the output would keep only its microseconds. To accept "
-                + "that, select date_trunc('microseconds', …) of it."
-        }
     }
 
     private mutating func addNext(_ rows: ArraySlice<EncodedRows.Row>, in encoded: EncodedRows) {

@@ -10,6 +10,8 @@ package struct Outgrowth: Equatable, Sendable {
         case columns(IcebergSchema)
         /// The record's schema gives the field at this path a type that its column cannot widen to.
         case secondColumn(String)
+        /// The time at this path has digits beyond microseconds, which the query has to drop by itself.
+        case truncation(String)
     }
 
     package let partition: Int32

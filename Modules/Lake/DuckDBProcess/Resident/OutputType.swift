@@ -94,11 +94,7 @@ package indirect enum OutputType: Sendable {
         case .decimal(let precision, let scale): return "\(value)::DECIMAL(\(precision),\(scale))::VARCHAR"
         case .date: return finite("\(value)-DATE '1970-01-01'")
         case .time: return "epoch_us(\(value))"
-        case .timestamp: return finite("epoch_us(\(value))")
-        case .localTimestamp:
-            let refusal =
-                "error('the output would cut the nanoseconds of a timestamp; cast it to TIMESTAMP or VARCHAR')"
-            return finite("if(\(value)<>\(value)::TIMESTAMP,\(refusal),epoch_us(\(value)))")
+        case .localTimestamp, .timestamp: return finite("epoch_us(\(value))")
         case .bytes: return "to_base64(\(value))"
         case .list(let element):
             return "list_transform(\(value),lambda \(item):\(element.printed(item, depth: depth + 1)))"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Derivation
+import Primitives
 import SchemaRegistry
 import TestDuckDB
 import Testing
@@ -8,11 +9,11 @@ import Text
 
 @Suite(.serialized, .needsDuckDB) struct NanosecondTests {
     @Test(
-        "a record whose time would lose digits in the output is a dead letter, unless the query asks for that",
+        "a query stops before a record whose time would lose digits in the output, unless it asks for that",
         arguments: [
             ("* FROM shop.orders", true), ("coalesce(other, paid) AS t FROM shop.orders", true),
             ("line FROM shop.orders", true), ("id, other FROM shop.orders WHERE paid > '1960-01-01'", false),
-            ("* FROM shop.orders WHERE id = 0", false), ("paid::DATE AS day FROM shop.orders", false),
+            ("paid::DATE AS day FROM shop.orders", false),
             ("date_trunc('microseconds', paid) AS paid FROM shop.orders", false),
         ])
     func protobuf(query: String, isRefused: Bool) async throws {
@@ -28,9 +29,13 @@ import Text
             return try shop.order(["id": JSONValue(id), "paid": time, "line": ["times": [time]]])
         }
         let plan = try await shop.plan("SELECT \(query)", format: .protobuf)
-        let slice = try await shop.engine(plan).run([InputBatches(values)])
-        #expect(slice.origins.first == 0 && slice.errors == (isRefused ? ["1 ConversionError"] : []))
-        #expect(slice.failures.allSatisfy { $0.reason.contains("date_trunc") })
+        let engine = shop.engine(plan)
+        let slice = try await engine.run([InputBatches(values)])
+        #expect(slice.origins == (isRefused ? [0] : [0, 1]) && slice.failures.isEmpty)
+        let outgrowth = try await engine.outgrowth(in: InputBatches(values, from: Offset(1)))
+        #expect(outgrowth?.offset == (isRefused ? Offset(1) : nil))
+        let isAccepted = (try? shop.source.requireWholeTimes(of: [InputBatches(values)], in: plan)) != nil
+        #expect(isAccepted != isRefused)
     }
 
     @Test("that holds for Avro's renamed field too")
@@ -39,17 +44,7 @@ import Text
         let shop = try Shop(fields: #"{"name":"paid",\#(type)}"#)
         let engine = shop.engine(try await shop.plan("SELECT paid FROM shop.orders"))
         shop.register(fields: #"{"name":"settled","aliases":["paid"],\#(type)}"#)
-        let values = [try shop.order(["settled": 1_001]), try shop.order(["settled": 1_000])]
-        let slice = try await engine.run([InputBatches(values)])
-        #expect(slice.errors == ["0 ConversionError"] && slice.origins == [1])
-    }
-
-    @Test("that holds for a time that the query makes with nanoseconds too")
-    func computed() async throws {
-        let shop = try Shop()
-        let engine = shop.engine(try await shop.plan("SELECT note::TIMESTAMP_NS AS t FROM shop.orders"))
-        let values = try shop.orders(notes: ["2027-01-05 08:00:00.000001001", "2027-01-05 08:00:00.000001"])
-        let slice = try await engine.run([InputBatches(values)])
-        #expect(slice.origins == [1] && slice.failures.map { $0.reason.contains("nanoseconds") } == [true])
+        let input = InputBatches([try shop.order(["settled": 1_001])])
+        #expect(try await engine.outgrowth(in: input)?.need == .truncation("paid"))
     }
 }
