@@ -22,7 +22,7 @@ final class ProduceRoute {
         let acks: Int16
         let timeoutMilliseconds: Int32
 
-        init(decoding reader: inout ByteReader, _ context: RequestContext) throws(DecodeError) {
+        init(decoding reader: inout ByteReader, _ context: borrowing RequestContext) throws(DecodeError) {
             (version, clientID) = (context.version, context.clientID)
             let id = try reader.readNullableString(flexible: APIKey.produce.isFlexible(version))
             transactionalID = id.map { TransactionalID($0) }

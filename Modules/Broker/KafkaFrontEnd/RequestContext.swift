@@ -41,7 +41,7 @@ extension RequestContext {
     package func respond<Response: ProtocolResponse>(
         _ response: Response, waitNanoseconds wait: Int64 = 0, for key: QuotaKey? = nil
     ) {
-        if let refused = refused?.answer as? Response {
+        if let entries = refused, let refused = entries.answer as? Response {
             act?.end(with: response)
             var (whole, request) = (response, self)
             whole.add(refused)

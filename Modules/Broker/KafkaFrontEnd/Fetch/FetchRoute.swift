@@ -23,7 +23,7 @@ final class FetchRoute {
         /// The quota of processing time. A fetch that waits keeps the one that it has arrived with.
         private let rate: ObjectIdentifier?
 
-        init(of request: FetchRequest, _ context: RequestContext, on shard: BrokerShard) {
+        init(of request: borrowing FetchRequest, _ context: borrowing RequestContext, on shard: BrokerShard) {
             (version, clientID, rackID) = (context.version, context.clientID, request.rackID)
             (clusterID, copiedKeyNeeds) = (request.clusterID, request.copiedKeyNeeds)
             readsCommitted = request.isolationLevel == 1
