@@ -77,10 +77,10 @@ def commit(connection: wire.Connection) -> int:
 
 # The budgets are in the order of FIGURES.
 LOADS: dict[str, tuple[Callable[[Client], None], tuple[float, ...]]] = {
-    "produce": (Client.produce, (5.5, 2.5, 19, 20, 430)),
-    "deliver": (Client.deliver, (7, 2.5, 24, 42, 720)),
-    "fetch": (Client.fetch, (3.5, 2.5, 12, 30, 370)),
-    "poll": (Client.poll, (1.5, 0.5, 5, 15, 230)),
+    "produce": (Client.produce, (5.5, 0.5, 14, 14, 360)),
+    "deliver": (Client.deliver, (7, 0.5, 18, 26, 590)),
+    "fetch": (Client.fetch, (1.5, 0.5, 5, 12, 235)),
+    "poll": (Client.poll, (1.5, 0.5, 5, 10, 160)),
     # The client is no member of its group, so the audit log tallies each commit.
     "commit": (Client.commit, (5.5, 2.5, 19, 100, 670)),
 }
