@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from Driver import clients, orders, pairs, power_cut, production, tools
+from Driver import clients, orders, pairs, power_cut, production, sites, tools
 from Driver.programs import Server, anonymous_bytes
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
@@ -254,8 +254,8 @@ TOOL_BYTES = 768 * MIB
 def tool_case(row: tools.Row) -> Case:
     def measure(make_server: MakeServer) -> dict[str, float]:
         # Preparing memory can stall the disk, and single records need none.
-        with make_server(partitions=row.partitions, capacity=TOOL_BYTES // row.partitions,
-                         has_disk_threads=row.has_disk_threads, prepares="rate" in row.units) as target:
+        with make_server(partitions=row.partitions, capacity=TOOL_BYTES // row.partitions, has_disk_threads=row.has_disk_threads,
+                         prepares="rate" in row.units, prepared_bytes=sites.PREPARED_BYTES) as target:
             return row.measure(target)
 
     return Case(f"tools/{row.name}", row.units, measure, rivals=row.rivals, needs_kafka=True)
@@ -263,7 +263,8 @@ def tool_case(row: tools.Row) -> Case:
 
 def light_producer() -> Case:
     def measure(make_server: MakeServer) -> dict[str, float]:
-        with make_server(partitions=clients.PARTITIONS, capacity=production.run_bytes // clients.PARTITIONS) as target:
+        with make_server(partitions=clients.PARTITIONS, capacity=production.run_bytes // clients.PARTITIONS,
+                         prepared_bytes=sites.PREPARED_BYTES) as target:
             return cost(clients.light_producer(target, production.run_bytes))
 
     return Case("clients/light-producer", COST_UNITS, measure, rivals=BOTH_RIVALS)

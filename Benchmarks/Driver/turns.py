@@ -145,10 +145,11 @@ class Turns:
         site.rest()
 
     @contextmanager
-    def ready_target(self, server: str, brokers: int, prepares: bool = True, **options: Any) -> Iterator[Target]:
+    def ready_target(self, server: str, brokers: int, prepares: bool = True,
+                     prepared_bytes: int = machine.PREPARED_BYTES_MAX, **options: Any) -> Iterator[Target]:
         with self.target(server, brokers, **options) as target:
             if self.prepares and prepares:
-                machine.prepare()
+                machine.prepare(prepared_bytes)
             yield target
 
     def target(self, server: str, brokers: int, counts: bool = False, **options: Any) -> Target:
