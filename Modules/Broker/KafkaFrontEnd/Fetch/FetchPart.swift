@@ -122,14 +122,17 @@ final class FetchPart {
         let poll = report.order == order?.number ? poll : nil
         needsOrder = poll == nil || !report.isCaughtUp
         if !expected.isEmpty { expected.removeAll(keepingCapacity: true) }
-        for item in report.items {
-            guard let partition = slots[item.slot].partition else { continue }
-            partition.outcome = poll == nil ? item.outcome.map(\.delivered) : item.outcome
+        // An item is costly to copy, so the loop reads it in place.
+        for place in report.items.indices {
+            let slot = report.items[place].slot
+            guard let partition = slots[slot].partition else { continue }
+            partition.outcome = report.items[place].outcome
+            if poll == nil { partition.outcome = partition.outcome.map(\.delivered) }
             reported.append(partition)
-            guard !needsOrder, case .success(let read) = item.outcome, read.records.byteCount > 0 else { continue }
+            guard !needsOrder, let offset = report.items[place].expectedOffset else { continue }
             var target = partition.wanted.target
-            target.fetchOffset = read.nextOffset
-            expected.append(Expected(slot: item.slot, target: target))
+            target.fetchOffset = offset
+            expected.append(Expected(slot: slot, target: target))
         }
         // A fetch that waits for many bytes gets the same partitions again and again.
         if reported.count > 2 * slots.count { reported = slots.compactMap(\.partition) }

@@ -74,6 +74,8 @@ package struct FetchReport: Sendable {
     package struct Item: Sendable {
         package let slot: Int
         package let outcome: Outcome
+        /// Where the client will fetch next once it has the records; nil if there are none.
+        package internal(set) var expectedOffset: Offset?
     }
 
     package let number: Int

@@ -183,9 +183,12 @@ package final class FetchWatch {
         guard let (shard, _, terms) = current else { return }
         let found = { [self] (outcome: FetchReport.Outcome) in
             guard case .reading = state else { return }
-            byteCount += outcome.recordByteCount
+            var item = FetchReport.Item(slot: reading[outcomes.count].slot, outcome: outcome)
+            if case .success(let read) = outcome, case let count = read.records.byteCount, count > 0 {
+                (byteCount, item.expectedOffset) = (byteCount + count, read.nextOffset)
+            }
             allowance.add(outcome, hasBacklog: isCutShort(outcome))
-            outcomes.append(FetchReport.Item(slot: reading[outcomes.count].slot, outcome: outcome))
+            outcomes.append(item)
             if awaitsDevice { readOn() }
         }
         awaitsDevice = false
