@@ -50,7 +50,9 @@ package struct StreamSource: Sendable {
         var tried: Set<SchemaTag> = []
         for sample in samples {
             for tag in try sample.schemaTags().reversed() where tried.insert(tag).inserted {
-                let schema = try? reader.schema(tagged: tag, of: .value, in: view.scope, view.registry)
+                let schema = reader.using(view.registry, in: view.scope) {
+                    try? reader.schema(tagged: tag, of: .value, in: view.scope, view.registry)
+                }
                 if let schema { return schema.version.definition.format }
             }
         }
