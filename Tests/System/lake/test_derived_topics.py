@@ -369,6 +369,7 @@ def test_a_protobuf_input_gives_protobuf_that_old_and_new_consumers_read_after_a
     assert second_by_new.note == "new" and not first_by_new.HasField("note") and not second.HasField("at")
 
 
+@pytest.mark.long
 def test_nanoseconds_stop_a_query_until_it_truncates_them(shop: Team) -> None:
     source = Source(shop, "ticks", {"id": "long", "paid": {"type": "long", "logicalType": "timestamp-nanos"}})
     query = f"SELECT id, paid FROM {source.topic}"

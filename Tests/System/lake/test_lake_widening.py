@@ -192,6 +192,7 @@ def test_a_schema_that_is_only_associated_overrules_the_wish_to_infer_and_refuse
         assert not Table(team.account, topic, infer=True).describe().get("infer")
 
 
+@pytest.mark.long
 def test_decimals_of_protobuf_are_compared_only_with_the_cast_that_the_refusal_names(portal: Portal) -> None:
     team, node = Team(portal, "shop"), portal.node
     topic = team.topic("prices")
