@@ -113,9 +113,8 @@ package final class KafkaConnection: FrameHandler {
     private var loginTimer: TimerID?
     /// Nil if the connection cannot move, or the broker has one shard.
     private var affinity: ShardAffinity?
+    /// If it is on another shard, the connection moves there when its next request comes.
     private var seat: ShardSeats.Seat?
-    /// A seat on the shard to which the connection moves when its next request comes.
-    private var nextSeat: ShardSeats.Seat?
     /// Present while requests are held back for that move.
     private var moveTimer: TimerID?
 
@@ -174,7 +173,7 @@ package final class KafkaConnection: FrameHandler {
         guard stream != nil, !isDraining else { return }
         guard !kafka.refusesClients else { return reject(.restoring) }
         guard !shard.isIsolated || listener == nil else { return reject(.isolated) }
-        if nextSeat != nil, !isHoldingBack, heldBack.isEmpty { prepareMove() }
+        if let seat, seat.shard != shard.index, !isHoldingBack, heldBack.isEmpty { prepareMove() }
         guard !isHoldingBack else { return heldBack.append(frame) }
         if knownAccount == nil { receiving(frame) }
         slots.append(Slot(byteCount: frame.count))
@@ -229,7 +228,7 @@ package final class KafkaConnection: FrameHandler {
             stay()
         }
         if let moveTimer = moveTimer.take() { shard.cancel(moveTimer) }
-        (affinity, seat, nextSeat) = (nil, nil, nil)
+        (affinity, seat) = (nil, nil)
         let setAside = slots.reduce(0) { $0 + ($1.isSetAside ? $1.byteCount : 0) }
         if setAside > 0 { kafka.storeRequests.release(setAside) }
         stream.hold(setAside - unansweredByteCount)
@@ -473,10 +472,12 @@ extension KafkaConnection {
     }
 
     private func chooseShard() {
-        let seat = seat ?? kafka.shared.seats.take(on: shard.index)
-        self.seat = seat
-        guard let best = affinity?.choose(from: shard.index), nextSeat == nil, mayMove else { return }
-        nextSeat = kafka.shared.seats.reserve(on: best, leaving: seat)
+        let best = affinity?.choose(from: shard.index)
+        let taken = seat ?? kafka.shared.seats.take(on: shard.index)
+        seat = taken
+        if let best, taken.shard == shard.index, mayMove {
+            seat = kafka.shared.seats.reserve(on: best, leaving: taken) ?? taken
+        }
     }
 
     /// Share sessions hold records in this shard's name, and forwarded batches keep their order by this shard's lanes.
@@ -491,15 +492,15 @@ extension KafkaConnection {
     private func scheduleMove(afterMilliseconds milliseconds: Int64) {
         if let moveTimer { shard.cancel(moveTimer) }
         moveTimer = shard.schedule(afterMilliseconds: milliseconds) { [self] in
-            guard slots.isEmpty, mutedUntil == nil, mayMove, let nextSeat, let stream = stream as? any MovableStream,
-                stream.move(toShard: nextSeat.shard, handover: { handover(to: nextSeat) })
+            guard slots.isEmpty, mutedUntil == nil, mayMove, let seat, let stream = stream as? any MovableStream,
+                stream.move(toShard: seat.shard, handover: { handover(to: seat) })
             else { return stay() }
         }
     }
 
     private func stay() {
         if let moveTimer = moveTimer.take() { shard.cancel(moveTimer) }
-        nextSeat = nil
+        seat = kafka.shared.seats.take(on: shard.index)
         serveHeldBack()
     }
 

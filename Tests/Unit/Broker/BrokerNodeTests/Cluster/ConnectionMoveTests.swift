@@ -41,7 +41,8 @@ struct ConnectionMoveTests {
     @Test("moves there, after which its requests cross to no shard")
     func producer() throws {
         let producer = try producerAboutToMove()
-        broker.messageCounts = [0, 0, 0]
+        // Timers send housekeeping to the first shard. No request may need that shard, so it gets no messages.
+        (broker.delayedShard, broker.messageCounts) = (0, [0, 0, 0])
         for offset in Int64(8)..<100 { #expect(try producer.write(request(to: 1)) == [offset]) }
         #expect(producer.moves == [1] && broker.messageCounts == [0, 0, 0])
     }
