@@ -35,17 +35,17 @@ struct ObservationTests {
     func countsExactly() async throws {
         try await NodeUnderTest.run { tested in
             let client = try tested.client()
-            try await client.createTopic("t", partitionCount: 2)
+            try await client.createTopic("t", partitionCount: 17)
             var byteCount = 0
-            for partition: Int32 in [0, 1, 1] {
+            for partition: Int32 in [0, 16, 16] {
                 let produced = try await client.produce("t", partition, times: [now, now, now])
                 #expect(produced.errorCode == 0)
                 byteCount += produced.byteCount
             }
             #expect(
-                try await client.produce("t", 2, times: [now]).errorCode == ErrorCode.unknownTopicOrPartition.rawValue)
-            let fetched = try await client.fetch("t", 1, from: 0).records.byteCount
-            #expect(try await client.fetch("t", 1, from: 99).errorCode == ErrorCode.offsetOutOfRange.rawValue)
+                try await client.produce("t", 17, times: [now]).errorCode == ErrorCode.unknownTopicOrPartition.rawValue)
+            let fetched = try await client.fetch("t", 16, from: 0).records.byteCount
+            #expect(try await client.fetch("t", 16, from: 99).errorCode == ErrorCode.offsetOutOfRange.rawValue)
             let samples = await tested.samples()
             #expect(samples["myelin_requests_total{api=\"Produce\",error=\"NONE\"}"] == 3)
             #expect(samples["myelin_requests_total{api=\"Produce\",error=\"UNKNOWN_TOPIC_OR_PARTITION\"}"] == 1)
@@ -61,12 +61,12 @@ struct ObservationTests {
             #expect(fetched == byteCount / 3 * 2)
             let shards = ["0", "1"].compactMap { samples["myelin_log_appended_bytes_total{shard=\"\($0)\"}"] }
             #expect(shards.reduce(0, +) == Double(byteCount))
-            // Neighbours in a topic lie on neighbouring shards.
+            // Partition 16 is the first on the other shard.
             #expect(shards.allSatisfy { $0 > 0 })
-            #expect(samples["myelin_log_end_offset{topic=\"t\",partition=\"1\"}"] == 6)
+            #expect(samples["myelin_log_end_offset{topic=\"t\",partition=\"16\"}"] == 6)
             #expect(samples["myelin_log_size_bytes{topic=\"t\",partition=\"0\"}"] == Double(byteCount / 3))
             #expect(samples["myelin_topics"] == 1)
-            #expect(samples["myelin_partitions{state=\"online\"}"] == 2)
+            #expect(samples["myelin_partitions{state=\"online\"}"] == 17)
             #expect(samples["myelin_received_bytes_total"] == Double(await client.sentByteCount))
             #expect(samples["myelin_sent_bytes_total"] == Double(await client.receivedByteCount))
             #expect(samples["myelin_connections"] == 1)
