@@ -21,13 +21,7 @@ package struct BrokerLimits: Sendable {
     var tailByteCountMax = 32 << 20
     /// The write buffers of all shards together may take as much again.
     var bufferedByteCountMax: Int { tailByteCountMax }
-    /// So may the direct buffers.
-    package var chunks: ChunkBudget
-    /// A log gets a direct buffer when it has written this much in a second, so that its chunks fill before they age.
-    package var directByteCountMin: Int64 = 2 << 20
-    /// How long a log keeps to the page cache after a reader has been behind.
-    package var laggingReaderMilliseconds: Int64 = 30_000
-    /// A shard buffers writes after this many without a pause. Fewer take too little time to be worth the memory.
+    /// A shard buffers small writes after this many without a pause. Fewer take too little time to be worth the memory.
     package var busyWriteCount = 2_000
     /// With `write.caching`, only a round that writes this many partitions uses buffers. Fewer write their own files.
     package var crowdedRoundCount = 4
@@ -69,9 +63,8 @@ package struct BrokerLimits: Sendable {
         #if DEBUG
             guardsLoop = true
         #endif
-        if case let queued = settings[.queuedRequestBytesMax], queued > 0 { tailByteCountMax = queued / 4 }
-        chunks = ChunkBudget(byteCount: tailByteCountMax)
         fetchByteCountMax = settings[.fetchBytesMax]
+        if case let queued = settings[.queuedRequestBytesMax], queued > 0 { tailByteCountMax = queued / 4 }
         telemetryByteCountMax = settings[.telemetryBytesMax]
         connectionRequestByteCountMax = settings[.connectionRequestBytesMax]
         replicaLagMilliseconds = Int64(settings[.replicaLagMillisecondsMax])

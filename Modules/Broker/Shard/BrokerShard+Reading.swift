@@ -242,7 +242,7 @@ extension BrokerShard {
             case .failed(let fault) where fault.isTemporary && now < deadline:
                 _ = schedule(afterMilliseconds: Self.busyDiskMilliseconds, retry)
             case .failed(let fault): reply(.failure(noted(.disk(fault), of: partition)))
-            case .synchronized, .removed, .written: preconditionFailure("a read completed as \(outcome)")
+            case .synchronized, .removed: preconditionFailure("a read completed as \(outcome)")
             }
         }
         disk.submitRead(file, at: position, count: count, ticket: ticket)

@@ -14,8 +14,6 @@ struct ScheduledWork {
     var isCountDue = false
     /// A flush of the log's write buffer.
     var isFlushDue = false
-    /// The decision whether the log gets a direct buffer.
-    var writeRate = WriteRate()
     /// A lazy synchronize.
     var isSweepDue = false
     /// The next write of the shard's journal. Set exactly while the `Synchronizer` has the partition in its queue.

@@ -85,8 +85,6 @@ final class Synchronizer {
     private var isJournalOpen: Bool { !isJournalPaused && !isJournalEnding }
     private var lacksDescriptors: Bool { shard.disk.descriptorPressure != .low }
 
-    var needsWholeDisk: Bool { load.needsWholeDisk }
-
     /// When the oldest operation in flight began, or nil if there is none.
     var oldestStart: Instant? { starts.values.min() }
 
@@ -193,24 +191,6 @@ final class Synchronizer {
             reconsider(partition, after: fault)
             fileSynchronized(of: partition, fault)
             if let ring = journal?.ring { journal?.ring.noteCatchUp(remainingCount: backlog.behindCount(in: ring)) }
-        }
-    }
-
-    /// Writes the next full chunk of a direct buffer, whose batches the journal has.
-    private func writeDirectly(_ partition: Partition) {
-        guard partition.inspectLog({ $0.writesDirectly }) else { return }
-        let ticket = shard.nextTicket()
-        guard partition.inspectLog({ $0.beginDirectWrite(on: shard.disk, ticket: ticket) }) else { return }
-        awaitDisk(ticket, isMeasured: false) { [self] fault in
-            if partition.inspectLog({ $0.directWriteCompleted(ticket, fault: fault) }), let fault {
-                shard.logger.warning(
-                    "\(fault.target) cannot be written directly (error \(fault.errno)): the page cache is used instead",
-                    limitedBy: "direct write")
-            }
-            writeDirectly(partition)
-            // A synchronize or a catch-up may have waited for this write.
-            consider(partition)
-            review(partition)
         }
     }
 
@@ -335,7 +315,6 @@ final class Synchronizer {
             if write.fault == nil { shard.metrics.syncs.journalWriteCount += 1 }
             for partition in write.members {
                 finish(partition, write.ticket, write.fault)
-                writeDirectly(partition)
                 review(partition)
             }
         }
@@ -343,7 +322,7 @@ final class Synchronizer {
         releaseJournal()
     }
 
-    /// The records of the failed write are still in their buffers or files, which are synchronized instead.
+    /// The records of the failed write are still in the page cache of their files, which are synchronized instead.
     private func journalFailed(_ fault: DiskFault) {
         // A submission that fails at once does so at the end of a round, so the files need another one.
         shard.schedule(afterMilliseconds: 0) {}

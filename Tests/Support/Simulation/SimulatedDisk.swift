@@ -30,8 +30,6 @@ public final class SimulatedDisk: Disk {
     private var delivered: [DiskCompletion] = []
     /// From the submission until its owner has taken the outcome.
     private var synchronizing: [FileID: DiskTicket] = [:]
-    /// The submitted writes that have neither happened nor been withdrawn.
-    private var writing: [FileID: DiskTicket] = [:]
     /// Linux reports the loss of a file's bytes to every descriptor, so one failure also ends the others in flight.
     private var sharedFaults: [DiskTicket: DiskFault] = [:]
     public var delivery = Delivery.atOnce
@@ -67,14 +65,13 @@ public final class SimulatedDisk: Disk {
     private enum Submission {
         case synchronize(file: Int, path: String, range: Range<Int64>?, through: Int, DiskTicket)
         indirect case paths([String], then: Submission?, DiskTicket)
-        case write(SharedBytes, FileID, path: String, position: Int64, DiskTicket)
         case read(file: Int, path: String, position: Int64, count: Int, DiskTicket)
         case remove(String, DiskTicket)
 
         var ticket: DiskTicket {
             switch self {
             case .synchronize(_, _, _, _, let ticket), .read(_, _, _, _, let ticket), .remove(_, let ticket): ticket
-            case .paths(_, _, let ticket), .write(_, _, _, _, let ticket): ticket
+            case .paths(_, _, let ticket): ticket
             }
         }
     }
@@ -225,7 +222,6 @@ public final class SimulatedDisk: Disk {
             precondition(file.rawValue <= lastIDBeforeCrash, "file \(file.rawValue) is not open")
             return
         }
-        writing[file] = nil
         files[handle.file]?.openCount -= 1
         forgetIfUnused(handle.file)
         if records { trace.append(.close(file), ordinal: operationCount) }
@@ -264,7 +260,6 @@ public final class SimulatedDisk: Disk {
 
     public func write(_ pieces: [SharedBytes], to file: FileID, at position: Int64) throws(DiskFault) {
         let handle = opened(file)
-        writing[file] = nil
         let bytes = pieces.count == 1 ? pieces[0].array : pieces.flatMap(\.array)
         try perform(.write, handle.path, runsWhenFailing: true) { step throws(SystemError) in
             guard handle.isWritable || bytes.isEmpty else { throw .badDescriptor }
@@ -362,12 +357,6 @@ public final class SimulatedDisk: Disk {
         return .synchronize(file: handle.file, path: handle.path, range: range, through: operationCount, ticket)
     }
 
-    public func submitWrite(_ bytes: SharedBytes, to file: FileID, at position: Int64, ticket: DiskTicket) {
-        precondition(writing[file] == nil, "two writes of file \(file.rawValue) in flight")
-        writing[file] = ticket
-        submitted.append(.write(bytes, file, path: opened(file).path, position: position, ticket))
-    }
-
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         let handle = opened(file)
         submitted.append(.read(file: handle.file, path: handle.path, position: position, count: count, ticket))
@@ -426,12 +415,6 @@ public final class SimulatedDisk: Disk {
                 for path in paths { try synchronize(path: path) }
                 return last.map { finish($0).outcome } ?? .synchronized
             }
-        case .write(let bytes, let file, let path, let position, let ticket):
-            return complete(ticket) { () throws(DiskFault) in
-                guard writing[file] == ticket else { throw DiskFault(.write, target: path, errno: 125) }
-                try write([bytes], to: file, at: position)
-                return .written
-            }
         case .read(let file, let path, let position, let count, let ticket):
             return complete(ticket) { () throws(DiskFault) in
                 try perform(.read, path) { _ throws(SystemError) in
@@ -482,7 +465,7 @@ public final class SimulatedDisk: Disk {
     func dropSubmissions() {
         faults.lostSubmissions += submitted.count + flushed.count
         (submitted, flushed, delivered) = ([], [], [])
-        (synchronizing, writing, sharedFaults) = ([:], [:], [:])
+        (synchronizing, sharedFaults) = ([:], [:])
         handles = [:]
         lastIDBeforeCrash = lastID
     }

@@ -108,7 +108,7 @@ extension Replicator {
         return partition.leadership?.hasNext(for: broker.id) == true
     }
 
-    /// The batches for a plan, from memory or from the page cache. If they are in neither, this starts a
+    /// The batches for a plan, from this round's writes or from the page cache. If they are in neither, this starts a
     /// read and returns nil, and the partition becomes due again when the read completes.
     private func batches(
         of partition: Partition, for plan: AppendPlan, below limit: Offset, to broker: FollowingBroker
@@ -124,10 +124,6 @@ extension Replicator {
         let cold = partition.leadership?.coldAppends.removeValue(forKey: broker.id).flatMap {
             $0.continues(plan) ? $0 : nil
         }
-        let buffered = partition.inspectLog {
-            $0.bufferedBatches(from: start, byteCountMax: plan.byteCountMax, below: end, minOneBatch: true)
-        }
-        if let (bytes, next) = buffered, !bytes.isEmpty { return WrittenBatches.Run(bytes, nextOffset: next) }
         let disk: any Disk = cold?.disk ?? shard.disk
         var slice: LogSlice?
         do throws(ReadRefusal) {

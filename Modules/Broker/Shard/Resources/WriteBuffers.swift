@@ -4,16 +4,14 @@ internal import DequeModule
 internal import Primitives
 internal import StorageEngine
 
-/// Decides which logs of a shard may buffer their writes, and how. It bounds their buffers in number and age.
+/// Decides which logs of a shard may buffer small writes, and bounds their buffers in number and age.
 ///
-/// - SeeAlso: docs/contributing/decisions/0068-small-batches.md; docs/contributing/decisions/0069-journal-first.md
+/// - SeeAlso: docs/contributing/decisions/0068-small-batches.md
 final class WriteBuffers {
     /// How long a log may keep a buffer, and the pause between writes after which a shard is no longer busy.
     private static let periodMilliseconds: Int64 = 1_000
     /// More flushes in one turn of the loop would hold up the shard's clients.
     private static let flushCountMax = 32
-    /// A large write counts as one more for each time that it has this many bytes.
-    private static let countedByteCount: Int64 = 16 << 10
 
     private unowned let shard: BrokerShard
     /// Nil if `myelin.journal.bytes` is 0.
@@ -21,7 +19,7 @@ final class WriteBuffers {
     private let holderCountMax: Int
     private let busyWriteCount: Int
     /// The partitions that may have a buffer, by deadline. A timer is set exactly while there are any.
-    private var holders = Deque<(partition: Partition, deadline: Instant, flushedOffset: Offset)>()
+    private var holders = Deque<(partition: Partition, deadline: Instant)>()
     /// The writes since the last pause.
     private var writeCount = 0
     private var idleFrom = Instant(nanoseconds: 0)
@@ -43,36 +41,12 @@ final class WriteBuffers {
         guard !partition.hasEarlyAnswers, !isCached || roundCount >= shard.limits.crowdedRoundCount else {
             return false
         }
-        let byteCount = partition.inspectLog { $0.stagedByteCount }
-        writeCount = (now < idleFrom ? writeCount : 0) + 1 + Int(byteCount / Self.countedByteCount)
+        writeCount = now < idleFrom ? writeCount + 1 : 1
         idleFrom = now.advanced(byMilliseconds: Self.periodMilliseconds)
-        guard partition.scheduled.isFlushDue || writeCount >= busyWriteCount && holders.count < holderCountMax
+        guard partition.scheduled.isFlushDue || writeCount >= busyWriteCount && holders.count < holderCountMax,
+            partition.inspectLog({ $0.hasBufferableStaged })
         else { return false }
-        if !isCached { chooseBuffer(for: partition, writing: byteCount, at: now) }
-        guard partition.inspectLog({ $0.hasBufferableStaged }) else { return false }
         return isCached ? cached?.admit(partition) == true : partition.inspectLog { $0.usesJournal }
-    }
-
-    /// Gives a fast log a direct buffer, unless a reader or a slow disk needs its batches in the page cache.
-    private func chooseBuffer(for partition: Partition, writing byteCount: Int64, at now: Instant) {
-        let (lag, isDirect) = partition.inspectLog { ($0.takeReadLag(), $0.writesDirectly) }
-        let isReadBehind = lag > 0 && lag > shard.limits.chunks.chunkByteCount
-        if isReadBehind || isDirect {
-            // A flush ends a direct buffer and may wait for the device, so the next one begins only a period later.
-            let milliseconds = isReadBehind ? shard.limits.laggingReaderMilliseconds : Self.periodMilliseconds
-            partition.scheduled.writeRate.pause(until: now.advanced(byMilliseconds: milliseconds))
-        }
-        let total = partition.scheduled.writeRate.add(byteCount, at: now, periodMilliseconds: Self.periodMilliseconds)
-        // A buffer that cannot be flushed refuses the write, which reports the fault.
-        if isDirect {
-            guard isReadBehind || shard.synchronizer.needsWholeDisk || partition.inspectLog({ $0.isEndingDirectWrites })
-            else { return }
-            partition.inspectLog { try? $0.endDirectWrites(on: shard.disk) }
-        } else if let total, total >= shard.limits.directByteCountMin, shard.limits.chunks.admitsLog,
-            !shard.synchronizer.needsWholeDisk
-        {
-            partition.inspectLog { try? $0.beginDirectWrites(from: shard.limits.chunks, on: shard.disk) }
-        }
     }
 
     /// Schedules a flush, if the write has left a buffer.
@@ -100,8 +74,7 @@ final class WriteBuffers {
 
     private func hold(_ partition: Partition, at now: Instant) {
         partition.scheduled.isFlushDue = true
-        let deadline = now.advanced(byMilliseconds: Self.periodMilliseconds)
-        holders.append((partition, deadline, partition.inspectLog { $0.flushedOffset }))
+        holders.append((partition, now.advanced(byMilliseconds: Self.periodMilliseconds)))
     }
 
     private func flushLater() {
@@ -112,13 +85,10 @@ final class WriteBuffers {
     private func flushOldest() {
         let now = shard.now
         for _ in 0..<Self.flushCountMax {
-            guard let (partition, deadline, offset) = holders.first, deadline <= now else { break }
+            guard let (partition, deadline) = holders.first, deadline <= now else { break }
             holders.removeFirst()
             partition.scheduled.isFlushDue = false
-            let isDraining = partition.inspectLog {
-                $0.writesDirectly && ($0.flushedOffset > offset || $0.hasDirectWriteInFlight)
-            }
-            if !isDraining { flush(partition) }
+            flush(partition)
             if partition.hasBuffered { hold(partition, at: now) }
         }
         flushLater()

@@ -67,8 +67,6 @@ public struct DiskCompletion: Sendable {
         /// The result is shorter than requested only at the end of the file.
         case read(SharedBytes)
         case removed
-        /// The file has the bytes, which are not durable yet.
-        case written
         case failed(DiskFault)
     }
 
@@ -190,12 +188,6 @@ public protocol Disk: AnyObject {
     func submitDurableWrite(
         _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
     ) throws(DiskFault)
-    /// An asynchronous `write`, which bypasses the page cache where it can. For that, its position, size and memory
-    /// must be aligned to 4,096 bytes.
-    ///
-    /// A `write` or `close` of the file withdraws it, which fails it with ECANCELED, or waits for it if it has begun.
-    /// - Precondition: No other one of the file is in flight, and no truncation reaches its bytes meanwhile.
-    func submitWrite(_ bytes: SharedBytes, to file: FileID, at position: Int64, ticket: DiskTicket)
     /// An asynchronous `read`. Fails with EAGAIN if the reads in flight use up the disk's memory or descriptors.
     func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket)
     /// Removes a file, or a directory with all that is in it, off this thread. Fails with ENOENT when it is absent.

@@ -28,8 +28,6 @@ public final class FileDisk: Disk {
     private let remover: WorkerPool
     /// Synchronizes paths and ranges, which take three system calls each. io_uring would use threads too.
     private let pathWorkers: WorkerPool
-    /// Writes segments directly. With only two threads, those writes leave the device time for the journal's.
-    private let writers: WorkerPool
     private let files: FileTable
     /// A second descriptor, opened for direct and synchronous writes, of each file that has had a durable write.
     private var directFiles: [FileID: OpenFile] = [:]
@@ -64,7 +62,6 @@ public final class FileDisk: Disk {
         self.engine = engine
         remover = WorkerPool(threadCountMax: 1, signal: engine.signal)
         pathWorkers = WorkerPool(threadCountMax: Self.threadCountMax, signal: engine.signal)
-        writers = WorkerPool(threadCountMax: 2, signal: engine.signal)
     }
 
     public var mechanism: String { engine.mechanism }
@@ -344,20 +341,8 @@ public final class FileDisk: Disk {
     func tryDirectWrite(_ file: FileID) throws(DiskFault) {
         let direct = try openedDirectly(opened(file))
         let block = ReadBuffer.joined([DiskBlock.zeros(count: DiskBlock.byteCount)], alignment: DiskBlock.byteCount)
-        try SystemCalls.writeDirectly(block, to: direct, at: 0)
+        try SystemCalls.writeDurably(block, to: direct, at: 0)
         if myelin_end_direct(direct.descriptor) == 0 { lacking.insert(.directWrites) }
-    }
-
-    public func submitWrite(_ bytes: SharedBytes, to file: FileID, at position: Int64, ticket: DiskTicket) {
-        do throws(DiskFault) {
-            let entry = files[file]
-            precondition(entry.directWrite == nil, "two writes of file \(file.rawValue) in flight")
-            let file = try trimmed(file)
-            let write = DirectWrite(bytes, to: file, at: position, path: entry.path ?? file.path, root: root)
-            entry.directWrite = write
-            files.transferBegan(entry)
-            writers.submit(Submission(ticket: ticket, work: .write(write)))
-        } catch { refuse(ticket, error) }
     }
 
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
@@ -369,7 +354,7 @@ public final class FileDisk: Disk {
             else { throw DiskFault(.read, target: file.path, errno: EAGAIN) }
             readByteCount += count
             readCount += 1
-            files.transferBegan(entry)
+            files.readBegan(entry)
             let buffer = ReadBuffer(count: count)
             engine.submit(Submission(ticket: ticket, work: .read(file, position: position, buffer: buffer)))
         } catch { refuse(ticket, error) }
@@ -388,7 +373,6 @@ public final class FileDisk: Disk {
         engine.takeFinished(into: &finished)
         remover.takeFinished(into: &finished)
         pathWorkers.takeFinished(into: &finished)
-        writers.takeFinished(into: &finished)
         if !refused.isEmpty {
             completions += refused
             refused = []
@@ -401,8 +385,7 @@ public final class FileDisk: Disk {
             case .read(let file, _, let buffer):
                 readByteCount -= buffer.count
                 readCount -= 1
-                files.transferEnded(file.id)
-            case .write(let write): files.transferEnded(write.file.id, write: write)
+                files.readEnded(file.id)
             case .remove: break
             // Nobody waits for it. The next operation on the file meets its fault.
             case .trim: continue
@@ -433,10 +416,7 @@ public final class FileDisk: Disk {
     private func trimmed(_ id: FileID, toWrite: Bool = false) throws(DiskFault) -> OpenFile {
         let entry = files[id]
         let file = try files.opened(entry)
-        if toWrite {
-            entry.directWrite.take()?.withdraw()
-            files.setDirty(entry, true)
-        }
+        if toWrite { files.setDirty(entry, true) }
         try file.finishTrim()
         return file
     }

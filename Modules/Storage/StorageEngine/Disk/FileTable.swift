@@ -15,10 +15,8 @@ final class FileTable {
         /// because the kernel may forget a failed write-back of a file that nobody has open.
         fileprivate var isDirty = false
         fileprivate(set) var isSynchronizing = false
-        /// The reads and writes in flight. They keep the descriptor open, so parking would not free it.
-        fileprivate var transferCount = 0
-        /// The latest write that was submitted, until it has completed or is withdrawn.
-        var directWrite: DirectWrite?
+        /// The reads in flight. They keep the descriptor open, so parking would not free it.
+        fileprivate var readCount = 0
         /// The table's `useCount` at the latest use.
         fileprivate(set) var lastUse = 0
         /// The index in its `ParkingPool`, while it is in one.
@@ -26,7 +24,7 @@ final class FileTable {
         fileprivate let id: FileID
         /// The role and the current path of a parkable file; nil for any other.
         fileprivate var role: SegmentRole?
-        fileprivate(set) var path: String?
+        fileprivate var path: String?
         /// As of the time of parking.
         fileprivate var inode: ino_t = 0
 
@@ -35,7 +33,7 @@ final class FileTable {
             id = file.id
         }
 
-        fileprivate var isPinned: Bool { isDirty || isSynchronizing || transferCount > 0 }
+        fileprivate var isPinned: Bool { isDirty || isSynchronizing || readCount > 0 }
     }
 
     /// Parking takes three system calls, so this many files take about a millisecond.
@@ -73,8 +71,7 @@ final class FileTable {
 
     func close(_ id: FileID) {
         let entry = self[id]
-        // A later trim or write could change what is written after the file has been opened again.
-        entry.directWrite?.withdraw()
+        // A later trim could cut what is written after the file has been opened again.
         entry.file?.endTrim()
         forbidParking(entry)
         entries[id] = nil
@@ -110,16 +107,12 @@ final class FileTable {
         if !entry.isPinned, entry.lastUse <= idleUse { park(entry) } else { makeRoom(for: 0, as: role) }
     }
 
-    func transferBegan(_ entry: Entry) { change(entry) { entry.transferCount += 1 } }
+    func readBegan(_ entry: Entry) { change(entry) { entry.readCount += 1 } }
 
     /// The file may have been closed meanwhile.
-    func transferEnded(_ id: FileID, write: DirectWrite? = nil) {
+    func readEnded(_ id: FileID) {
         guard let entry = entries[id] else { return }
-        if entry.directWrite === write { entry.directWrite = nil }
-        change(entry) {
-            entry.transferCount -= 1
-            if write != nil { entry.isDirty = true }
-        }
+        change(entry) { entry.readCount -= 1 }
         if let role = entry.role { makeRoom(for: 0, as: role) }
     }
 
@@ -176,7 +169,7 @@ final class FileTable {
         }
         makeRoom(for: 1, as: role)
         let file = try open(path, flags: O_RDWR, as: entry.id)
-        guard file.inode == entry.inode else { throw DiskFault(.open, target: path, errno: ESTALE) }
+        guard inode(of: file) == entry.inode else { throw DiskFault(.open, target: path, errno: ESTALE) }
         change(entry) { entry.file = file }
         return file
     }
@@ -224,12 +217,17 @@ final class FileTable {
         guard let file = entry.file, let path = entry.path else { return }
         // If another process has taken the name away, the descriptor is the only way to the bytes.
         var named = stat()
-        guard unsafe fstatat(root.descriptor, path, &named, 0) == 0, named.st_ino == file.inode else {
+        guard unsafe fstatat(root.descriptor, path, &named, 0) == 0, named.st_ino == inode(of: file) else {
             return forbidParking(entry)
         }
         file.endTrim()
         entry.inode = named.st_ino
         change(entry) { entry.file = nil }
+    }
+
+    private func inode(of file: OpenFile) -> ino_t? {
+        var status = stat()
+        return unsafe fstat(file.descriptor, &status) == 0 ? status.st_ino : nil
     }
 
     // MARK: Names

@@ -59,10 +59,6 @@ extension ForwardingDisk {
         try disk.submitDurableWrite(pieces, to: file, at: position, ticket: ticket)
     }
 
-    package func submitWrite(_ bytes: SharedBytes, to file: FileID, at position: Int64, ticket: DiskTicket) {
-        disk.submitWrite(bytes, to: file, at: position, ticket: ticket)
-    }
-
     package func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         disk.submitRead(file, at: position, count: count, ticket: ticket)
     }

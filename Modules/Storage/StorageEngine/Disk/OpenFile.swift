@@ -20,11 +20,6 @@ final class OpenFile: Sendable {
 
     deinit { _ = Glibc.close(descriptor) }
 
-    var inode: ino_t? {
-        var status = stat()
-        return unsafe fstat(descriptor, &status) == 0 ? status.st_ino : nil
-    }
-
     func beginTrim(to size: Int64) { trimmedSize.withLock { $0 = size } }
 
     /// Carries out a pending trim, or waits for the thread that does. After a fault the trim is still pending.

@@ -8,9 +8,8 @@ import Primitives
     let base: UnsafeMutableRawPointer
     let count: Int
     private let allocation: UnsafeMutableRawPointer
-    private let budget: ChunkBudget?
 
-    init(count: Int, alignment: Int = 16, budget: ChunkBudget? = nil) {
+    init(count: Int, alignment: Int = 16) {
         precondition(count >= 0, "a read of \(count) bytes")
         // glibc's own aligned allocation leaves small chunks on both sides, which keep freed buffers from merging.
         let start = UnsafeMutableRawPointer.allocate(byteCount: count + alignment, alignment: 16)
@@ -18,13 +17,9 @@ import Primitives
         unsafe allocation = unsafe start
         unsafe base = unsafe start + (address.roundedUp(to: alignment) - address)
         self.count = count
-        self.budget = budget
     }
 
-    deinit {
-        unsafe allocation.deallocate()
-        budget?.release()
-    }
+    deinit { unsafe allocation.deallocate() }
 
     /// `pieces` in one run of memory that begins at a multiple of `alignment`. They are copied unless they are that.
     static func joined(_ pieces: [SharedBytes], alignment: Int) -> SharedBytes {

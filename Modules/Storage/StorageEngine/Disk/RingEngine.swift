@@ -140,7 +140,7 @@ import Primitives
             let count = UInt32(min(buffer.count - slot.done, 1 << 30))
             return unsafe myelin_ring_push_read(
                 ring, file.descriptor, buffer.base + slot.done, count, position + Int64(slot.done), token)
-        case .write, .remove, .trim, .synchronizePaths, .synchronizeRange:
+        case .remove, .trim, .synchronizePaths, .synchronizeRange:
             preconditionFailure("work on paths was given to the ring, which would need operations for each name")
         }
     }
@@ -202,7 +202,7 @@ import Primitives
             return requeue(slot)
         case .read(let file, _, _):
             outcome = .failed(DiskFault(.read, target: file.path, errno: -result))
-        case .write, .remove, .trim, .synchronizePaths, .synchronizeRange:
+        case .remove, .trim, .synchronizePaths, .synchronizeRange:
             preconditionFailure("work on paths came back from the ring")
         }
         finished.append(Finished(submission: slot.submission, outcome: outcome))

@@ -11,7 +11,6 @@ struct Submission: Sendable {
         case synchronizePaths([String], root: OpenFile, then: OpenFile?)
         /// The file is open for synchronous writes.
         case durableWrite(OpenFile, position: Int64, bytes: SharedBytes)
-        case write(DirectWrite)
         case read(OpenFile, position: Int64, buffer: ReadBuffer)
         /// `root` is the directory that `path` starts from.
         case remove(String, root: OpenFile)
@@ -25,7 +24,7 @@ struct Submission: Sendable {
         switch work {
         case .synchronize(let file), .synchronizeRange(let file, _), .durableWrite(let file, _, _): file.id == id
         case .synchronizePaths(_, _, let file): file?.id == id
-        case .write, .read, .remove, .trim: false
+        case .read, .remove, .trim: false
         }
     }
 
@@ -44,11 +43,8 @@ struct Submission: Sendable {
                 if let file { try SystemCalls.synchronize(file) }
                 return .synchronized
             case .durableWrite(let file, let position, let bytes):
-                try SystemCalls.writeDirectly(bytes, to: file, at: position)
+                try SystemCalls.writeDurably(bytes, to: file, at: position)
                 return .synchronized
-            case .write(let write):
-                try write.perform()
-                return .written
             case .read(let file, let position, let buffer):
                 return .read(try SystemCalls.read(file, at: position, into: buffer))
             case .remove(let path, let root):

@@ -24,13 +24,11 @@ enum SystemCalls {
 
     /// The kernel's IOV_MAX: more pieces than this in one call are refused.
     static let pieceCountMax = 1024
+    /// No call writes across a multiple of this position. The kernel takes blocks of page cache as large as the write,
+    /// and a virtual machine has often handed its larger free blocks back to the host, which makes them slow to touch.
+    private static let writeByteCountMax: Int64 = 512 << 10
 
-    /// - Parameter stride: No call writes across a multiple of this position. The kernel takes blocks of page cache as
-    ///   large as the write, and a virtual machine has often handed its larger free blocks back to the host, which
-    ///   makes them slow to touch.
-    static func write(
-        _ pieces: [SharedBytes], to file: OpenFile, at start: Int64, stride: Int64 = 512 << 10
-    ) throws(DiskFault) {
+    static func write(_ pieces: [SharedBytes], to file: OpenFile, at start: Int64) throws(DiskFault) {
         var (rest, position) = (pieces[...], start)
         // How many bytes of `rest` are written.
         var done = 0
@@ -39,7 +37,7 @@ enum SystemCalls {
                 done -= rest.removeFirst().count
                 continue
             }
-            let room = Int(stride - position % stride)
+            let room = Int(writeByteCountMax - position % writeByteCountMax)
             let capacity = min(rest.count, pieceCountMax)
             let result = unsafe withUnsafeTemporaryAllocation(of: iovec.self, capacity: capacity) { vectors in
                 let count = unsafe fill(vectors, from: rest.prefix(capacity), skipping: done, byteCountMax: room)
@@ -54,9 +52,9 @@ enum SystemCalls {
         }
     }
 
-    /// Writes to a file that was opened for direct writes.
-    static func writeDirectly(_ bytes: SharedBytes, to file: OpenFile, at position: Int64) throws(DiskFault) {
-        do throws(DiskFault) { try write([bytes], to: file, at: position, stride: .max) } catch {
+    /// Writes to a file that was opened for direct, synchronous writes.
+    static func writeDurably(_ bytes: SharedBytes, to file: OpenFile, at position: Int64) throws(DiskFault) {
+        do throws(DiskFault) { try write([bytes], to: file, at: position) } catch {
             guard maybeEndDirectWrites(to: file, after: error.errno) else { throw error }
             try write([bytes], to: file, at: position)
         }

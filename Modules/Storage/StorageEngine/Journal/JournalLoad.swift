@@ -17,11 +17,8 @@ package struct JournalLoad: Sendable {
     private static let burstMillisecondsMax: Int64 = 15_000
     /// A shorter pause begins no new burst. Producers also pause because they wait for another shard's files.
     private static let pauseMillisecondsMin: Int64 = 2_000
-    /// Busy processors make some writes take longer than this, and a disk that is short of bandwidth nearly all.
-    private static let quickWriteNanosecondsMax: Int64 = 1_000_000
 
     package private(set) var level = Level.calm
-    private var isSlow = false
     private let busyByteCount: Int64
     private let busyWriteByteCount: Int64
     /// After this much, the ring needs room in any case.
@@ -35,7 +32,6 @@ package struct JournalLoad: Sendable {
     private var byteCount: Int64 = 0
     private var nanoseconds: Int64 = 0
     private var writeCount: Int64 = 0
-    private var quickWriteCount: Int64 = 0
     private var lastEnd: Instant
 
     package init(_ limits: JournalLimits, at now: Instant) {
@@ -48,9 +44,6 @@ package struct JournalLoad: Sendable {
         windowStart = now
     }
 
-    /// Whether writes of segments would take bandwidth from a burst, so that they should wait in the page cache.
-    package var needsWholeDisk: Bool { level == .burst && isSlow }
-
     /// - Returns: Whether a burst has begun. The caller must then call `endWindow` until the level is calm again.
     package mutating func noteWrite(of count: Int64, from start: Instant, to now: Instant) -> Bool {
         if level == .calm, start > windowStart.advanced(byMilliseconds: Self.windowMilliseconds) {
@@ -59,7 +52,6 @@ package struct JournalLoad: Sendable {
         byteCount += count
         burstByteCount += count
         writeCount += 1
-        if now.nanoseconds - start.nanoseconds <= Self.quickWriteNanosecondsMax { quickWriteCount += 1 }
         // The time in which two writes overlap counts once.
         nanoseconds += now.nanoseconds - max(start, exchange(&lastEnd, with: now)).nanoseconds
         guard level == .calm, isBusy(at: now) else { return false }
@@ -96,11 +88,9 @@ package struct JournalLoad: Sendable {
     }
 
     private mutating func beginWindow(at now: Instant) {
-        isSlow = 8 * quickWriteCount < writeCount
         windowStart = now
         byteCount = 0
         nanoseconds = 0
         writeCount = 0
-        quickWriteCount = 0
     }
 }

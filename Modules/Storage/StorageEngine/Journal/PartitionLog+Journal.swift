@@ -14,11 +14,10 @@ extension PartitionLog {
     /// The latest position that `journalPosition` can take as the file catches up.
     package var lastJournalStep: Int64? { journalSteps.lastJournalPosition }
 
-    /// Whether the file may stay behind during a burst. A roll and a compaction both have to wait for all of it, and
-    /// after direct writes there is nothing to put off.
+    /// Whether the file may stay behind during a burst. A roll and a compaction both have to wait for all of it.
     var mayLag: Bool {
         let room = configuration.segmentByteCountMax - segments[segments.count - 1].byteCount
-        return configuration.compaction == nil && !writesDirectly && unsynchronizedByteCount < room
+        return configuration.compaction == nil && unsynchronizedByteCount < room
     }
 
     /// The bytes of the active segment that are neither durable nor in a write of the journal. Nil if there are none,
@@ -72,7 +71,6 @@ extension PartitionLog {
     }
 
     private mutating func cached(_ range: Range<Int64>, of file: FileID, on disk: any Disk) -> [SharedBytes]? {
-        if let buffer, buffer.start.position <= range.lowerBound { return buffer.pieces(from: range.lowerBound) }
         do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
         guard let bytes = try? disk.readJustWritten(file, at: range.lowerBound, count: range.count) else { return nil }
         return bytes.count == range.count ? [bytes] : nil

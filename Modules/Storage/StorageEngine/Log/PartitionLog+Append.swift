@@ -204,7 +204,7 @@ extension PartitionLog {
 
     /// Like `writeStaged(on:)`, and also moves the written batches into `written` unless that is nil.
     ///
-    /// - Parameter mayBuffer: Whether the batches may stay in memory, because nobody is told of them before a
+    /// - Parameter mayBuffer: Whether small batches may stay in memory, because nobody is told of them before a
     ///   journal has them. The caller must then call `flushBuffer` some time later.
     public mutating func writeStaged(
         on disk: any Disk, keeping written: inout WrittenBatches?, mayBuffer: Bool = false

@@ -50,7 +50,7 @@ extension PartitionLog {
 
     private func checkBuffer() {
         guard let buffer, let active = segments.last else { return }
-        let range = buffer.start.position..<buffer.end
+        let range = buffer.start.position..<buffer.start.position + Int64(buffer.byteCount)
         precondition(buffer.start.segment == active.baseOffset, "\(folder) buffers for a closed segment")
         precondition(range.upperBound == active.byteCount, "\(folder) buffers \(range) of \(active.byteCount) bytes")
         precondition(range.upperBound <= active.reservedByteCount, "\(folder) has reserved no space for \(range)")

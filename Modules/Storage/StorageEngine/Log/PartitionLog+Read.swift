@@ -46,7 +46,6 @@ extension PartitionLog {
         let file = try openFile(ofSegment: number, upTo: 0, on: disk)
         try checkUndamaged(start)
         let first = try place(of: start, inSegment: number, on: disk)
-        noteRead(at: first.position, inSegment: number)
         let end = try endPlace(below: limit, after: first, inSegment: number, on: disk)
         guard end.position > first.position else { return nil }
         let cut = try cut(first, end, byteCountMax: byteCountMax, minOneBatch: minOneBatch, number, on: disk)

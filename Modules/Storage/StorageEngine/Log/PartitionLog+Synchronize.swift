@@ -17,10 +17,10 @@ extension PartitionLog {
     /// Submits a synchronize of the oldest file with bytes that are not durable.
     ///
     /// The same submission first makes new names durable: those of the segment, the journal's key and the folder.
-    /// - Returns: False, without submitting, if a synchronize or a direct write is in flight, or everything is
-    ///   durable. After a segment roll the closed file goes first, so call again after each completion.
+    /// - Returns: False, without submitting, if a synchronize is in flight or everything is durable. After a segment
+    ///   roll the closed file goes first, so call again after each completion.
     public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) -> Bool {
-        guard synchronizing == nil, catchingUp == nil, !hasDirectWriteInFlight else { return false }
+        guard synchronizing == nil, catchingUp == nil else { return false }
         synchronizing = submitNewBytes(on: disk, ticket: ticket) ?? submitSynchronize(on: disk, ticket: ticket)
         guard let synchronizing else { return false }
         if synchronizing.segment == segments[segments.count - 1].baseOffset { unjournaled.removeAll() }
@@ -30,27 +30,8 @@ extension PartitionLog {
     /// Like `beginSynchronize`, for bytes that are durable in the journal. Later appends need not wait for it.
     package mutating func beginCatchUp(on disk: any Disk, ticket: DiskTicket) -> Bool {
         guard synchronizing?.isJournaled != false, catchingUp == nil else { return false }
-        catchingUp = submitDirectlyWritten(on: disk, ticket: ticket)
-        if catchingUp == nil, !hasDirectWriteInFlight { catchingUp = submitSynchronize(on: disk, ticket: ticket) }
+        catchingUp = submitSynchronize(on: disk, ticket: ticket)
         return catchingUp != nil
-    }
-
-    /// Synchronizes the batches before a direct buffer, if any need it. That leaves the buffer as it is.
-    private mutating func submitDirectlyWritten(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
-        let active = segments.count - 1
-        let durableEnd = segments[active].durableByteCount
-        guard case .open = state, let buffer, buffer.budget != nil, firstUnsettled == active,
-            segments[active].nameIsDurable, durableEnd < buffer.start.position, let file = segments[active].file
-        else { return nil }
-        var (covered, offset) = (buffer.start.position, buffer.start.offset)
-        // Only a backlog in the page cache is too much for one synchronize.
-        if let stepEnd = backlogStepEnd, stepEnd < buffer.origin {
-            (covered, offset) = (stepEnd, durableOffset)
-            disk.submitSynchronize(file, range: durableEnd..<covered, ticket: ticket)
-        } else {
-            disk.submitSynchronize(file, ticket: ticket)
-        }
-        return Synchronizing(ticket: ticket, segment: segments[active].baseOffset, byteCount: covered, offset: offset)
     }
 
     /// Where the next step ends of a file that is far behind the journal; nil for any other file.

@@ -63,8 +63,6 @@ public struct PartitionLog: Sendable {
     var staging = Staging()
     /// Ends where the active segment does.
     var buffer: WriteBuffer?
-    /// See `takeReadLag`.
-    var readLag: Int64 = 0
     var recent = RecentPositions()
     /// The synchronize or write of the journal that makes new records durable.
     var synchronizing: Synchronizing?

@@ -92,9 +92,6 @@ final class ShardDisk: Disk {
     func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
         disk.submitSynchronize(paths: paths, then: file, ticket: outer(ticket))
     }
-    func submitWrite(_ bytes: SharedBytes, to file: FileID, at position: Int64, ticket: DiskTicket) {
-        disk.submitWrite(bytes, to: file, at: position, ticket: outer(ticket))
-    }
     func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         disk.submitRead(file, at: position, count: count, ticket: outer(ticket))
     }

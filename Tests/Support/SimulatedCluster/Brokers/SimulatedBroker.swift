@@ -79,12 +79,6 @@ final class SimulatedBroker {
         limits.partitionRunLength = 1
         // Every other broker buffers its writes from the start.
         if id.rawValue.isMultiple(of: 2) { limits.busyWriteCount = 0 }
-        // Broker 2 also writes directly, in chunks of a few batches.
-        if id.rawValue == 2 {
-            limits.chunks = ChunkBudget(byteCount: 24 << 10, chunkByteCount: 1 << 10, blockByteCount: 128)
-            limits.directByteCountMin = 0
-            limits.laggingReaderMilliseconds = 100
-        }
         limits.guardsLoop = true
         limits.sliceStepCountMax = process.world.options.sliceStepCountMax
         // Breakers should open and close several times within a short run.

@@ -273,15 +273,13 @@ final class ReplicaWatcher {
 
     /// The last bytes of a segment, if they are not in its file yet.
     private func buffered(in segment: Segment, of log: PartitionLog) -> [UInt8] {
-        guard segment.base == log.segmentByteCounts.last?.baseOffset else { return [] }
-        var (bytes, next) = ([UInt8](), max(log.flushedOffset, log.logStartOffset))
-        while let found = log.bufferedBatches(
-            from: next, byteCountMax: .max, below: log.writtenOffset, minOneBatch: true)
-        {
-            bytes += found.bytes.array
-            next = found.nextOffset
-        }
-        return bytes
+        let start = max(log.flushedOffset, log.logStartOffset)
+        guard
+            let found = log.bufferedBatches(
+                from: start, byteCountMax: 1 << 20, below: log.writtenOffset, minOneBatch: true),
+            segment.base == log.segmentByteCounts.last?.baseOffset
+        else { return [] }
+        return found.bytes.array
     }
 
     // MARK: Damage

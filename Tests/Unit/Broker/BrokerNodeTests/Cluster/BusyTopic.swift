@@ -21,15 +21,9 @@ final class BusyTopic {
     var disk: SimulatedDisk { broker.disk }
 
     /// Every partition begins with three records, after which it uses the journal, and the journal has its full size.
-    ///
-    /// - Parameter isDirect: Whether the logs get direct buffers, with chunks of 4 KiB.
-    init(isCached: Bool = false, isDirect: Bool = false, replicaCount: Int32 = 1) throws {
+    init(isCached: Bool = false, replicaCount: Int32 = 1) throws {
         var limits = BrokerLimits(try BrokerSettings(SettingLayers(flags: ["myelin.journal.bytes": "131072"])))
         limits.busyWriteCount = 0
-        if isDirect {
-            limits.chunks = ChunkBudget(byteCount: 1 << 20, chunkByteCount: 4_096, blockByteCount: 512)
-            limits.directByteCountMin = 0
-        }
         cluster = HandDrivenCluster(brokerCount: replicaCount, limits: limits)
         id = cluster.create("payments", partitionCount: Int32(Self.indexes.count), on: Array(1...replicaCount))
         for _ in 0..<3 {
@@ -54,10 +48,6 @@ final class BusyTopic {
         cluster.run(milliseconds: 1)
         broker.shard.checkInvariants(thoroughly: true)
         return client
-    }
-
-    func log(of index: Int32 = 0, at node: Int32 = 1) throws -> PartitionLog {
-        try #require(cluster.broker(NodeID(node)).partition(index, of: id)).log
     }
 
     /// The offset after the last record of each partition that a producer has been told of.

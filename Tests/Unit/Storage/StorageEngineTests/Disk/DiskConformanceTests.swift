@@ -35,39 +35,6 @@ struct DiskConformanceTests {
         }
     }
 
-    @Test("shows a submitted write to readers that had cached its place, aligned or not", arguments: DiskKind.allCases)
-    func submittedWrites(kind: DiskKind) throws {
-        try kind.withDisk { disk in
-            let file = try disk.open("f", .createNew)
-            try disk.allocate(file, size: 1 << 20)
-            let memory = SharedBytes((0..<20_000).map { UInt8($0 % 251) })
-            let skipped = memory.withUnsafeBytes { 4_096 - Int(bitPattern: $0.baseAddress) % 4_096 }
-            for bytes in [memory.slice(from: skipped, count: 8_192), memory.slice(from: skipped + 1, count: 5_000)] {
-                try disk.writeText("dirty", to: file, at: 4_096)
-                _ = try disk.read(file, at: 0, count: 1 << 16)
-                disk.submitWrite(bytes, to: file, at: 4_096, ticket: DiskTicket(1))
-                #expect(disk.completions(1)[1]?.fault == nil)
-                #expect(try disk.read(file, at: 4_096, count: bytes.count) == bytes)
-                try disk.synchronize(file)
-            }
-        }
-    }
-
-    @Test("lets no submitted write land after a later write or a close", arguments: DiskKind.allCases, [false, true])
-    func withdrawnWrites(kind: DiskKind, closes: Bool) throws {
-        try kind.withDisk { disk in
-            var file = try disk.open("f", .createNew)
-            disk.submitWrite(SharedBytes("early"), to: file, at: 0, ticket: DiskTicket(1))
-            if closes {
-                disk.close(file)
-                file = try disk.open("f", .readWrite)
-            }
-            try disk.writeText("later", to: file)
-            #expect([nil, ECANCELED].contains(disk.completions(1)[1]?.fault?.errno))
-            #expect(try disk.text(of: file) == "later")
-        }
-    }
-
     @Test("synchronizes a range, and finds data behind reserved space", arguments: DiskKind.allCases)
     func ranges(kind: DiskKind) throws {
         try kind.withDisk { disk in

@@ -73,7 +73,7 @@ struct DiskModelTests {
             switch disk.completions(1)[lastTicket] {
             case .read(let bytes): return .bytes(bytes.array)
             case .failed(let fault): return .failed(fault.operation, errno: fault.errno)
-            case .synchronized, .removed, .written: return .done
+            case .synchronized, .removed: return .done
             case nil: return .number(-1)
             }
         }

@@ -148,17 +148,6 @@ struct JournalBurstTests {
         #expect(load.level == (kibibytes == 20 ? .calm : .burst))
     }
 
-    @Test("needs the whole disk in a burst only if nearly all its writes are slow", arguments: [2, 20] as [Int64])
-    func wholeDisk(quickStride: Int64) {
-        func time(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
-        var load = JournalLoad(JournalLimits(byteCount: 1 << 30), at: time(0))
-        for number in Int64(0)..<50 {
-            let end = 5 * number + (number.isMultiple(of: quickStride) ? 1 : 5)
-            _ = load.noteWrite(of: 100 << 10, from: time(5 * number), to: time(end))
-        }
-        #expect(load.level == .burst && load.needsWholeDisk == (quickStride == 20))
-    }
-
     @Test("ends a burst that has filled the ring, and begins the next one only after a real pause")
     func pauses() {
         func time(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }

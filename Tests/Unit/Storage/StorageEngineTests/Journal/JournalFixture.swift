@@ -17,8 +17,6 @@ struct JournalFixture {
     /// What else a log may hold after a power cut, while it is being truncated.
     private(set) var dropped: [[String]]
     private(set) var journaledCount = 0
-    /// If set, a write that may be buffered goes to a direct buffer.
-    var chunks: ChunkBudget?
     private let configuration: LogConfiguration
     private var ticketCount: UInt64 = 0
 
@@ -47,9 +45,6 @@ struct JournalFixture {
     mutating func write(_ value: String, to number: Int, mayBuffer: Bool = false) throws {
         _ = try logs[number].append(try clientBatch([value]), epoch: .zero, at: Self.now)
         written[number].append(value)
-        if mayBuffer, let chunks, !logs[number].writesDirectly {
-            try logs[number].beginDirectWrites(from: chunks, on: disk)
-        }
         var unwanted = WrittenBatches?.none
         try logs[number].writeStaged(on: disk, keeping: &unwanted, mayBuffer: mayBuffer)
     }
@@ -70,7 +65,6 @@ struct JournalFixture {
         let shared = DiskTicket(ticketCount)
         var members: [Int] = []
         for number in logs.indices {
-            if logs[number].beginDirectWrite(on: disk, ticket: DiskTicket(ticketCount + 1)) { ticketCount += 1 }
             if try journal.add(&logs[number], ticket: shared, on: disk) {
                 journaledCount += 1
                 members.append(number)
@@ -90,9 +84,7 @@ struct JournalFixture {
         disk.takeCompletions(into: &completions)
         for completion in completions {
             let fault: DiskFault? = if case .failed(let fault) = completion.outcome { fault } else { nil }
-            for number in logs.indices where !logs[number].directWriteCompleted(completion.ticket, fault: fault) {
-                logs[number].synchronizeCompleted(completion.ticket, fault: fault)
-            }
+            for number in logs.indices { logs[number].synchronizeCompleted(completion.ticket, fault: fault) }
         }
         promisedCounts = logs.map { Int($0.durableOffset.rawValue) }
         journal.ring.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
