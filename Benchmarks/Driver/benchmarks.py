@@ -305,7 +305,7 @@ def production_case(group: str, row: production.Row) -> Case:
             return row.measure(site, *rate)
 
     return Case(f"{group}/{row.name}", row.units, measure, rivals=row.rivals, brokers=row.brokers, is_production=True,
-                full_load=row.full_load and production_case(group, row.full_load))
+                full_load=production_case(group, row.full_load) if row.full_load else None)
 
 
 def all_cases():
