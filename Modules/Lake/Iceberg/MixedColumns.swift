@@ -24,8 +24,8 @@ extension ValueKinds {
 }
 
 extension IcebergField {
-    /// Begins the comment of a column of Protobuf's decimals. Their schema decides its type, and no declaration does.
-    package static let decimalTextNote = "Text, because each of its decimals has its own scale."
+    /// Begins the comment of a column of decimals that is text. Their schema decides its type, and no declaration does.
+    package static let decimalTextNote = "Text, because no decimal type holds all that its schema allows."
 
     package var isDecimalText: Bool { doc?.utf8.starts(with: Self.decimalTextNote.utf8) == true }
 
@@ -39,7 +39,7 @@ extension IcebergField {
     /// Why the column is text and how to change that, if one can. It lacks the last full stop, and is nil for a column
     /// without `mixedKinds`.
     package func mixedKindsAdvice(at path: String, topic: String) -> String? {
-        guard !isDecimalText else { return "'\(path)' is text, because each of Protobuf's decimals has its own scale" }
+        guard !isDecimalText else { return "'\(path)' is text, because no decimal type holds all its values" }
         return mixedKinds.map { kinds in
             "'\(path)' is text, because no other type holds all its \(kinds). To declare its type, run "
                 + "'myelin table create \(topic) --column \(path):\(kinds.likelyType)'"

@@ -114,8 +114,8 @@ struct ColumnBinder {
                 continue
             }
             claimed.insert(found)
-            // Each of Protobuf's decimals has its own scale. The mark keeps SQL from comparing them as text.
-            if case .scaledNumber = plan.nodes[draft.innermost.node].kind, !isClosed, fields[found].mixedKinds == nil {
+            // The mark keeps SQL from comparing the decimals as text.
+            if plan.nodes[draft.innermost.node].kind.isDecimalText, !isClosed, fields[found].mixedKinds == nil {
                 fields[found].doc = IcebergField.decimalTextNote
             }
             columnPath.append(fields[found].name)

@@ -120,6 +120,14 @@ extension RowPlan.Kind {
     var isNull: Bool { if case .null = self { true } else { false } }
     var isRecord: Bool { if case .record = self { true } else { false } }
 
+    /// Whether it is a decimal whose column is text, because it has too many digits or no fixed scale.
+    var isDecimalText: Bool {
+        switch self {
+        case .scaledNumber, .spelled(.decimal, _), .spelled(.bigDecimal, _), .connect(.decimal(_, 0...)): true
+        default: false
+        }
+    }
+
     /// Nil for a kind whose members decide. Spark has no `time`, and readers disagree about `uuid` and `fixed`.
     var columnType: IcebergType? {
         switch self {

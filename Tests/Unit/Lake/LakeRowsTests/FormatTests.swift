@@ -46,6 +46,7 @@ struct FormatTests {
         let version = table.register(.avro, avroRecord(["f": type]))
         #expect(try table.row(#"{"f":\#(value)}"#, version) == #"{"f":\#(written)}"#)
         #expect(table.columns == "f \(column)")
+        #expect(table.writer.schema.mixedColumns.isEmpty != (column == "string" && type.contains("decimal")))
     }
 
     @Test(
