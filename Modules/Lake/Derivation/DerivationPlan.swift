@@ -46,7 +46,8 @@ package struct DerivationPlan: Sendable {
         self.query = query
         valuePlaces = try ValuePlaces(readBy: query)
         switch format {
-        case .json, nil: encoding = .json(JSONForm.members(of: query), hasSchema: format != nil)
+        case .json, nil:
+            encoding = .json(JSONForm.members(of: query, hasSchema: format != nil), hasSchema: format != nil)
         case .avro: encoding = .avro(try Self.parse(record.avroSchema(in: "derived").text, as: .avro))
         case .protobuf:
             let known = try present.map(Self.parse(protobuf:))

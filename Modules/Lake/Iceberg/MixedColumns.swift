@@ -10,6 +10,10 @@ extension ValueKinds {
 
     /// Reads the first sentence of a column's comment.
     package init?(note: String) {
+        guard !note.utf8.starts(with: IcebergField.decimalTextNote.utf8) else {
+            self = .numbers
+            return
+        }
         guard note.utf8.starts(with: Self.notePrefix.utf8) else { return nil }
         self.init(describedBy: note.dropFirst(Self.notePrefix.count).prefix { $0 != "." })
     }
@@ -27,24 +31,51 @@ extension IcebergField {
     /// Begins the comment of a column of decimals that is text. Their schema decides its type, and no declaration does.
     package static let decimalTextNote = "Text, because no decimal type holds all that its schema allows."
 
+    /// Follows the note of a mixed column that has its mark from a schema, so that no declaration changes its type.
+    private static let declaredTextNote = " Its schema declares it as text."
+
     package var isDecimalText: Bool { doc?.utf8.starts(with: Self.decimalTextNote.utf8) == true }
 
     /// Nil unless the column is text although it has values that are not plain strings. Such text does not compare as
     /// those values do. In a list or a map, it is about the innermost strings.
     package var mixedKinds: ValueKinds? {
-        get { isDecimalText ? .numbers : doc.flatMap(ValueKinds.init(note:)) }
+        get { doc.flatMap(ValueKinds.init(note:)) }
         set { doc = newValue?.note }
+    }
+
+    /// The sentences at the start of the comment that mark a column with `mixedKinds`.
+    package var textMark: String? {
+        guard !isDecimalText else { return Self.decimalTextNote }
+        return mixedKinds?.note.map { isDeclaredText ? $0 + Self.declaredTextNote : $0 }
+    }
+
+    /// The comment without the `textMark`.
+    package var unmarkedDoc: String? {
+        guard let doc, let textMark, doc.hasPrefix(textMark) else { return doc }
+        let words = doc.dropFirst(textMark.count).drop(while: \.isWhitespace)
+        return words.isEmpty ? nil : String(words)
+    }
+
+    private var isDeclaredText: Bool {
+        mixedKinds?.note.map { doc?.hasPrefix($0 + Self.declaredTextNote) == true } == true
+    }
+
+    /// The mark of this column once it also has the values of `other`, whose mark a schema has given.
+    package func textMark(joining other: IcebergField) -> String? {
+        guard let added = other.mixedKinds else { return textMark }
+        if other.isDecimalText, isDecimalText || mixedKinds == nil { return Self.decimalTextNote }
+        return added.union(mixedKinds ?? []).note.map { $0 + Self.declaredTextNote }
     }
 
     /// Why the column is text and how to change that, if one can. It lacks the last full stop, and is nil for a column
     /// without `mixedKinds`.
     package func mixedKindsAdvice(at path: String, topic: String) -> String? {
         guard !isDecimalText else { return "'\(path)' is text, because no decimal type holds all its values" }
-        return mixedKinds.map { kinds in
-            "'\(path)' is text, because no other type holds all its \(kinds). To declare its type, run "
-                + "'myelin table create \(topic) --column \(path):\(kinds.likelyType)'"
-                + (kinds.likelyType == "string" ? "" : ", or declare it as string if it is meant as text")
-        }
+        guard let kinds = mixedKinds else { return nil }
+        let cause = "'\(path)' is text, because no other type holds all its \(kinds)"
+        guard !isDeclaredText else { return "\(cause). To change its type, cast it in the query that writes \(topic)" }
+        return "\(cause). To declare its type, run 'myelin table create \(topic) --column \(path):\(kinds.likelyType)'"
+            + (kinds.likelyType == "string" ? "" : ", or declare it as string if it is meant as text")
     }
 }
 

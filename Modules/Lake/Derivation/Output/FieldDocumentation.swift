@@ -28,12 +28,20 @@ package struct FieldDocumentation {
             let path = column.name.lowercased()
             inherit(from: field.type, at: path)
             // The comments of a table's own columns are notes for its writer.
-            texts[path] = OwnColumn(field) == nil ? field.doc : "The \(field.name) of the record in \(source.table)"
+            texts[path] =
+                OwnColumn(field) == nil ? field.unmarkedDoc : "The \(field.name) of the record in \(source.table)"
         }
         for line in query.split(whereSeparator: \.isNewline) {
             guard let comment = line.firstMatch(of: #/--\s*+([\w.]++):\s*+(.+)/#) else { continue }
             let (path, mark) = (comment.1.lowercased(), IcebergField.encryptedMark)
             texts[path] = String(comment.2) + (texts[path]?.hasSuffix(mark) == true ? " \(mark)" : "")
+        }
+        // The output's table takes the mark from here, and so refuses to compare such text too.
+        for column in analysis.columns {
+            for (members, mark) in column.textMarks {
+                let path = ([column.name.lowercased()] + members).joined(separator: ".")
+                texts[path] = texts[path].map { "\(mark) \($0)" } ?? mark
+            }
         }
     }
 
@@ -76,7 +84,7 @@ package struct FieldDocumentation {
         case .structure(let fields):
             for field in fields {
                 let inner = "\(path).\(field.name.lowercased())"
-                texts[inner] = field.doc
+                texts[inner] = field.unmarkedDoc
                 inherit(from: field.type, at: inner)
             }
         case .list(let element), .map(_, let element): inherit(from: element.type, at: path)

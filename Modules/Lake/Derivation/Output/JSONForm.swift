@@ -26,12 +26,15 @@ indirect enum JSONForm: Sendable {
     case document
     /// A copy of a column of text of the input. In plain JSON, that may stand for a number or a boolean of the record.
     case inputText
+    /// Other text of a mixed column, in plain JSON. Its numbers and booleans are written as such, because the output's
+    /// table would compare them as text if they were strings.
+    case mixedText(ValueKinds)
     case array(JSONForm)
     case map(JSONForm)
     case object([Member])
 
     /// The members of an output record. A field that the query copies gets back the name that it has in the records.
-    static func members(of query: ResidentQuery.Definition) -> [Member] {
+    static func members(of query: ResidentQuery.Definition, hasSchema: Bool) -> [Member] {
         let sources = query.analysis.columns.map { column -> IcebergField? in
             guard let source = column.copyOf, source.jsonPath.isEmpty else { return nil }
             return IcebergSchema(fields: query.columns(of: source.table)).allFields.first { $0.id == source.id }
@@ -44,7 +47,23 @@ indirect enum JSONForm: Sendable {
             let form = JSONForm(field.type, copying: sources[index], isInputField: isOfInput && isField && !isKey)
             // A broker hides a key that repeats a masked value, so the field has to have the key's text.
             if case .document = form, isKey { return Member(name, .string) }
-            return Member(name, form)
+            return Member(
+                name, hasSchema || isKey ? form : form.marked(query.analysis.columns[index].textMarks, field.type))
+        }
+    }
+
+    /// - Parameter marks: See `DerivedColumn.textMarks`.
+    private func marked(_ marks: [[String]: String], _ type: OutputType, at path: [String] = []) -> JSONForm {
+        switch (self, type) {
+        case (.string, _): marks[path].flatMap(ValueKinds.init(note:)).map(JSONForm.mixedText) ?? self
+        case (.array(let form), .list(let element)): .array(form.marked(marks, element, at: path))
+        case (.map(let form), .map(let element)): .map(form.marked(marks, element, at: path))
+        case (.object(let members), .record(let fields)):
+            .object(
+                zip(members, fields).map {
+                    Member($0.name, $0.form.marked(marks, $1.type, at: path + [$1.name.lowercased()]))
+                })
+        default: self
         }
     }
 

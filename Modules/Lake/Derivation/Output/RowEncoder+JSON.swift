@@ -37,6 +37,12 @@ extension RowEncoder {
             try cursor.readQuoted(into: &text)
             if isBareInInput { text = Array(text.dropFirst().dropLast()) }
             writer.writeBytes(text)
+        case .mixedText(let kinds):
+            try cursor.readQuoted(into: &text)
+            let bare = String(decoding: text.dropFirst().dropLast(), as: UTF8.self)
+            let isNumber = kinds.contains(.numbers) && JSONNumber(validating: bare) != nil
+            if isNumber || kinds.contains(.booleans) && Bool(bare) != nil { text = Array(bare.utf8) }
+            writer.writeBytes(text)
         case .document:
             try cursor.readString(into: &text)
             let document = (try? JSONValue(parsing: text)) ?? .string(String(decoding: text, as: UTF8.self))

@@ -53,4 +53,7 @@ public struct DerivedColumn: Hashable, Sendable {
     package let untruncated: Set<SourceField>
     /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
     public let copyOf: SourceField?
+    /// The `textMark` of each mixed column that it passes on without a cast, by the names of the members that lead to
+    /// that text, in lower case. A list or a map adds none.
+    package let textMarks: [[String]: String]
 }

@@ -70,10 +70,10 @@ public struct DerivedQuery: Sendable {
             "SELECT to_json(list({name:column_name,type:column_type})) FROM (DESCRIBE FROM query(\(original)))",
             Self.planning(original),
             "ALTER TABLE \(stream.sql) ADD \(SQL.name(DerivedAnalysis.recordColumn)) BIGINT",
-            Self.planning(rewriting), "SELECT to_json(\(rewriting))",
+            Self.planning(rewriting), "SELECT to_json(\(rewriting))", "SELECT to_json(\(original))",
         ]
         let answers = try await Self.answers(
-            to: creations + questions + probing, count: 4 + probing.count, about: QuerySource(text: text, tree: syntax),
+            to: creations + questions + probing, count: 5 + probing.count, about: QuerySource(text: text, tree: syntax),
             by: duckDB,
             limits: limits)
         let lineage = try PlanLineage(answers[1], stream: stream, schemas: schemas)
@@ -81,13 +81,14 @@ public struct DerivedQuery: Sendable {
             described.count == lineage.result.columns.count, described.count == lineage.types.count
         else { throw .unavailable(.failed("its plan does not have the query's columns")) }
         try Self.checkTrace(answers[2], against: lineage)
+        let marks = try await textMarks(of: answers[4].stringValue ?? text, lineage)
         let columns = described.enumerated().map { index, column in
             let origin = lineage.result.columns[index]
             return DerivedColumn(
                 name: column["name"]?.stringValue ?? "", typeName: column["type"]?.stringValue ?? "",
                 type: lineage.types[index], sources: lineage.uses.sources(of: origin),
                 revealed: lineage.uses.revealed(by: origin), rewritten: lineage.uses.rewritten(in: origin),
-                untruncated: lineage.uses.untruncated(in: origin), copyOf: origin.copied)
+                untruncated: lineage.uses.untruncated(in: origin), copyOf: origin.copied, textMarks: marks[index])
         }
         return DerivedAnalysis(
             stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,
@@ -98,6 +99,27 @@ public struct DerivedQuery: Sendable {
             hidesUnmatched: !variants.isEmpty && lineage.dropsByJoinedLookup,
             selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases,
             operations: QueryOperations(in: answers[1]))
+    }
+
+    /// Starts no process unless the result is made of a mixed column.
+    ///
+    /// - Parameter meant: The query with the stars that give the columns of the lineage.
+    private func textMarks(of meant: String, _ lineage: PlanLineage) async throws(DerivedRefusal)
+        -> [[[String]: String]]
+    {
+        let mixed = lineage.schemas.flatMap { table, schema in
+            schema.mixedColumns.map { SourceField(table: table, id: $0.field.id, path: $0.path) }
+        }
+        let sources = Origin(from: lineage.result.columns).sources
+        guard sources.contains(where: { source in mixed.contains { $0.contains(source) || source.contains($0) } })
+        else { return lineage.types.map { _ in [:] } }
+        // The check finds the author's casts by their places in the text.
+        let query = meant == text ? self : try await DerivedQuery(parsing: meant, by: duckDB, limits: limits)
+        do {
+            return try await query.columnCheck.textMarks(of: lineage.types, on: lineage.schemas, limits: limits)
+        } catch {
+            throw DerivedRefusal(error)
+        }
     }
 
     /// An expression for the text of a syntax tree.

@@ -50,13 +50,20 @@ package struct ColumnCheck: Sendable {
     package func outputs(of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
         async throws(DuckDBFault) -> Set<Int>
     {
+        Set(try await arrivals(of: marked, on: schemas, limits: limits).values.keys)
+    }
+
+    /// - Returns: The marked values by their positions in the result, and the columns that their indices refer to.
+    func arrivals(of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> (values: MarkedPlan.Outputs, columns: [MarkedColumn])
+    {
         let outline = QueryOutline(of: source.tree)
         let read = marked.filter { outline.mayRead($0.path[0]) }
         guard !read.isEmpty,
             let root = try await plans(marking: read, on: schemas, limits: limits).marked.list("plans").first
-        else { return [] }
+        else { return ([:], read) }
         var walk = MarkedPlan(columns: read, casts: outline.casts(beside: read.map { $0.path[0] }))
-        return Set(((try? walk.outputs(of: root)) ?? [:]).keys)
+        return ((try? walk.outputs(of: root)) ?? [:], read)
     }
 
     /// - Returns: The error of the query on its real columns, if any, and its plan or error on the marked ones.

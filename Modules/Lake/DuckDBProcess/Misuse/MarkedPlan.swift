@@ -20,6 +20,8 @@ struct MarkedPlan {
         let index: Int
         var isEnum = true
         var offset: Int?
+        /// The type that has the enum, as the plan describes it.
+        var type: JSONValue?
     }
 
     /// The marked values among the columns of an operator, by position.
@@ -264,7 +266,7 @@ struct MarkedPlan {
         guard let details = node["return_type"]?["type_info"], let index = Self.index(in: details.text),
             columns.indices.contains(index)
         else { return nil }
-        return Value(index: index)
+        return Value(index: index, type: node["return_type"])
     }
 
     private func finding(_ verb: String, _ value: Value) -> Finding {

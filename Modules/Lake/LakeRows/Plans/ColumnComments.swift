@@ -21,13 +21,15 @@ extension IcebergField {
         let text = words.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         var column = self
         column.type = type.described(by: field)
+        // The schema of a derived topic passes on the mark of text that does not compare as its values do.
+        let declared = IcebergField(id: id, name: name, type: type, doc: text.isEmpty ? nil : text)
         if isJSONText {
             column.doc = text.isEmpty ? OwnColumn.jsonTextNote : Self.jsonTextPrefix + text
-        } else if let note = isDecimalText ? Self.decimalTextNote : mixedKinds?.note {
-            column.doc = text.isEmpty ? note : "\(note) \(text)"
+        } else if let mark = type.isTextWithin ? textMark(joining: declared) : textMark {
+            column.doc = declared.unmarkedDoc.map { "\(mark) \($0)" } ?? mark
         } else {
             column.doc = text.isEmpty ? nil : text
-            // A schema's words must not become a mark.
+            // A schema's words must not become any other mark.
             if column.isJSONText || column.isOverflow || column.isProvisional || column.mixedKinds != nil {
                 column.doc = "\"\(text)\""
             }
@@ -37,6 +39,14 @@ extension IcebergField {
 }
 
 extension IcebergType {
+    /// Whether it is text, or a list or a map whose innermost values are.
+    fileprivate var isTextWithin: Bool {
+        switch self {
+        case .list(let inner), .map(_, let inner): inner.type.isTextWithin
+        default: self == .string
+        }
+    }
+
     /// A column whose field the tree lacks keeps its comment.
     func described(by tree: FieldTree) -> IcebergType {
         switch self {

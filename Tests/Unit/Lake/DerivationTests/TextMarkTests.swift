@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Derivation
+import DuckDBProcess
+import Iceberg
+import Primitives
+import SchemaRegistry
+import TestDuckDB
+import Testing
+import Text
+
+@Suite(.serialized, .needsDuckDB) struct TextMarkTests {
+    private static let limits = QueryLimits(
+        timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
+    private static let decimal = #"{"type":"bytes","logicalType":"decimal","precision":64,"scale":18}"#
+    private static let fields = #"""
+        {"name":"amt","type":\#(decimal)},{"name":"note","type":"string"},
+        {"name":"sizes","type":{"type":"array","items":"string"},
+         "doc":"Text, because no other type holds all its numbers and strings."}
+        """#
+
+    /// The columns that the table of a query's output gets.
+    private func columns(after text: String, format: SchemaFormat) async throws -> IcebergSchema {
+        let schemas = [Shop.orders: try await Shop(fields: Self.fields).source.columns(sampling: [])]
+        let query = try await DerivedQuery(parsing: text, by: DuckDB(setting: installedDuckDB), limits: Self.limits)
+        let analysis = try await query.analyze(stream: Shop.orders, schemas: schemas)
+        let plan = try DerivationPlan(analysis, schemas: schemas, key: nil, format: format, present: nil)
+        let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: [:])
+        let output = try Shop(fields: nil)
+        output.register(SchemaDefinition(format, try #require(try plan.schema(forTopic: "shop.copy", documentation))))
+        return try await output.source.columns(sampling: [])
+    }
+
+    @Test(
+        "the table of an output marks the text that the query passes on without a cast",
+        arguments: [SchemaFormat.avro, .protobuf, .json])
+    func schema(format: SchemaFormat) async throws {
+        let query = """
+            -- price: In euros
+            SELECT *, amt AS price, coalesce(amt, '0') AS filled, {n: note, Size: sizes[1]} AS part,
+              amt::VARCHAR AS spelled, upper(amt) AS word FROM shop.orders
+            """
+        let marked = try await columns(after: query, format: format).mixedColumns
+        #expect(marked.map { $0.path.joined(separator: ".") } == ["amt", "sizes", "price", "filled", "part.Size"])
+        #expect(marked.map(\.field.isDecimalText) == [true, false, true, true, false])
+        #expect(marked.map(\.field.unmarkedDoc) == [nil, nil, "In euros", nil, nil])
+        #expect(marked.last?.field.mixedKindsAdvice(at: "a", topic: "t")?.contains("--column") == false)
+    }
+
+    @Test("plain JSON gets the numbers of such text as numbers")
+    func plain() async throws {
+        let shop = try Shop(fields: nil)
+        let input = InputBatches([#"{"v":9}"#, #"{"v":"n/a"}"#].map { SharedBytes($0) })
+        let query = "SELECT coalesce(v, '0') AS w, upper(v) AS u FROM shop.orders"
+        let plan = try await shop.plan(query, samples: [input], format: nil)
+        #expect(
+            try await shop.engine(plan).run([input]).rows(plan) == [#"{"w":9,"u":"9"}"#, #"{"w":"n/a","u":"N/A"}"#])
+    }
+}
