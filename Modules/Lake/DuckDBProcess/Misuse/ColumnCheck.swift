@@ -2,8 +2,8 @@
 package import Iceberg
 import Text
 
-/// Finds out whether a query treats a `MarkedColumn` as plain text without saying so, or expects `//` to cut off a
-/// fraction that it keeps.
+/// Finds out whether a query treats a `MarkedColumn` as plain text without saying so, expects `//` to cut off a
+/// fraction that it keeps, or has a `QuotedLiteral` that DuckDB would round.
 ///
 /// DuckDB binds the query to empty tables in which each such column has a type of its own. Its binder then carries that
 /// type through all subqueries, aliases, stars and nested values, and `MarkedPlan` sees where it arrives.
@@ -27,16 +27,18 @@ package struct ColumnCheck: Sendable {
         return { outline.mayRead($0) }
     }
 
-    /// Starts no process unless the query may read a marked column or has a `//`.
+    /// Starts no process unless the query may read a marked column, has a `//`, or has a literal that may be rounded.
     ///
     /// - Returns: Nil also for a query that is wrong in another way, whose error running it will tell.
     package func misuse(of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
         async throws(DuckDBFault) -> ColumnMisuse?
     {
-        guard !schemas.isEmpty, !marked.isEmpty || source.text.contains("//") else { return nil }
+        guard !schemas.isEmpty else { return nil }
+        let mayRound = QuotedLiterals(in: source.tree).mayChange(on: schemas)
+        guard mayRound || !marked.isEmpty || source.text.contains("//") else { return nil }
         let outline = QueryOutline(of: source.tree)
         let read = marked.filter { outline.mayRead($0.path[0]) }
-        guard !read.isEmpty || outline.hasIntegerDivision else { return nil }
+        guard mayRound || !read.isEmpty || outline.hasIntegerDivision else { return nil }
         let (real, plan) = try await plans(marking: read, on: schemas, limits: limits)
         guard let root = plan.list("plans").first else { return misuse(failingAs: plan, unmarked: real, read) }
         var walk = MarkedPlan(columns: read, casts: outline.casts(beside: read.map { $0.path[0] }))

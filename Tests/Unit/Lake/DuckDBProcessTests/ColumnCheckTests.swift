@@ -14,7 +14,8 @@ struct ColumnCheckTests {
         field(1, "id", .long), field(2, "name", .string), field(3, "v", .string), field(4, "ts", .string),
         field(5, "items", .list(field(6, "element", .structure([field(7, "p", .string), field(8, "q", .string)])))),
         field(9, "l", .list(field(10, "element", .string))), field(11, "card", .string),
-        field(12, "amount", .decimal(precision: 38, scale: 4)),
+        field(12, "amount", .decimal(precision: 38, scale: 4)), field(13, "paid", .timestamptz),
+        field(14, "due", .date), field(15, "seen", .timestamp),
     ])
     private static let marked = [
         MarkedColumn(table: orders, path: ["v"], kinds: [.numbers, .strings]),
@@ -126,5 +127,40 @@ struct ColumnCheckTests {
         let query = "SELECT count(*), max(name) FROM s.o WHERE name = 'http://a'"
         #expect(try await misuse(query, timeoutMilliseconds: 0) == nil)
         await #expect(throws: DuckDBFault.timedOut) { try await misuse("SELECT v FROM s.o", timeoutMilliseconds: 0) }
+    }
+
+    @Test(
+        "a literal is refused if the cast that DuckDB adds would change it",
+        arguments: [
+            ("amount = '9.00001'", "round '9.00001' to a DECIMAL(38, 4)"), ("'1.4' <= id", "to an integer"),
+            ("id IN ('1', '14e-1')", "round '14e-1'"), ("id + 1 BETWEEN '0' AND ' 1.5'", "to an integer"),
+            ("nullif(id, '1.4') IS NULL", "to an integer"), ("CASE id WHEN '.5' THEN true END", "to an integer"),
+            ("EXISTS (FROM (SELECT id AS name FROM s.o) WHERE name = '1.4')", "to an integer"),
+            ("paid = '2026-01-01T00:00:00.123456789Z'", "6 decimal places"), ("due >= '2026-01-01 12:00'", "to a date"),
+            ("paid::DATE = '2026-01-01 12:00'", "to a date"), ("seen < '2026-01-01 12:00:00+02'", "drop the offset"),
+        ])
+    func roundedLiteral(condition: String, problem: String) async throws {
+        let found = try #require(try await misuse("SELECT id FROM s.o WHERE \(condition)"))
+        #expect(found.problem.contains(problem) && found.column == nil, "\(found.problem)")
+    }
+
+    @Test("a literal passes if it keeps its value, or if the author has cast it")
+    func keptLiteral() async throws {
+        let query = """
+            SELECT '1.4'::INT AS a, a + 1, DATE '2026-01-01 12:00' FROM s.o WHERE amount + 1 = '9.001' AND id / 2 = '0.1'
+            AND upper(name) = '1.4' AND date_trunc('hour', paid) = '2026-01-01 12:00:00+02'
+            AND paid::TIMESTAMP_NS = '2026-01-01 00:00:00.123456789'
+            """
+        #expect(try await misuse(query)?.problem == nil)
+    }
+
+    @Test("ordinary literals need no process")
+    func freeLiterals() async throws {
+        let query = """
+            SELECT id FROM s.o WHERE name IN ('1.4', '12:30') AND amount >= '9.5' AND id = '1.0' AND due = '2026-01-01'
+            AND paid BETWEEN '2026-01-01 12:00' AND '2026-01-01T13:00:00.123456000+02:00' AND (name->>'a') = '1.4'
+            AND paid > TIMESTAMPTZ '2026-01-01 12:00'
+            """
+        #expect(try await misuse(query, timeoutMilliseconds: 0) == nil)
     }
 }
