@@ -44,7 +44,8 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
                     + "of both types remain, edit it to read both columns, of which the second ends in __2."
             case .truncation(let field):
                 "\(outgrowth.record) has nanoseconds in '\(field)', and the output would keep only its microseconds. To "
-                    + "accept that, edit the query to select date_trunc('microseconds', \(field))."
+                    + "accept that, edit the query to select date_trunc('microseconds', \(field)) AS "
+                    + "\(field.split(separator: ".").last ?? ""), and to use that call within other expressions."
             case .columns: "\(outgrowth.record) needs wider columns than the query has."
             }
         case .lookupChanged(let table):

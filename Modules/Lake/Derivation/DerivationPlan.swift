@@ -94,10 +94,11 @@ package struct DerivationPlan: Sendable {
     /// Whether the query names `_tombstone`. It then reads a compacted input as a log, and deals with deletions itself.
     package var readsTombstones: Bool { valuePlaces.contains(.tombstone) }
 
-    /// The paths of the stream's fields from which the result gets a timestamp that the query does not truncate.
+    /// The paths of the stream's fields from which the result gets a time that the query does not truncate, be it as
+    /// a timestamp, a text or a number.
     var passedTimes: [[String]] {
-        zip(query.fields, query.analysis.columns).filter { field, _ in field.type.holdsTimestamp }
-            .flatMap { _, column in column.untruncated }
+        zip(query.fields, query.analysis.columns)
+            .flatMap { field, column in column.spelled.union(field.type.holdsTimestamp ? column.untruncated : []) }
             .filter { $0.table == query.analysis.stream }.map(\.path)
     }
 

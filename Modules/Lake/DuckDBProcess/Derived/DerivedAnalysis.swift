@@ -51,6 +51,8 @@ public struct DerivedColumn: Hashable, Sendable {
     public let rewritten: Set<SourceField>
     /// The fields that its value is made from without `date_trunc` or `time_bucket`.
     package let untruncated: Set<SourceField>
+    /// The fields whose times it has with all their digits in another type, as `epoch_ns` or a cast to text gives them.
+    package let spelled: Set<SourceField>
     /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
     public let copyOf: SourceField?
     /// The `textMark` of each mixed column that it passes on without a cast, by the names of the members that lead to

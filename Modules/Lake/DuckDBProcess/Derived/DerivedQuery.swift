@@ -88,7 +88,8 @@ public struct DerivedQuery: Sendable {
                 name: column["name"]?.stringValue ?? "", typeName: column["type"]?.stringValue ?? "",
                 type: lineage.types[index], sources: lineage.uses.sources(of: origin),
                 revealed: lineage.uses.revealed(by: origin), rewritten: lineage.uses.rewritten(in: origin),
-                untruncated: lineage.uses.untruncated(in: origin), copyOf: origin.copied, textMarks: marks[index])
+                untruncated: lineage.uses.untruncated(in: origin), spelled: lineage.uses.spelled(in: origin),
+                copyOf: origin.copied, textMarks: marks[index])
         }
         return DerivedAnalysis(
             stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,

@@ -48,6 +48,13 @@ struct ExpressionLineage {
     }
 
     private static func result(of call: JSONValue, from arguments: [Origin]) -> Origin {
+        let whole = unspelledResult(of: call, from: arguments)
+        guard TimeDigits.areSpelled(by: call) else { return whole }
+        let times = zip(call.list("children"), arguments).filter { SQLType(of: $0.0).holdsTime }
+        return Origin(from: [whole] + times.map(\.1.spelled))
+    }
+
+    private static func unspelledResult(of call: JSONValue, from arguments: [Origin]) -> Origin {
         let function = SyntaxTree.function(of: call)
         let type = call["type"]?.stringValue ?? ""
         let keepsWhole = keepingWhole.contains(function) || keepingWhole.contains(type) || type.hasPrefix("COMPARE_")

@@ -51,12 +51,14 @@ struct FieldUses {
     func revealed(by origin: Origin) -> Set<SourceField> { Self.real(withEquated(origin)) }
 
     func rewritten(in origin: Origin) -> Set<SourceField> {
-        withEquated(origin).filter { $0.isRewritten && !$0.isTruncated }
+        withEquated(origin).filter { $0.isRewritten && !$0.isTruncated && !$0.isSpelled }
     }
 
-    func untruncated(in origin: Origin) -> Set<SourceField> {
-        let truncated = origin.sources.filter(\.isTruncated)
-        return Self.real(origin.sources).filter { field in !truncated.contains { $0.contains(field) } }
+    func untruncated(in origin: Origin) -> Set<SourceField> { Self.real(origin.untruncated) }
+
+    func spelled(in origin: Origin) -> Set<SourceField> {
+        let spelled = origin.sources.filter(\.isSpelled)
+        return Self.real(origin.sources).filter { field in spelled.contains { $0.contains(field) } }
     }
 
     /// All fields that a result with these columns depends on.
@@ -76,7 +78,7 @@ struct FieldUses {
     }
 
     private static func real(_ fields: Set<SourceField>) -> Set<SourceField> {
-        fields.filter { $0.table != listed && !$0.isRewritten && !$0.isTruncated }
+        fields.filter { $0.table != listed && !$0.isRewritten && !$0.isTruncated && !$0.isSpelled }
     }
 
     private static func closure(of fields: Set<SourceField>, next: (SourceField) -> [SourceField]) -> Set<SourceField> {

@@ -29,6 +29,22 @@ enum Origin: Equatable {
     /// The origin of this time without its last digits.
     var truncated: Origin { marking(\.isTruncated) }
 
+    /// The origin of a text or a number that has all digits of this time.
+    var spelled: Origin {
+        var fields = sources
+        for var field in untruncated {
+            field.isSpelled = true
+            fields.insert(field)
+        }
+        return .computed(fields)
+    }
+
+    /// The sources whose times keep their last digits.
+    var untruncated: Set<SourceField> {
+        let truncated = sources.filter(\.isTruncated)
+        return sources.filter { field in !truncated.contains { $0.contains(field) } }
+    }
+
     private func marking(_ mark: WritableKeyPath<SourceField, Bool>) -> Origin {
         var fields = sources
         for var field in sources {

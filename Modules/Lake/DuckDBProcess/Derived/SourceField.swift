@@ -13,6 +13,8 @@ public struct SourceField: Hashable, Sendable, Comparable, CustomStringConvertib
     var isRewritten = false
     /// Marks a second entry for a field, which says that a function has dropped the last digits of its time.
     var isTruncated = false
+    /// Marks a second entry for a field, which says that a function has put all digits of its time into another type.
+    var isSpelled = false
 
     public init(table: TableName, id: Int, path: [String], jsonPath: [String] = []) {
         self.table = table

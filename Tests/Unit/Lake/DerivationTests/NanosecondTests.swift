@@ -15,6 +15,16 @@ import Text
             ("line FROM shop.orders", true), ("id, other FROM shop.orders WHERE paid > '1960-01-01'", false),
             ("paid::DATE AS day FROM shop.orders", false),
             ("date_trunc('microseconds', paid) AS paid FROM shop.orders", false),
+            ("epoch_ns(paid) AS n FROM shop.orders", true), ("paid::VARCHAR AS t FROM shop.orders", true),
+            ("to_json(line) AS j FROM shop.orders", true), ("strftime(paid, '%S.%n') AS t FROM shop.orders", true),
+            ("concat(date_trunc('day', paid), paid) AS t FROM shop.orders", true),
+            ("list_transform(line.times, lambda t: t::VARCHAR) AS l FROM shop.orders", true),
+            ("list_transform(line.times, lambda t: year(t)) AS l FROM shop.orders", false),
+            ("epoch_ns(date_trunc('microseconds', paid)) AS n, paid::DATE::VARCHAR AS d FROM shop.orders", false),
+            (
+                "epoch_ms(paid) AS n, strftime(paid, '%Y') AS y, extract(hour FROM paid) AS h, paid > other AS b, "
+                    + "date_diff('day', other, paid) AS d FROM shop.orders", false
+            ),
         ])
     func protobuf(query: String, isRefused: Bool) async throws {
         let shop = try Shop(fields: nil)
@@ -45,6 +55,8 @@ import Text
         let engine = shop.engine(try await shop.plan("SELECT paid FROM shop.orders"))
         shop.register(fields: #"{"name":"settled","aliases":["paid"],\#(type)}"#)
         let input = InputBatches([try shop.order(["settled": 1_001])])
-        #expect(try await engine.outgrowth(in: input)?.need == .truncation("paid"))
+        let outgrowth = try #require(try await engine.outgrowth(in: input))
+        #expect(outgrowth.need == .truncation("paid"))
+        #expect(DerivationFault.outgrown(outgrowth).description.contains("date_trunc('microseconds', paid) AS paid"))
     }
 }
