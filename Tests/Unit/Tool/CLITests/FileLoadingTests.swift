@@ -233,6 +233,18 @@ struct CSVLoadingTests {
         #expect(failure?.advice.first?.contains("--input records") == true)
     }
 
+    @Test(
+        "an export is refused if its columns lack what `_rest` has",
+        arguments: [("", ""), (",_partition,_offset,_timestamp,_key", ",0,7,,k")])
+    func rest(names: String, cells: String) throws {
+        let head = "\u{feff}n,_rest\(names)\r\n"
+        let rest = CSVWriter.cell(#"{"n":1.25}"#, marksAsText: true)
+        let failure = #expect(throws: Failure.self) { try LoadedFile(head + "1.2,\(rest)\(cells)\r\n") }
+        #expect(failure?.message.hasPrefix("line 2 has values in '_rest'") == true)
+        #expect(failure?.advice.first?.contains("--input records") == true)
+        #expect(try LoadedFile(head + "1.2,\(cells)\r\n").values == [#"{"n":1.2}"#])
+    }
+
     @Test("the JSON lines of a download do not load as values")
     func downloadedLines() {
         let line = #"{"partition":0,"offset":7,"timestamp":"t","timestampMilliseconds":1,"value":"v","headers":{}}"#

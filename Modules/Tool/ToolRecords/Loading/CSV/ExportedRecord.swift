@@ -16,6 +16,8 @@ struct ExportedRecord {
     /// Their cells are text, whatever they look like.
     static let textColumns = ["_key", "_value"]
     private static let parts = ["_timestamp", "_key", "_key_bytes", "_headers", "_tombstone", "_value", "_value_bytes"]
+    /// A table has here what its columns could not hold. In a download, it is the name of a field.
+    private static let rest = "_rest"
     /// The topic and its table give these anew.
     private static let assigned = [
         "_partition", "_offset", "_type", "_error", "_key_hash", "_subject_hashes", "_generation",
@@ -32,15 +34,16 @@ struct ExportedRecord {
     /// Nil unless the file is an export with metadata columns.
     init?(_ layout: CSVLayout) throws(Failure) {
         let found = Self.downloadStart.filter(layout.names.contains)
-        guard layout.hasByteOrderMark, !found.isEmpty else { return nil }
+        guard layout.hasByteOrderMark, !found.isEmpty || layout.names.contains(Self.rest) else { return nil }
         let isWhole = found == Self.downloadStart
         if !isWhole, let position = found.first(where: Self.assigned.contains) {
             throw Failure(
                 "column '\(position)' cannot keep its name, because a table has its own column of that name",
                 advice: ["Rename it in the file, or in the query: SELECT \(position) AS source\(position)"])
         }
-        columns = Set(Self.parts + (isWhole ? Self.assigned : [])).intersection(layout.names)
         isDownload = layout.names.starts(with: Self.downloadStart) && layout.names.last == "_headers"
+        let own = Self.parts + (isWhole ? Self.assigned : []) + (isDownload ? [] : [Self.rest])
+        columns = Set(own).intersection(layout.names)
     }
 
     /// A key that the user has given stays.
@@ -55,6 +58,11 @@ struct ExportedRecord {
             !isDownload || !Self.hasEscapedBytes(own)
         else {
             throw Failure("has bytes that are not text", advice: [Self.exactCopyAdvice])
+        }
+        // Its paths do not tell a dot in a name from a step, and Protobuf's unknown fields have no form in JSON.
+        guard own[Self.rest] == nil else {
+            throw Failure(
+                "has values in '\(Self.rest)' that its columns lack or have rounded", advice: [Self.exactCopyAdvice])
         }
         record.headers = headers + record.headers
         if record.key == nil, let key = own["_key"]?.stringValue {
@@ -129,8 +137,7 @@ struct ExportedRecord {
         if filled.isEmpty, original != nil || isDownload { return original.map { SharedBytes($0) } }
         let document = original.flatMap { try? JSONValue(record: SharedBytes($0)) }
         guard let original, case .object(var members)? = document else {
-            // A table has `_rest` whether or not any record needs it.
-            var members = isDownload ? [] : fields.filter { $0.name != "_rest" || $0.value != .null }
+            var members = isDownload ? [] : fields
             if isDownload { for field in filled { Self.put(field.value, atPath: field.name, into: &members) } }
             if let original { members.append(JSONMember("_value", .string(original))) }
             return SharedBytes(JSONValue.object(members).text)
