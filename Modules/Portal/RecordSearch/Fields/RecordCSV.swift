@@ -33,11 +33,9 @@ package struct RecordCSV: Sendable {
         headers: String?
     ) -> String {
         let cells = columns.cells(of: fields)
-        func count(_ fields: [RecordFields.Field?]) -> Int { fields.count { $0 != nil && $0?.kind != .null } }
-        // A row without any cell stands for a tombstone.
-        let isComplete =
-            fields.map { $0.isComplete && !$0.hasDottedName && count($0.all) == count(cells) } == true
-            && count(cells) > 0
+        // An empty cell stands for an absent field, so it cannot show a null.
+        let shownCount = cells.count { $0 != nil && $0?.kind != .null }
+        let isComplete = fields.map { $0.isComplete && !$0.hasDottedName && $0.all.count == shownCount } == true
         return CSVWriter.row(
             [time, "\(partition)", Self.figure("\(offset)"), Self.cell(json: key)] + cells.map(Self.cell(of:))
                 + [Self.cell(json: isComplete ? nil : value), Self.cell(json: headers)])

@@ -296,7 +296,10 @@ struct RecordTableTests {
 
     @Test(
         "CSV has the whole value if its cells could stand for another record",
-        arguments: [(#"{"a":null}"#, ",whole"), (#"{"a.b":1}"#, "1,whole"), (#"{"a":null,"b":1}"#, ",1,")])
+        arguments: [
+            (#"{"a":null}"#, ",whole"), (#"{"a.b":1}"#, "1,whole"), (#"{"a":null,"b":1}"#, ",1,whole"),
+            (#"{"a":{"b":null,"c":1}}"#, ",1,whole"), (#"{"a":[null]}"#, "[null],"),
+        ])
     func ambiguous(value: String, cells: String) {
         let rows = fields([value])
         let line = RecordCSV(for: rows)
