@@ -61,7 +61,7 @@ package struct ColumnRefusals {
         }
         let field = table.schema.mixedColumns.first { $0.path == column.path }?.field
         let isDecimal = field?.isDecimalText == true
-        let number = isDecimal ? "DECIMAL(38, 9)" : "DOUBLE"
+        let (number, caveat) = Self.numberType(for: field)
         let type = kinds.contains(.numbers) ? number : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
         // A query cannot write a path that leads through a list or a map.
         var shape: IcebergType? = .structure(table.schema.fields)
@@ -74,12 +74,22 @@ package struct ColumnRefusals {
         }
         let value = shape == nil ? "VALUE" : path
         let target = "(\(value) AS \(Self.name(of: shape, holding: type)))"
-        let cast = isDecimal ? "CAST\(target) with as many decimal places as it needs, or " : "TRY_CAST\(target), or "
+        let cast = isDecimal ? "CAST\(target)\(caveat), or " : "TRY_CAST\(target), or "
         let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : cast
         let subject = shape == nil ? "each of its values" : "it"
         let text = "\(value)::\(Self.name(of: shape, holding: "VARCHAR")) if you mean its text"
         let declaration = field?.mixedKindsAdvice(at: path, topic: table.topic) ?? ""
         return "\(declaration). \(isDecimal ? "Cast" : "Or cast") \(subject) in the query: \(casts)\(text)"
+    }
+
+    /// The SQL type for the numbers of a mixed column, and what the author has to know about a cast to it.
+    private static func numberType(for field: IcebergField?) -> (name: String, caveat: String) {
+        guard let field, field.isDecimalText else { return ("DOUBLE", "") }
+        guard let scale = field.decimalTextScale else {
+            return ("DECIMAL(38, 9)", " with as many decimal places as it needs, because it rounds to those")
+        }
+        guard scale <= 38 else { return ("DOUBLE", ", which rounds, because no decimal type has \(scale) places") }
+        return ("DECIMAL(38, \(scale))", "")
     }
 
     /// The SQL type that has the lists and maps of `shape`, with `element` innermost.

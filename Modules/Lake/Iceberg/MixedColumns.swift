@@ -31,10 +31,23 @@ extension IcebergField {
     /// Begins the comment of a column of decimals that is text. Their schema decides its type, and no declaration does.
     package static let decimalTextNote = "Text, because no decimal type holds all that its schema allows."
 
+    private static let scalePrefix = decimalTextNote + " Its scale is "
     /// Follows the note of a mixed column that has its mark from a schema, so that no declaration changes its type.
     private static let declaredTextNote = " Its schema declares it as text."
 
     package var isDecimalText: Bool { doc?.utf8.starts(with: Self.decimalTextNote.utf8) == true }
+
+    /// The most decimal places that the schemas of such a column allow; nil if each value has its own scale.
+    package var decimalTextScale: Int? {
+        guard let doc, doc.hasPrefix(Self.scalePrefix) else { return nil }
+        return Int(doc.dropFirst(Self.scalePrefix.count).prefix { $0 != "." })
+    }
+
+    /// The mark of this column once it also has decimals of a scale, or of any scale if that is nil.
+    package func decimalTextMark(adding scale: Int?) -> String {
+        guard let scale, let known = isDecimalText ? decimalTextScale : scale else { return Self.decimalTextNote }
+        return "\(Self.scalePrefix)\(max(scale, known))."
+    }
 
     /// Nil unless the column is text although it has values that are not plain strings. Such text does not compare as
     /// those values do. In a list or a map, it is about the innermost strings.
@@ -45,7 +58,7 @@ extension IcebergField {
 
     /// The sentences at the start of the comment that mark a column with `mixedKinds`.
     package var textMark: String? {
-        guard !isDecimalText else { return Self.decimalTextNote }
+        guard !isDecimalText else { return decimalTextMark(adding: decimalTextScale) }
         return mixedKinds?.note.map { isDeclaredText ? $0 + Self.declaredTextNote : $0 }
     }
 
@@ -63,7 +76,9 @@ extension IcebergField {
     /// The mark of this column once it also has the values of `other`, whose mark a schema has given.
     package func textMark(joining other: IcebergField) -> String? {
         guard let added = other.mixedKinds else { return textMark }
-        if other.isDecimalText, isDecimalText || mixedKinds == nil { return Self.decimalTextNote }
+        if other.isDecimalText, isDecimalText || mixedKinds == nil {
+            return decimalTextMark(adding: other.decimalTextScale)
+        }
         return added.union(mixedKinds ?? []).note.map { $0 + Self.declaredTextNote }
     }
 

@@ -115,8 +115,10 @@ struct ColumnBinder {
             }
             claimed.insert(found)
             // The mark keeps SQL from comparing the decimals as text.
-            if plan.nodes[draft.innermost.node].kind.isDecimalText, !isClosed, fields[found].mixedKinds == nil {
-                fields[found].doc = IcebergField.decimalTextNote
+            let (kind, column) = (plan.nodes[draft.innermost.node].kind, fields[found])
+            if kind.isDecimalText, !isClosed, column.isDecimalText || column.mixedKinds == nil {
+                let mark = column.decimalTextMark(adding: kind.decimalTextScale)
+                if mark != column.textMark { fields[found].doc = mark }
             }
             columnPath.append(fields[found].name)
             members[index].node = bind(draft, to: &type, at: path + [own])

@@ -17,6 +17,8 @@ extension RowPlan {
         let enums = types.enums.map { type in
             add(type.name == "google.protobuf.NullValue" ? .null : enumeration(type.names.map { ($0, $1) }))
         }
+        // A decimal that declares its scale gets a node of its own, with the members of the message.
+        var scaled: [(node: Int, message: Int)] = []
         for (place, message) in types.messages.enumerated() {
             let list = message.fields.map { field in
                 var (type, isMap, isMessage) = (0, false, false)
@@ -24,6 +26,13 @@ extension RowPlan {
                 case .scalar(let scalar): type = add(.scalar(scalar))
                 case .enumeration(let index): type = enums[index]
                 case .message(let index): (type, isMap, isMessage) = (index, types.messages[index].isMapEntry, true)
+                }
+                if isMessage, Self.kind(of: types.messages[type]).isDecimalText,
+                    let scale = Self.declaredScale(in: types.fieldOptions["\(message.name).\(field.name)"] ?? [])
+                {
+                    let own = add(.scaledNumber(declaredScale: scale))
+                    scaled.append((own, type))
+                    type = own
                 }
                 if field.isRepeated, !isMap { type = add(.list, [Member(node: type)]) }
                 var made = member(field.name, schema.names(of: field, in: message), node: type)
@@ -40,12 +49,31 @@ extension RowPlan {
             default: nodes[place] = node(Self.kind(of: message), list)
             }
         }
+        for (own, message) in scaled { nodes[own].members = nodes[message].members }
+    }
+
+    /// From `(confluent.field_meta) = { params: [{ key: "scale", value: "2" }] }`, as Kafka Connect writes it.
+    private static func declaredScale(in options: [ProtoOption]) -> Int? {
+        func scale(in constant: ProtoConstant) -> Int? {
+            switch constant {
+            case .list(let elements): return elements.lazy.compactMap(scale).first
+            case .record(let members):
+                func text(_ name: String) -> String? {
+                    guard case .string(let bytes)? = members.last(where: { $0.name == name })?.value else { return nil }
+                    return String(decoding: bytes, as: UTF8.self)
+                }
+                guard text("key") == "scale" else { return scale(in: .list(members.map(\.value))) }
+                return text("value").flatMap { Int16($0) }.map { max(0, Int($0)) }
+            default: return nil
+            }
+        }
+        return scale(in: .list(options.filter { $0.name.contains("confluent.field_meta") }.map(\.value)))
     }
 
     private static func kind(of message: ProtoTypes.Message) -> Kind {
         if message.isMapEntry, message.fields.count == 2 { return .map }
         let isDecimal =
             message.name == "confluent.type.Decimal" && message.fields.map(\.wireType) == [.counted, .varint, .varint]
-        return isDecimal ? .scaledNumber : .record
+        return isDecimal ? .scaledNumber(declaredScale: nil) : .record
     }
 }

@@ -27,8 +27,8 @@ struct RowPlan {
         /// Its symbols are in `symbols`.
         case enumeration(Int)
         case scalar(ProtoScalar)
-        /// Confluent's decimal in Protobuf, in which each value has its own scale.
-        case scaledNumber
+        /// Confluent's decimal in Protobuf, in which each value has its own scale. A field's option can declare it.
+        case scaledNumber(declaredScale: Int?)
         case record, list, map
         /// An Avro union with several branches besides null.
         case union
@@ -125,6 +125,15 @@ extension RowPlan.Kind {
         switch self {
         case .scaledNumber, .spelled(.decimal, _), .spelled(.bigDecimal, _), .connect(.decimal(_, 0...)): true
         default: false
+        }
+    }
+
+    /// The scale of such a decimal; nil if its schema names none.
+    var decimalTextScale: Int? {
+        switch self {
+        case .spelled(.decimal(_, let scale, _), _), .connect(.decimal(_, let scale)): scale
+        case .scaledNumber(let scale): scale
+        default: nil
         }
     }
 

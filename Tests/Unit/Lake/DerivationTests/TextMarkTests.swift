@@ -47,6 +47,30 @@ import Text
         #expect(marked.last?.field.mixedKindsAdvice(at: "a", topic: "t")?.contains("--column") == false)
     }
 
+    @Test(
+        "the advice for a decimal that is text names its scale, also after a derived topic",
+        arguments: [("amt", SchemaFormat.avro), ("amt::DECIMAL(30, 18)", .protobuf)])
+    func scale(value: String, format: SchemaFormat) async throws {
+        let schema = try await columns(after: "SELECT \(value) AS price FROM shop.orders", format: format)
+        let query = try await DerivedQuery(
+            parsing: "SELECT max(price) FROM shop.orders", by: DuckDB(setting: installedDuckDB), limits: Self.limits)
+        let table = ColumnRefusals.Table(topic: "shop.orders", schema: schema)
+        let fault = await #expect(throws: DuckDBFault.self) {
+            try await ColumnRefusals(tables: [Shop.orders: table], coversCiphertext: false)
+                .require(query.columnCheck, limits: Self.limits)
+        }
+        #expect(fault.map { "\($0)" }?.contains("CAST(price AS DECIMAL(38, 18)), or") == true)
+    }
+
+    @Test("a column of decimals that is text has the finest scale of its schemas")
+    func finestScale() throws {
+        var column = IcebergField(id: 1, name: "amt", type: .string)
+        for (scale, finest) in [(2, 2), (18, 18), (4, 18), (nil, nil), (2, nil)] as [(Int?, Int?)] {
+            column.doc = column.decimalTextMark(adding: scale)
+            #expect(column.isDecimalText && column.decimalTextScale == finest)
+        }
+    }
+
     @Test("plain JSON gets the numbers of such text as numbers")
     func plain() async throws {
         let shop = try Shop(fields: nil)
