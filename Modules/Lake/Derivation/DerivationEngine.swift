@@ -17,6 +17,7 @@ package actor DerivationEngine {
     private let limits: DerivationLimits
     private let writer: StreamWriter
     private let outgrowths: OutgrowthSearch
+    private let exactness: ExactnessNeeds
     private let process: QueryProcess
     private var search = FailureSearch()
     /// The records that have cost a process since the query last succeeded.
@@ -41,6 +42,7 @@ package actor DerivationEngine {
         writer.valuePlaces = plan.valuePlaces
         self.writer = writer
         outgrowths = OutgrowthSearch(for: plan, reading: source)
+        exactness = ExactnessNeeds(of: plan)
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits, countCPUTime: countCPUTime)
     }
 
@@ -89,7 +91,7 @@ package actor DerivationEngine {
 
     /// Ends the slice before a record that needs other columns. It is a fault once its partition has reached it.
     private func fitting(_ input: SliceInput, of batches: [InputBatches]) throws(DerivationFault) -> SliceInput {
-        let found = [try outgrowths.first(in: input, written: writer.schema), input.firstCutTime(in: plan)]
+        let found = [try outgrowths.first(in: input, written: writer.schema), exactness.firstUnmet(in: input)]
         guard let (number, outgrowth) = found.compactMap(\.self).min(by: { $0.0 < $1.0 }) else { return input }
         guard !input.parts.contains(where: { $0.numbers.lowerBound == number }) else { throw .outgrown(outgrowth) }
         var shorter = limits

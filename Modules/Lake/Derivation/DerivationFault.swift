@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import DuckDBProcess
+internal import LakeRows
 package import Primitives
 
 /// Why a slice has no result. No single record is to blame, and no text has a value of a record or a lookup.
@@ -42,10 +43,8 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
             case .secondColumn(let field):
                 "\(outgrowth.record) has another type in '\(field)' than its column. Save the query again. If records "
                     + "of both types remain, edit it to read both columns, of which the second ends in __2."
-            case .truncation(let field):
-                "\(outgrowth.record) has nanoseconds in '\(field)', and the output would keep only its microseconds. To "
-                    + "accept that, edit the query to select date_trunc('microseconds', \(field)) AS "
-                    + "\(field.split(separator: ".").last ?? ""), and to use that call within other expressions."
+            case .consent(let kind, let field, let remedy):
+                "\(outgrowth.record) has \(Self.loss(of: kind, in: field)). To accept that, edit the query to \(remedy)."
             case .columns: "\(outgrowth.record) needs wider columns than the query has."
             }
         case .lookupChanged(let table):
@@ -56,6 +55,14 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
         case .unknownFormat:
             "The input's records name a schema that the registry cannot give for this topic, so the output's format is "
                 + "unknown. Register or import that schema first."
+        }
+    }
+
+    private static func loss(of kind: InexactValue.Kind, in field: String) -> String {
+        switch kind {
+        case .time: "nanoseconds in '\(field)', and the output would keep only its microseconds"
+        case .number: "a number in '\(field)' with more digits than its column, and the query would see it rounded"
+        case .infinity: "an infinity in '\(field)', and the output would have the year 1 or 9999 in its place"
         }
     }
 }

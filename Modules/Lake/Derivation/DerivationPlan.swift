@@ -94,14 +94,6 @@ package struct DerivationPlan: Sendable {
     /// Whether the query names `_tombstone`. It then reads a compacted input as a log, and deals with deletions itself.
     package var readsTombstones: Bool { valuePlaces.contains(.tombstone) }
 
-    /// The paths of the stream's fields from which the result gets a time that the query does not truncate, be it as
-    /// a timestamp, a text or a number.
-    var passedTimes: [[String]] {
-        zip(query.fields, query.analysis.columns)
-            .flatMap { field, column in column.spelled.union(field.type.holdsTimestamp ? column.untruncated : []) }
-            .filter { $0.table == query.analysis.stream }.map(\.path)
-    }
-
     /// The columns to write for each record. The writer needs all its own, whose comments have its rules.
     var writtenColumns: IcebergSchema {
         let stream = query.analysis.stream
@@ -139,17 +131,6 @@ package struct DerivationPlan: Sendable {
         }
         guard isRecognized else {
             throw .invalid("masks cannot hide a key of the type of '\(key.name)'; cast it to VARCHAR")
-        }
-    }
-}
-
-extension OutputType {
-    fileprivate var holdsTimestamp: Bool {
-        switch self {
-        case .timestamp, .localTimestamp: true
-        case .list(let inner), .map(let inner): inner.holdsTimestamp
-        case .record(let fields): fields.contains(where: \.type.holdsTimestamp)
-        default: false
         }
     }
 }

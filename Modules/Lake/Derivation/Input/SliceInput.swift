@@ -44,17 +44,6 @@ struct SliceInput {
         }
     }
 
-    /// The first record with a time that would lose digits in the plan's output, and its number.
-    func firstCutTime(in plan: DerivationPlan) -> (Int, Outgrowth)? {
-        guard !lines.cutTimes.isEmpty, case let passed = plan.passedTimes, !passed.isEmpty else { return nil }
-        for (number, paths) in lines.cutTimes.sorted(by: { $0.key < $1.key }) {
-            guard let path = paths.first(where: { path in passed.contains { path.starts(with: $0) } }) else { continue }
-            let (origin, need) = (records[number], Outgrowth.Need.truncation(path.joined(separator: ".")))
-            return (number, Outgrowth(partition: origin.partition, offset: origin.record.offset, need: need))
-        }
-        return nil
-    }
-
     private mutating func add(
         _ unpacked: InputBatches.Unpacked, of partition: Int32, writtenUntil end: StreamWriter.End
     ) {

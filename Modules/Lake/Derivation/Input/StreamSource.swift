@@ -60,11 +60,12 @@ package struct StreamSource: Sendable {
         return nil
     }
 
-    /// Refuses a query that would stop at the time of a sampled record. Call `columns(sampling:)` first.
-    package func requireWholeTimes(of samples: [InputBatches], in plan: DerivationPlan) throws(DerivationFault) {
-        guard !plan.passedTimes.isEmpty else { return }
+    /// Refuses a query that would stop at an inexact value of a sampled record. Call `columns(sampling:)` first.
+    package func requireExactValues(of samples: [InputBatches], in plan: DerivationPlan) throws(DerivationFault) {
+        let needs = ExactnessNeeds(of: plan)
+        guard !needs.isEmpty else { return }
         let input = try SliceInput(samples, by: writer(of: plan.writtenColumns), masking, DerivationLimits())
-        if let (_, outgrowth) = input.firstCutTime(in: plan) { throw .outgrown(outgrowth) }
+        if let (_, outgrowth) = needs.firstUnmet(in: input) { throw .outgrown(outgrowth) }
     }
 
     func writer(of columns: IcebergSchema?, widens: Bool = false) -> StreamWriter {

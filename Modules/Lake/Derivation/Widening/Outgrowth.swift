@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Iceberg
+package import LakeRows
 package import Primitives
 
 /// A valid record that the columns of a query's input cannot hold.
@@ -10,8 +11,8 @@ package struct Outgrowth: Equatable, Sendable {
         case columns(IcebergSchema)
         /// The record's schema gives the field at this path a type that its column cannot widen to.
         case secondColumn(String)
-        /// The time at this path has digits beyond microseconds, which the query has to drop by itself.
-        case truncation(String)
+        /// The column of this field holds the value only roughly. The remedy is the edit that accepts that.
+        case consent(InexactValue.Kind, field: String, remedy: String)
     }
 
     package let partition: Int32

@@ -29,6 +29,7 @@ public struct DerivedAnalysis: Sendable {
     public let selectsAllFields: Bool
     package let valueAliases: ValueAliases
     package let operations: QueryOperations
+    package let casts: WrittenCasts
 
     /// The result stays the same if the table's other columns are null.
     public func usedColumns(of table: TableName) -> Set<String> {

@@ -99,7 +99,7 @@ public struct DerivedQuery: Sendable {
             unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))),
             hidesUnmatched: !variants.isEmpty && lineage.dropsByJoinedLookup,
             selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases,
-            operations: QueryOperations(in: answers[1]))
+            operations: QueryOperations(in: answers[1]), casts: WrittenCasts(in: syntax))
     }
 
     /// Starts no process unless the result is made of a mixed column.

@@ -14,6 +14,8 @@ struct QueryOutline {
     private(set) var hasIntegerDivision = false
     /// Whether it reaches columns without their names, as `*` does.
     private(set) var hasUnnamedColumns = false
+    /// Whether it does so by other means than a bare `*`, and so may get a column without the others of its row.
+    private var picksUnnamedColumns = false
     /// The names and aliases of its tables, in lower case. Used as a value, each stands for a whole row.
     private var rowNames: Set<String> = []
     /// How many references end with each name, in lower case.
@@ -27,6 +29,15 @@ struct QueryOutline {
         hasUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys)
             || names.contains { $0.lowercased() == column.lowercased() }
     }
+
+    /// Whether it names the field at a path, or a whole value that has the field within it.
+    func namesField(at path: [String]) -> Bool {
+        path.contains { lastNames[QuerySyntax.text(.string($0))] != nil }
+            || names.contains { $0.lowercased() == path.last?.lowercased() }
+    }
+
+    /// Whether it may get a column that it does not name apart from the rest of its row.
+    var mayPickUnnamedColumns: Bool { picksUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys) }
 
     /// The places that the author's casts have in a plan.
     ///
@@ -62,6 +73,9 @@ struct QueryOutline {
             || node["ref_type"] == "NATURAL" || node["column_name_alias"] != nil
         {
             hasUnnamedColumns = true
+            let narrowings = ["relation_name", "exclude_list", "qualified_exclude_list", "rename_list", "expr"]
+            let isBare = node["class"] == "STAR" && node["columns"] != true && narrowings.allSatisfy { node[$0] == nil }
+            if !isBare { picksUnnamedColumns = true }
         }
     }
 }

@@ -55,7 +55,7 @@ extension Row {
         var cut = text
         if let point = text.firstIndex(of: "."), !text.contains(where: \.isLetter) {
             cut = String(text[..<point] + text[point...].prefix(1 + RowPlan.commonScale))
-            if JSONNumber(cut) != JSONNumber(text) { keep(text) }
+            if JSONNumber(cut) != JSONNumber(text) { keep(text, ofInexact: .number) }
         }
         write(number: cut, precision: RowPlan.precisionMax, scale: RowPlan.commonScale)
     }
@@ -73,7 +73,7 @@ extension Row {
         let perDay: Int64 = isDate ? 1 : 86_400_000_000
         let last = (Self.days.upperBound + 1) * perDay - 1
         line.append(integer: infinity == .positive ? last : Self.days.lowerBound * perDay)
-        keep("\"\(infinity.rawValue)\"")
+        keep("\"\(infinity.rawValue)\"", ofInexact: .infinity)
     }
 
     /// The text of `ConnectLogicalType.plain`, without its allocations.

@@ -26,8 +26,7 @@ final class Row {
     var paths: [[String?]] = []
     /// For each of `paths`, the names of the columns that lead to it. A list or a map adds none.
     var columnPaths: [[String]] = []
-    /// The `columnPaths` of the times that have more digits than their columns.
-    private(set) var cutTimes: [[String]] = []
+    private(set) var inexactValues: [InexactValue] = []
     /// The index in `paths` of the column at hand, and whether the walk is within its JSON text.
     private var column: Int?
     private(set) var isText = false
@@ -49,7 +48,7 @@ final class Row {
         (error, column) = (nil, nil)
         if !positions.isEmpty { positions.removeAll(keepingCapacity: true) }
         if !entries.isEmpty { entries.removeAll(keepingCapacity: true) }
-        if !cutTimes.isEmpty { cutTimes.removeAll(keepingCapacity: true) }
+        if !inexactValues.isEmpty { inexactValues.removeAll(keepingCapacity: true) }
     }
 
     @inline(__always)
@@ -89,7 +88,15 @@ final class Row {
         rest.append(":")
     }
 
-    func keep(_ json: String, below step: String? = nil) {
+    /// Keeps the original of the value at hand, which its column holds only roughly.
+    func keep(_ json: String, ofInexact kind: InexactValue.Kind) {
+        keep(json, below: nil)
+        guard let column, case let value = InexactValue(kind: kind, path: columnPaths[column]) else { return }
+        if !inexactValues.contains(value) { inexactValues.append(value) }
+    }
+
+    /// Keeps what has no place in a column, such as a member that the schema does not declare.
+    func keep(_ json: String, below step: String?) {
         beginRest(below: step)
         rest.append(verbatim: json)
         rest.append(",")
@@ -112,7 +119,8 @@ final class Row {
     /// `_rest` gets an integer that the column has to round.
     func write(promoted integer: Int64, isFloat: Bool) {
         line.append(integer: integer)
-        if isFloat ? Float(exactly: integer) == nil : Double(exactly: integer) == nil { keep("\(integer)") }
+        let isExact = isFloat ? Float(exactly: integer) != nil : Double(exactly: integer) != nil
+        if !isExact { keep("\(integer)", ofInexact: .number) }
     }
 
     func write(string: SharedBytes) throws(Failure) {
@@ -139,9 +147,7 @@ final class Row {
         }
         guard !isText else { return line.append(verbatim: text) }
         line.append(integer: seconds * 1_000_000 + nanoseconds / 1_000)
-        guard nanoseconds % 1_000 != 0 else { return }
-        if let column, cutTimes.last != columnPaths[column] { cutTimes.append(columnPaths[column]) }
-        if keepsDigits { keep(text) }
+        if keepsDigits, nanoseconds % 1_000 != 0 { keep(text, ofInexact: .time) }
     }
 
     /// - Parameter bytes: The digits as an integer in two's complement, most significant byte first.

@@ -13,8 +13,8 @@ package final class StreamLines {
     package private(set) var errors: [Int: String] = [:]
     /// The numbers of the lines that give a column of text a kind of value which its comment does not name.
     package private(set) var withNewKinds: [Int] = []
-    /// By number, the paths of the columns in which a line has only the microseconds of a finer time.
-    package private(set) var cutTimes: [Int: [[String]]] = [:]
+    /// By number, the values that a line has only roughly.
+    package private(set) var inexactValues: [Int: [InexactValue]] = [:]
     /// What is left of the capacity. A row counts at least a byte for each value, since nulls take memory in DuckDB.
     private var room: Int
 
@@ -43,7 +43,7 @@ package final class StreamLines {
     func append(_ row: Row, hasNewKind: Bool) {
         guard row.error == nil else { return skip(error: row.error) }
         if hasNewKind { withNewKinds.append(recordCount) }
-        if !row.cutTimes.isEmpty { cutTimes[recordCount] = row.cutTimes }
+        if !row.inexactValues.isEmpty { inexactValues[recordCount] = row.inexactValues }
         buffer.append(contentsOf: row.line)
         buffer.rewind(to: buffer.count - "}\n".utf8.count)
         buffer.append(literal: ",\"0\":")

@@ -41,7 +41,7 @@ struct JSONRow {
             guard let number = Double(text), number.isFinite else { return row.misfit("is too large for a double") }
             row.write(number)
             let isShort = text.utf8.count <= Self.exactDigitCount && number.isNormal
-            if !isShort, JSONNumber(number.description) != JSONNumber(text) { row.keep(text) }
+            if !isShort, JSONNumber(number.description) != JSONNumber(text) { row.keep(text, ofInexact: .number) }
         case (.date, .string(let text)):
             guard let parts = TimeText.parts(of: text), let date = parts.date, parts.clockNanoseconds == nil else {
                 return row.misfit("is not a date")
@@ -175,8 +175,10 @@ struct JSONRow {
         let seconds = Int64(date.dayNumber) * 86_400 + clock - (parts.zoneSeconds ?? 0)
         row.write(seconds: seconds, nanoseconds: nanoseconds, isLocal: false, keepsDigits: false)
         let fraction = text.utf8.drop { $0 != 0x2e && $0 != 0x2c }.dropFirst().prefix { (0x30...0x39).contains($0) }
-        if parts.zoneSeconds == nil || fraction.dropFirst(6).contains(where: { $0 != 0x30 }) {
-            row.keep(JSONValue.string(text).text)
+        if fraction.dropFirst(6).contains(where: { $0 != 0x30 }) {
+            row.keep(JSONValue.string(text).text, ofInexact: .time)
+        } else if parts.zoneSeconds == nil {
+            row.keep(JSONValue.string(text).text, below: nil)
         }
     }
 }

@@ -44,7 +44,7 @@ import Text
         #expect(slice.origins == (isRefused ? [0] : [0, 1]) && slice.failures.isEmpty)
         let outgrowth = try await engine.outgrowth(in: InputBatches(values, from: Offset(1)))
         #expect(outgrowth?.offset == (isRefused ? Offset(1) : nil))
-        let isAccepted = (try? shop.source.requireWholeTimes(of: [InputBatches(values)], in: plan)) != nil
+        let isAccepted = (try? shop.source.requireExactValues(of: [InputBatches(values)], in: plan)) != nil
         #expect(isAccepted != isRefused)
     }
 
@@ -56,7 +56,7 @@ import Text
         shop.register(fields: #"{"name":"settled","aliases":["paid"],\#(type)}"#)
         let input = InputBatches([try shop.order(["settled": 1_001])])
         let outgrowth = try #require(try await engine.outgrowth(in: input))
-        #expect(outgrowth.need == .truncation("paid"))
+        #expect(DerivationFault.outgrown(outgrowth).description.contains("has nanoseconds in 'paid'"))
         #expect(DerivationFault.outgrown(outgrowth).description.contains("date_trunc('microseconds', paid) AS paid"))
     }
 }

@@ -127,7 +127,7 @@ struct DerivedPlanner: SubjectService {
         let format = try format(after: present?.definition, reading: input, passing: ciphertext)
         let plan = try DerivationPlan(
             analysis, schemas: schemas, key: key, format: format, present: present?.definition.schema)
-        try input.source.requireWholeTimes(of: input.sample.outgrown + input.sample.parts, in: plan)
+        try input.source.requireExactValues(of: input.sample.outgrown + input.sample.parts, in: plan)
         if let column = analysis.columns.first(where: { $0.typeName.contains("TIMESTAMP_NS") }) {
             throw DerivedRefusal.invalid(
                 "the output would keep only the microseconds of '\(column.name)'; cast it to TIMESTAMP or VARCHAR")

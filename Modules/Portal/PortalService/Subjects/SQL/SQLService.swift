@@ -3,6 +3,7 @@
 internal import Derivation
 internal import DuckDBProcess
 internal import Iceberg
+internal import LakeRows
 internal import Logging
 internal import ObjectStorage
 package import PortalAPI
@@ -320,6 +321,10 @@ package struct SQLService: SubjectService {
             do throws(DuckDBFault) {
                 let result = try await query.run(
                     on: named(local), toleratesText: hasText, into: spool, limits: limits())
+                let rounding = RoundingCheck(of: query.columnCheck) { ColumnName.field(of: $0) }
+                for (table, read) in zip(local, selections) where RoundingCheck.isNeeded(for: read.files, read.schema) {
+                    try await rounding.require(table, giving: result.columns, limits: limits())
+                }
                 return (selections, .success(result))
             } catch {
                 if error != .planOutdated { return (selections, .failure(error)) }

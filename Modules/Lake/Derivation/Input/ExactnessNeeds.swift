@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+internal import RecordBatch
+
+/// The columns of a query's input in which an `InexactValue` would make the output wrong without its author's consent.
+struct ExactnessNeeds {
+    private var needs: [InexactValue.Kind: [[String]: Outgrowth.Need]] = [:]
+
+    init(of plan: DerivationPlan) {
+        let analysis = plan.query.analysis
+        // The result gets these times untruncated, be it as a timestamp, a text or a number.
+        let times = zip(plan.query.fields, analysis.columns)
+            .flatMap { field, column in column.spelled.union(field.type.holdsTimestamp ? column.untruncated : []) }
+        // The first and the last time compare as the infinities do.
+        let passed = analysis.columns.filter { $0.type != .scalar("BOOLEAN") }.flatMap(\.sources)
+        for column in LeafColumn.all(in: plan.writtenColumns.recordFields) {
+            let path = column.path
+            func isAmong(_ fields: some Sequence<SourceField>) -> Bool {
+                fields.contains { $0.table == analysis.stream && path.starts(with: $0.path) }
+            }
+            func need(_ kind: InexactValue.Kind, accepting remedy: String) {
+                needs[kind, default: [:]][path] = .consent(kind, field: path.joined(separator: "."), remedy: remedy)
+            }
+            switch column.type {
+            case .float, .double, .decimal:
+                guard isAmong(analysis.usedFields), !analysis.casts.accept(column) else { continue }
+                need(.number, accepting: "cast \(column.ownCast)")
+            case .date, .timestamp, .timestamptz:
+                if isAmong(passed), !analysis.casts.accept(column) {
+                    need(.infinity, accepting: "cast \(column.ownCast)")
+                }
+                guard isAmong(times) else { continue }
+                let call = "date_trunc('microseconds', \(path.joined(separator: ".")))"
+                need(
+                    .time, accepting: "select \(call) AS \(column.name), and to use that call within other expressions")
+            default: continue
+            }
+        }
+    }
+
+    var isEmpty: Bool { needs.isEmpty }
+
+    /// The first record with such a value, and its number.
+    func firstUnmet(in input: SliceInput) -> (Int, Outgrowth)? {
+        guard !isEmpty else { return nil }
+        for (number, values) in input.lines.inexactValues.sorted(by: { $0.key < $1.key }) {
+            guard let need = values.lazy.compactMap({ needs[$0.kind]?[$0.path] }).first else { continue }
+            let origin = input.records[number]
+            return (number, Outgrowth(partition: origin.partition, offset: origin.record.offset, need: need))
+        }
+        return nil
+    }
+}
+
+extension OutputType {
+    fileprivate var holdsTimestamp: Bool {
+        switch self {
+        case .timestamp, .localTimestamp: true
+        case .list(let inner), .map(let inner): inner.holdsTimestamp
+        case .record(let fields): fields.contains(where: \.type.holdsTimestamp)
+        default: false
+        }
+    }
+}

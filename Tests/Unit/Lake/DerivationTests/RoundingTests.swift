@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Derivation
+import DuckDBProcess
+import Foundation
+import Iceberg
+import LakeRows
+import Primitives
+import SchemaRegistry
+import TestDuckDB
+import Testing
+import Text
+
+@Suite(.serialized, .needsDuckDB) struct RoundingTests {
+    /// Why the query stops at the second of two records; nil if it passes both.
+    private func stop(of query: String, at values: [SharedBytes], in shop: Shop) async throws -> String? {
+        let plan = try await shop.plan("SELECT \(query)")
+        let engine = shop.engine(plan)
+        let slice = try await engine.run([InputBatches(values)])
+        let outgrowth = try await engine.outgrowth(in: InputBatches(values, from: Offset(1)))
+        #expect(slice.origins == (outgrowth == nil ? [0, 1] : [0]) && slice.failures.isEmpty)
+        let isAccepted = (try? shop.source.requireExactValues(of: [InputBatches(values)], in: plan)) != nil
+        #expect(isAccepted == (outgrowth == nil))
+        return outgrowth.map { DerivationFault.outgrown($0).description }
+    }
+
+    @Test(
+        "a query stops before a number that a double would round, unless it casts the column",
+        arguments: [
+            ("* FROM shop.orders", "n::DOUBLE"), ("id FROM shop.orders WHERE n > 0", "n::DOUBLE"),
+            ("n::BIGINT AS n FROM shop.orders", "n::DOUBLE"), ("items FROM shop.orders", "x.price::DOUBLE"),
+            ("id, items[1].size AS size FROM shop.orders", nil), ("n::DOUBLE AS n FROM shop.orders", nil),
+            ("list_transform(items, lambda x: x.price::DOUBLE) AS prices FROM shop.orders", nil),
+        ] as [(String, String?)])
+    func jsonSchema(query: String, cast: String?) async throws {
+        let shop = try Shop(fields: nil)
+        let item = #"{"type":"object","properties":{"price":{"type":"number"},"size":{"type":"number"}}}"#
+        let fields = #""id":{"type":"integer"},"n":{"type":"number"},"items":{"type":"array","items":\#(item)}"#
+        shop.register(SchemaDefinition(.json, #"{"type":"object","properties":{\#(fields)}}"#))
+        let values = try ["0.1", "9007199254740993"].map {
+            try shop.order(["id": 1, "n": .number($0), "items": [["price": .number($0), "size": 1]]])
+        }
+        let message = try await stop(of: query, at: values, in: shop)
+        if let cast { #expect(message?.hasSuffix(" cast \(cast).") == true) } else { #expect(message == nil) }
+    }
+
+    @Test("that holds for an integer of an earlier schema")
+    func promoted() async throws {
+        let shop = try Shop(fields: #"{"name":"n","type":"long"}"#)
+        let values = try ["9007199254740992", "9007199254740993"].map { try shop.order(["n": .number($0)]) }
+        shop.register(fields: #"{"name":"n","type":"double"}"#)
+        #expect(try await stop(of: "n FROM shop.orders", at: values, in: shop)?.contains("a number in 'n'") == true)
+    }
+
+    @Test(
+        "that holds for Debezium's decimals without a scale, and for an infinite date that reaches the output",
+        arguments: [
+            ("n FROM shop.orders", "cast n::DECIMAL(38, 18)."), ("n::DECIMAL(38, 20) AS n FROM shop.orders", "rounded"),
+            ("n::DECIMAL(38, 18) AS n FROM shop.orders", nil), ("n::DECIMAL(18, 2) AS n FROM shop.orders", nil),
+            ("until FROM shop.orders", "an infinity in 'until'"), ("until::DATE AS until FROM shop.orders", nil),
+            ("until > '2000-01-01' AS later FROM shop.orders WHERE until > '1960-01-01'", nil),
+        ] as [(String, String?)])
+    func debezium(query: String, words: String?) async throws {
+        let decimal = """
+            {"type":"record","name":"io.debezium.data.VariableScaleDecimal",
+            "fields":[{"name":"scale","type":"int"},{"name":"value","type":"bytes"}]}
+            """
+        let date = #"{"type":"string","connect.name":"io.debezium.time.IsoDate"}"#
+        let shop = try Shop(fields: #"{"name":"n","type":\#(decimal)},{"name":"until","type":\#(date)}"#)
+        let values = try [(18, "2027-01-05Z"), (20, "infinity")].map { scale, until in
+            try shop.order(["n": ["scale": JSONValue(scale), "value": "A"], "until": .string(until)])
+        }
+        let message = try await stop(of: query, at: values, in: shop)
+        if let words { #expect(message?.contains(words) == true) } else { #expect(message == nil) }
+    }
+
+    @Test(
+        "SQL refuses to read a column with rounded numbers, unless it casts the column or has the originals",
+        arguments: [
+            ("sum(n) FROM shop.orders", "n"), ("* FROM shop.orders WHERE n > 1", "n"),
+            ("* EXCLUDE (_rest) FROM shop.orders", "n"), ("max(COLUMNS('^n')) FROM shop.orders", "n"),
+            ("line.prices FROM shop.orders", "line.prices"), ("line FROM shop.orders", "line.prices"),
+            ("* FROM shop.orders", nil), ("count(*) FROM shop.orders", nil),
+            ("sum(n::DOUBLE), sum(line.size) FROM shop.orders", nil), ("line.prices::DOUBLE[] FROM shop.orders", nil),
+            ("coalesce(_rest->>'n', n::VARCHAR) FROM shop.orders", nil),
+            ("later FROM (SELECT * FROM shop.orders)", nil),
+        ] as [(String, String?)])
+    func sql(text: String, refused: String?) async throws {
+        func field(_ id: Int, _ name: String, _ type: IcebergType) -> IcebergField {
+            IcebergField(id: id, name: name, type: type)
+        }
+        let line = [field(5, "prices", .list(field(6, "element", .double))), field(7, "size", .double)]
+        let schema = IcebergSchema(fields: [
+            field(1, "n", .double), field(2, "line", .structure(line)), field(3, "later", .double),
+            field(4, "_rest", .string),
+        ])
+        let rest = JSONValue.string(#"{"n":9007199254740993,"line.prices.0":0.10000000000000000001,"later":1}"#)
+        let row = #"{"1":9007199254740992,"2":{"5":[0.1],"7":1},"4":\#(rest.text)}\#n"#
+        let (duckDB, folder) = (try DuckDB(setting: installedDuckDB), FileManager.default.temporaryDirectory.path)
+        let file = try await ParquetFiles(duckDB, in: folder, memoryBytes: 256 << 20, timeoutMilliseconds: 120_000)
+            .write(lines: UnnamedFile(Array(row.utf8), in: folder), schema: schema)
+        let table = LocalTable(schema: schema, copies: [file.content])
+        let limits = QueryLimits(
+            timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
+        let query = try await Query(checking: "SELECT \(text)", by: duckDB, limits: limits)
+        let result = try await query.run(on: [Shop.orders: table], limits: limits)
+        do throws(DuckDBFault) {
+            try await RoundingCheck(of: query.columnCheck) { ColumnName.field(of: $0) }
+                .require(table, giving: result.columns, limits: limits)
+            #expect(refused == nil)
+        } catch {
+            #expect("\(error)".contains("'\(refused ?? "")' has numbers with more digits"))
+        }
+    }
+}
