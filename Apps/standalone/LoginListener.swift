@@ -23,6 +23,19 @@ enum LoginListener {
         }
     }
 
+    /// Refuses a `--login-port` for which the node has added no listener, unless a configured one takes logins there.
+    static func require(at port: UInt16, among settings: BrokerSettings) throws {
+        let ports = settings[.listeners].addresses
+            .filter { [.saslPlaintext, .saslSSL].contains(settings[.listenerProtocols][$0.name]) }.map(\.port)
+        guard !ports.contains(port) else { return }
+        let cause =
+            ports.first.map { "clients log in at the SASL listener on port \($0)" }
+            ?? "the node adds no listener to the ones that are configured"
+        throw UsageError(
+            "--login-port \(port) has no effect, because \(cause): remove it, or configure a SASL listener on that port"
+        )
+    }
+
     private static func addListeners(
         to configuration: inout Configuration, _ settings: BrokerSettings, at ports: inout LoginPorts, countMax: Int
     ) throws -> Bool {

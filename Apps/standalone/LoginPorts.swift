@@ -40,6 +40,9 @@ struct LoginPorts {
         reserved = Set(listeners.map { Int($0.port) } + others.compactMap(\.self))
     }
 
+    /// Whether the node has added no listener for logins.
+    var isEmpty: Bool { choices.isEmpty }
+
     /// - Parameter host: The host that the listener will be on.
     mutating func choose(for listener: String, on host: String) -> UInt16 {
         let path = "\(folder)/\(listener.lowercased()).port"

@@ -63,6 +63,10 @@ struct Standalone: AsyncParsableCommand {
             valueName: "port"))
     var loginPort: UInt16?
 
+    /// The image passes this, since it cannot know whether its user's listeners leave room for a login port.
+    @Option(help: .private)
+    var defaultLoginPort: UInt16?
+
     @Option(
         help: ArgumentHelp(
             "Port for the schema registry (default: 8081, or any free one where that is taken).", valueName: "port"))
@@ -92,9 +96,13 @@ struct Standalone: AsyncParsableCommand {
         guard !check.isGiven else { return try runChecks(configuration.settings()) }
         let folder = try DataFolder(try configuration.settings().dataDirectory, temporary: temporaryPath)
         defer { folder.removeIfTemporary() }
-        var logins = LoginPorts(from: loginPort, in: folder.path, beside: try configuration.settings())
+        var logins = LoginPorts(
+            from: loginPort ?? defaultLoginPort, in: folder.path, beside: try configuration.settings())
         if standIn?.isProtected != true || declaration != nil {
             try LoginListener.add(to: &configuration, at: &logins, isGoverned: declaration != nil)
+        }
+        if let loginPort, loginPort != 0, logins.isEmpty {
+            try LoginListener.require(at: loginPort, among: configuration.settings())
         }
         // A page can do without a part that is late, but a start on a busy build machine cannot.
         if declaration != nil { configuration.setDefault("myelin.portal.deadline.factor", "5") }

@@ -52,4 +52,4 @@ EXPOSE 8080 8081 9092 9093 9190 9191 9644
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s --retries=3 CMD ["/usr/lib/myelin/healthcheck"]
 # Applications of the portal log in at 9093.
-CMD ["myelin-standalone", "--login-port", "9093"]
+CMD ["myelin-standalone", "--default-login-port", "9093"]

@@ -82,7 +82,7 @@ class Node:
         return [
             *self.wrapper, str(BINARIES / "myelin-standalone"), "--data", str(self.data), *kafka,
             "--rpc-port", str(self.rpc_port), "--admin-port", str(self.admin_port), *portal,
-            "--registry-port", str(self.registry_port), "--login-port", str(self.login_port), *settings, *self.arguments,
+            "--registry-port", str(self.registry_port), "--default-login-port", str(self.login_port), *settings, *self.arguments,
         ]
 
     def start(self, seconds=PATIENCE):

@@ -135,6 +135,12 @@ def test_the_login_port_that_a_node_chose_stays_after_a_restart(own_node):
     assert f"127.0.0.1:{port}" in node.says("is ready")
 
 
+def test_a_login_port_beside_a_sasl_listener_is_refused(tmp_path):
+    kafka, login, rpc, admin = free_ports(4)
+    flags = ["--rpc-port", rpc, "--admin-port", admin, "--set", f"listeners=SASL_PLAINTEXT://127.0.0.1:{kafka}"]
+    assert_refused(run("--data", tmp_path, "--login-port", login, *flags), "--login-port", f"SASL listener on port {kafka}")
+
+
 def test_a_node_without_its_portal_serves_records_and_schemas(own_node, topic):
     node = own_node(arguments=["--no-portal"])
     create(node, topic)
