@@ -35,6 +35,19 @@ struct PortalChoiceTests {
         }
     }
 
+    @Test("the commands that log in take --portal like the others", arguments: ["register", "login", "token"])
+    func portalOption(command: String) async throws {
+        try await ScriptedPortal.with { portal in
+            let words = ["portal", command, "--portal", portal.url, "--email", "a@example.com", "--password-file", "-"]
+            let other = ["MYELIN_PORTAL": "http://" + (try await stoppedNode())]
+            let both = await run(words + [portal.url + "/other"], at: portal, environment: other, input: "secret\n")
+            #expect(both.errors.contains("two addresses"))
+            let one = await run(words, at: portal, environment: other, input: "secret\n")
+            // This portal refuses every call without a token.
+            #expect(one.errors.contains("this needs a valid token"), "\(one.errors)")
+        }
+    }
+
     @Test("a named cluster that is down is not exchanged for the portal, unless --portal says so")
     func namedCluster() async throws {
         try await ScriptedPortal.with { portal in

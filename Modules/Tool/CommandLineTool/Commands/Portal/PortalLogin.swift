@@ -42,11 +42,17 @@ struct PortalLoginOptions: ParsableArguments {
         completion: .file())
     var passwordFile: String?
 
+    @Option(name: .customLong("portal"), help: ArgumentHelp("Another way to give the address.", valueName: "url"))
+    var optionURL: String?
+
     @OptionGroup var connection: ConnectionOptions
 
     func portal(in context: CommandEnvironment) throws -> PortalSession {
+        if let url, let optionURL, url != optionURL {
+            throw Failure.usage("\(url) and --portal \(optionURL) are two addresses", advice: ["Give one of them."])
+        }
         var options = try PortalOptions.parse([])
-        options.portal = url
+        options.portal = url ?? optionURL
         var portal = try options.session(connection, in: context)
         portal.token = nil
         return portal
