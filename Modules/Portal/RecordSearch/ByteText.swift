@@ -28,6 +28,12 @@ package enum ByteText {
         return String(decoding: text, as: UTF8.self)
     }
 
+    /// A text for a file that also has escaped bytes. If it could be taken for those, it is escaped too.
+    package static func unmistakable(_ text: String) -> String {
+        guard text.utf8.contains(backslash), escaped(unescaped(text)) == text else { return text }
+        return escaped(Array(text.utf8))
+    }
+
     /// The bytes that `escaped` turns into this text.
     package static func unescaped(_ text: String) -> [UInt8] {
         var (rest, bytes) = (Array(text.utf8)[...], [UInt8]())

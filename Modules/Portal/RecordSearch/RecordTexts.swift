@@ -15,15 +15,23 @@ package struct RecordTexts: Sendable {
         package fileprivate(set) var plain: String?
         /// Whether `plain` is only the payload of Connect's JSON.
         package fileprivate(set) var isPayload = false
+        /// Whether `encoded` stands for bytes that are not text.
+        package fileprivate(set) var isBinary = false
 
         fileprivate static let hidden = Part(encoded: RecordTexts.placeholder)
+    }
+
+    package struct Header: Sendable {
+        package let name: String
+        package let value: String?
+        package let isNameBinary, isValueBinary: Bool
     }
 
     fileprivate static let placeholder = maskedValue.stringValue ?? ""
 
     package private(set) var key: Part?
     package private(set) var value: Part?
-    package private(set) var headers: [(name: String, value: String?)] = []
+    package private(set) var headers: [Header] = []
     /// How the value is stored: `avro`, `protobuf` or `json` with a registered schema, or else `text` or `binary`.
     package private(set) var format: String?
     /// Nil unless the value names the schema that has decoded it by an ID.
@@ -102,7 +110,11 @@ package struct RecordTexts: Sendable {
     ) {
         // A byte that is no text takes four characters.
         for header in all where budget.spend(text: 5 * (header.key.count + (header.value?.count ?? 0))) {
-            headers.append((ByteText.shown(header.key.array), header.value.map { text(header.key, $0) }))
+            headers.append(
+                Header(
+                    name: ByteText.shown(header.key.array), value: header.value.map { text(header.key, $0) },
+                    isNameBinary: !ByteText.isText(header.key.array),
+                    isValueBinary: header.value.map { !ByteText.isText($0.array) } ?? false))
         }
     }
 
@@ -111,17 +123,20 @@ package struct RecordTexts: Sendable {
     }
 
     private static func part(_ shown: ShownPart, _ budget: WorkBudget) -> Part? {
-        guard let encoded = text(of: shown.encoded, budget) else { return nil }
-        let plain = shown.plain.flatMap { text(of: $0, budget) }
-        return Part(encoded: encoded, plain: plain == encoded ? nil : plain, isPayload: shown.isPayload)
+        guard let (encoded, isBinary) = text(of: shown.encoded, budget) else { return nil }
+        let plain = shown.plain.flatMap { text(of: $0, budget)?.text }
+        return Part(
+            encoded: encoded, plain: plain == encoded ? nil : plain, isPayload: shown.isPayload, isBinary: isBinary)
     }
 
-    private static func text(of form: ShownPart.Form, _ budget: WorkBudget) -> String? {
-        guard case .text(let stored) = form else { return form.document(budget)?.text(within: budget) }
+    private static func text(of form: ShownPart.Form, _ budget: WorkBudget) -> (text: String, isBinary: Bool)? {
+        guard case .text(let stored) = form else {
+            return form.document(budget)?.text(within: budget).map { ($0, false) }
+        }
         guard budget.spend(text: 2 * stored.count) else { return nil }
         let bytes = stored.array
-        if ByteText.isText(bytes) { return String(decoding: bytes, as: UTF8.self) }
-        return budget.spend(steps: bytes.count / 4, bytes: 8 * bytes.count) ? ByteText.escaped(bytes) : nil
+        if ByteText.isText(bytes) { return (String(decoding: bytes, as: UTF8.self), false) }
+        return budget.spend(steps: bytes.count / 4, bytes: 8 * bytes.count) ? (ByteText.escaped(bytes), true) : nil
     }
 
     private static func format(of bytes: SharedBytes, _ reading: RecordSchemas.Reading, _ budget: WorkBudget) -> String

@@ -15,6 +15,7 @@ from harness.lake.workers import sql
 from harness.portal.api import Pages, Portal
 from harness.portal.command_line import tool
 from harness.portal.tenant_clients import Team, answered
+from harness.producer import Producer
 from harness.waiting import until
 
 PORTAL_SETTINGS = {
@@ -162,6 +163,34 @@ def test_an_export_loads_back_with_its_values(portal, shop, tmp_path):
     copy = shop.team.topic("copy", partitions=1)
     portal.node.myelin("topic", "produce", copy, "--input", "csv", "--file", str(tmp_path / "export.csv"))
     assert [list(json.loads(line).values()) for line in portal.node.myelin("topic", "consume", copy).stdout.splitlines()] == rows
+
+
+def test_a_download_loads_back_with_its_bytes_and_the_texts_that_look_like_them(portal, shop, tmp_path):
+    source, copy = (shop.team.topic(name, partitions=1) for name in ("bytes", "bytes-copy"))
+    producer = Producer({"bootstrap.servers": portal.node.bootstrap})
+    for part in (b"\xff", rb"\xff", rb"\x5cxff", b"a\0\\"):
+        producer.produce(source, part, part, headers=[("h", part), (r"\xff", b"")])
+    assert producer.flush() == 0
+    (tmp_path / "download.csv").write_bytes(shop.team.account.get(f"topics/{source}/records/download?format=csv").content)
+    portal.node.myelin("topic", "produce", copy, "--input", "csv", "--file", str(tmp_path / "download.csv"))
+
+    def records(topic):
+        lines = portal.node.myelin("topic", "consume", topic, "--output", "json").stdout.splitlines()
+        return sorted(json.dumps(json.loads(line) | {"topic": None, "offset": None}) for line in lines)
+
+    assert records(copy) == records(source) and len(records(copy)) == 4
+
+
+def test_a_rounded_number_is_read_only_with_a_cast(shop):
+    account, topic = shop.team.account, shop.team.topic("amounts")
+    schema = json.dumps({"type": "object", "properties": {"n": {"type": "number"}}})
+    assert account.post(f"topics/{topic}/schemas/value/versions", {"schema": schema, "format": "JSON"}).ok
+    answered(account.post(f"topics/{topic}/records", {"value": '{"n": 9007199254740993}'}), 201)
+    answered(account.call("PUT", f"topics/{topic}/table", {"lagSeconds": 1}))
+    until(lambda: shop.team.get(f"topics/{topic}/table")["records"] == 1)
+    assert "cast n::DOUBLE" in sql(account, f"SELECT n FROM {topic}", 422)["detail"]
+    assert sql(account, f"SELECT n::DOUBLE FROM {topic}")["rows"] == [[2**53]]
+    assert sql(account, f"SELECT _rest->>'n' FROM {topic}")["rows"] == [[str(2**53 + 1)]]
 
 
 def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, shop):

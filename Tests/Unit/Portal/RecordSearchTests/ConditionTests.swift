@@ -284,6 +284,14 @@ struct RecordTableTests {
         #expect(csv.header + line == "\(head)t,1,2,k,\(cell),,\r\n")
     }
 
+    @Test(
+        "a download escapes a text that could be taken for escaped bytes",
+        arguments: [
+            (#"\xff"#, #"\x5cxff"#), (#"\x5cxff"#, #"\x5cx5cxff"#), (#"\x41"#, #"\x41"#), (#"é\xff"#, #"é\xff"#),
+            (#"\xff\n"#, #"\xff\n"#),
+        ])
+    func escapedText(text: String, cell: String) { #expect(ByteText.unmistakable(text) == cell) }
+
     @Test("CSV has the whole value of a record that its columns do not hold")
     func rest() {
         let rows = fields([#"{"a.b":1,"a":{"b":2}}"#])

@@ -219,11 +219,22 @@ struct CSVLoadingTests {
     }
 
     @Test(
+        "a download gives back bytes that are not text, and texts that look like them",
+        arguments: [
+            (#"a\xff\x00"#, [0x61, 0xff, 0]), (#"\x5cxff"#, Array(#"\xff"#.utf8)), (#"\x41"#, Array(#"\x41"#.utf8)),
+            (#"é\xff"#, Array(#"é\xff"#.utf8)), (#"\xff\n"#, Array(#"\xff\n"#.utf8)),
+        ] as [(String, [UInt8])])
+    func downloadedBytes(cell: String, bytes: [UInt8]) throws {
+        let headers = CSVWriter.cell(JSONValue.object([JSONMember(cell, .string(cell))]).text)
+        let names = "\u{feff}_timestamp,_partition,_offset,_key,_value,_headers\r\n"
+        let record = try LoadedFile(names + "-,0,7,\(cell),\(cell),\(headers)\r\n").records[0].record
+        let parts = [record.key, record.value, record.headers[0].key, record.headers[0].value]
+        #expect(parts.allSatisfy { $0 == SharedBytes(bytes) })
+    }
+
+    @Test(
         "a download that cannot give its records back is refused, with the option that copies them",
         arguments: [
-            (#"_key,_value,_headers\#n-,0,7,\xff,v,"#, "has bytes"),
-            (#"_key,_value,_headers\#n-,0,7,k,a\x00,"#, "has bytes"),
-            (#"_key,_value,_headers\#n-,0,7,k,v,"{""h"":""\\x80""}""#, "has bytes"),
             ("_key,_operation,id,op,source.connector,_value,_headers\n-,0,7,k,insert,1,c,mysql,,", "is a change event"),
             ("_key,payload.op,payload.source.connector,_value,_headers\n-,0,7,k,c,mysql,,", "is a change event"),
         ])

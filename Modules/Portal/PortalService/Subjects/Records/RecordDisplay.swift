@@ -59,9 +59,13 @@ struct RecordDisplay: Sendable {
         seen.plainValue = texts.value?.plain
         seen.isKeyPayload = texts.key?.isPayload == true
         seen.isValuePayload = texts.value?.isPayload == true
-        seen.headers = texts.headers.map { name, value in
-            let isHidden = !mask.isEmpty && value != nil && DeadLetter.mayQuoteRecord(header: name)
-            return SeenRecord.Header(name: name, value: isHidden ? FieldMask.placeholder : value)
+        seen.isKeyBinary = texts.key?.isBinary == true
+        seen.isValueBinary = texts.value?.isBinary == true
+        seen.headers = texts.headers.map { text in
+            let isHidden = !mask.isEmpty && text.value != nil && DeadLetter.mayQuoteRecord(header: text.name)
+            var header = SeenRecord.Header(name: text.name, value: isHidden ? FieldMask.placeholder : text.value)
+            (header.isNameBinary, header.isValueBinary) = (text.isNameBinary, text.isValueBinary)
+            return header
         }
         seen.format = texts.format
         seen.schemaID = texts.schemaID

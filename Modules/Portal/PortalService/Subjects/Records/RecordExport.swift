@@ -113,14 +113,21 @@ package final class RecordExport: Sendable {
 extension SeenRecord {
     fileprivate func line(in csv: RecordCSV) -> String {
         csv.line(
-            time: TimeText.format(timestamp), partition: partition, offset: offset, key: exportedKey,
-            value: exportedValue, fields: fields, headers: headers.isEmpty ? nil : exportedHeaders.text)
+            time: TimeText.format(timestamp), partition: partition, offset: offset,
+            key: exportedKey.map { Self.cell($0, isBinary: isKeyBinary) },
+            value: exportedValue.map { Self.cell($0, isBinary: isValueBinary) }, fields: fields,
+            headers: headers.isEmpty ? nil : exportedHeaders.text)
     }
+
+    private static func cell(_ text: String, isBinary: Bool) -> String { isBinary ? text : ByteText.unmistakable(text) }
 
     /// Few programs read an object with a repeated name whole, so such headers are a list, as in a table.
     private var exportedHeaders: JSONValue {
-        let members = headers.map { JSONMember($0.name, $0.value.map(JSONValue.string) ?? .null) }
-        guard Set(headers.map(\.name)).count < headers.count else { return .object(members) }
+        let members = headers.map { header in
+            let value = header.value.map { JSONValue.string(Self.cell($0, isBinary: header.isValueBinary)) }
+            return JSONMember(Self.cell(header.name, isBinary: header.isNameBinary), value ?? .null)
+        }
+        guard Set(members.map(\.name)).count < headers.count else { return .object(members) }
         return .array(members.map { ["key": .string($0.name), "value": $0.value] })
     }
 }

@@ -10,6 +10,8 @@ package struct SeenRecord: Sendable {
     package struct Header: Sendable {
         package var name: String
         package var value: String?
+        /// Whether those stand for bytes that are not text.
+        var isNameBinary = false, isValueBinary = false
 
         package init(name: String, value: String?) { (self.name, self.value) = (name, value) }
     }
@@ -28,6 +30,8 @@ package struct SeenRecord: Sendable {
     package var plainKey, plainValue: String?
     /// Whether those are only the payloads of Connect's JSON.
     var isKeyPayload = false, isValuePayload = false
+    /// Whether the key and the value stand for bytes that are not text.
+    var isKeyBinary = false, isValueBinary = false
     /// The plain forms for programs, which rely on the `schema` and the `payload` of Connect's JSON.
     package var exportedKey: String? { isKeyPayload ? key : plainKey ?? key }
     package var exportedValue: String? { isValuePayload ? value : plainValue ?? value }

@@ -53,10 +53,8 @@ struct ExportedRecord {
     func restore(_ record: inout ProducerRecord, from row: SharedBytes, isKeyJSON: Bool) throws(Failure) {
         guard case .object(let cells)? = try? JSONValue(record: row) else { throw Failure("is nested too deeply") }
         let own = JSONValue.object(cells.filter { columns.contains($0.name) && $0.value != .null })
-        let headers = Self.headers(in: own["_headers"])
-        guard let headers, own["_value_bytes"] == nil, own["_key_bytes"] == nil || own["_key"] != nil,
-            !isDownload || !Self.hasEscapedBytes(own)
-        else {
+        let headers = headers(in: own["_headers"])
+        guard let headers, own["_value_bytes"] == nil, own["_key_bytes"] == nil || own["_key"] != nil else {
             throw Failure("has bytes that are not text", advice: [Self.exactCopyAdvice])
         }
         // Its paths do not tell a dot in a name from a step, and Protobuf's unknown fields have no form in JSON.
@@ -66,8 +64,7 @@ struct ExportedRecord {
         }
         record.headers = headers + record.headers
         if record.key == nil, let key = own["_key"]?.stringValue {
-            let needsQuotes = isKeyJSON && (try? JSONValue(parsing: key)) == nil
-            record.key = SharedBytes(needsQuotes ? JSONValue.string(key).text : key)
+            record.key = isKeyJSON ? json(ofKey: key) : bytes(of: key)
         }
         // A download has a dash for a record without a time.
         if let time = own["_timestamp"], time != "-" {
@@ -86,21 +83,38 @@ struct ExportedRecord {
         }
     }
 
-    /// A download shows bytes that are not text in printable ASCII, with `\xNN` for all others and for a backslash.
-    /// Nothing tells that from a text which is spelled so.
-    private static func hasEscapedBytes(_ value: JSONValue) -> Bool {
-        switch value {
-        case .array(let elements): return elements.contains(where: hasEscapedBytes)
-        case .object(let members):
-            return members.contains { hasEscapedBytes(.string($0.name)) || hasEscapedBytes($0.value) }
-        case .string(let text):
-            let parts = text.utf8.split(separator: UInt8(ascii: "\\"), omittingEmptySubsequences: false)
-            return parts.count > 1 && text.utf8.allSatisfy { (0x20..<0x7f).contains($0) }
-                && parts.dropFirst().allSatisfy {
-                    $0.first == UInt8(ascii: "x") && $0.dropFirst().prefix(2).count(where: hexDigits.contains) == 2
-                }
-        case .null, .boolean, .number: return false
+    /// The bytes of a key, a value or a part of a header.
+    private func bytes(of cell: String) -> SharedBytes {
+        (isDownload ? Self.unescaped(cell) : nil).map { SharedBytes($0) } ?? SharedBytes(cell)
+    }
+
+    /// Nil unless the cell is spelled as a download spells bytes: printable ASCII as it is, and `\xNN` for all others
+    /// and for a backslash. A text that is spelled so is escaped in the same way.
+    private static func unescaped(_ cell: String) -> [UInt8]? {
+        func isPlain(_ byte: UInt8) -> Bool { (0x20..<0x7f).contains(byte) && byte != UInt8(ascii: "\\") }
+        guard cell.utf8.contains(UInt8(ascii: "\\")) else { return nil }
+        var (rest, bytes) = (Array(cell.utf8)[...], [UInt8]())
+        while let first = rest.popFirst() {
+            if isPlain(first) {
+                bytes.append(first)
+                continue
+            }
+            let digits = rest.dropFirst().prefix(2).compactMap { hexDigits.firstIndex(of: $0) }
+            guard first == UInt8(ascii: "\\"), rest.first == UInt8(ascii: "x"), digits.count == 2,
+                case let byte = UInt8(digits[0] << 4 | digits[1]), !isPlain(byte)
+            else { return nil }
+            bytes.append(byte)
+            rest = rest.dropFirst(3)
         }
+        return bytes
+    }
+
+    /// The key as the encoder of a key schema takes it. That refuses bytes that are not text, which so stay unquoted.
+    private func json(ofKey cell: String) -> SharedBytes {
+        let key = bytes(of: cell)
+        let text = key.text(in: 0..<key.count)
+        let isText = text == cell || Self.unescaped(text) != nil
+        return isText && (try? JSONValue(parsing: text)) == nil ? SharedBytes(JSONValue.string(text).text) : key
     }
 
     /// Whether the value has the fields by which the portal knows Debezium's envelope.
@@ -115,10 +129,10 @@ struct ExportedRecord {
         return columns.contains(name) && (isDownload || column.hasSuffix("__2")) ? name : column
     }
 
-    /// Nil if one of them is binary.
-    private static func headers(in cell: JSONValue?) -> [RecordHeader]? {
+    /// Nil if a table's export has a binary one.
+    private func headers(in cell: JSONValue?) -> [RecordHeader]? {
         func header(_ name: String, _ value: JSONValue?) -> RecordHeader {
-            RecordHeader(key: SharedBytes(name), value: value?.stringValue.map { SharedBytes($0) })
+            RecordHeader(key: bytes(of: name), value: value?.stringValue.map(bytes))
         }
         switch cell {
         case nil: return []
@@ -134,7 +148,7 @@ struct ExportedRecord {
     /// - Parameter original: The cell `_value`. It has the fields without a column, and each value as it was sent.
     private func value(of fields: [JSONMember], original: String?) -> SharedBytes? {
         let filled = fields.filter { $0.value != .null }
-        if filled.isEmpty, original != nil || isDownload { return original.map { SharedBytes($0) } }
+        if filled.isEmpty, original != nil || isDownload { return original.map(bytes) }
         let document = original.flatMap { try? JSONValue(record: SharedBytes($0)) }
         guard let original, case .object(var members)? = document else {
             var members = isDownload ? [] : fields
