@@ -30,14 +30,12 @@ package struct ColumnRefusals {
     /// - Throws: `.refused` with the column, the cause and the remedies.
     package func require(_ check: ColumnCheck, limits: QueryLimits) async throws(DuckDBFault) {
         try requireDistinctNames(check)
-        let marked = tables.flatMap { name, table in
-            let mixed = table.schema.mixedColumns.map { MarkedColumn(table: name, path: $0, kinds: $1.mixedKinds) }
-            let encrypted = coversCiphertext ? table.schema.encryptedPaths : []
-            return mixed + encrypted.map { MarkedColumn(table: name, path: $0, kinds: nil) }
+        let schemas = tables.mapValues(\.schema)
+        let encrypted = schemas.flatMap { name, schema in
+            (coversCiphertext ? schema.encryptedPaths : []).map { MarkedColumn(table: name, path: $0, mark: nil) }
         }
-        guard let misuse = try await check.misuse(of: marked, on: tables.mapValues(\.schema), limits: limits) else {
-            return
-        }
+        let marked = MarkedColumn.all(in: schemas) + encrypted
+        guard let misuse = try await check.misuse(of: marked, on: schemas, limits: limits) else { return }
         throw .refused(([misuse.problem] + [misuse.column.map(advice)].compactMap(\.self)).joined(separator: ". "))
     }
 
@@ -55,14 +53,10 @@ package struct ColumnRefusals {
 
     private func advice(for column: MarkedColumn) -> String {
         let path = column.path.joined(separator: ".")
-        guard let kinds = column.kinds, let table = tables[column.table] else {
+        guard let mark = column.mark, let table = tables[column.table] else {
             return "'\(path)' is encrypted, so the query sees only its ciphertext. Decrypt it in a consumer, or write "
                 + "\(path)::VARCHAR to work on the ciphertext"
         }
-        let field = table.schema.mixedColumns.first { $0.path == column.path }?.field
-        let isDecimal = field?.isDecimalText == true
-        let (number, caveat) = Self.numberType(for: field)
-        let type = kinds.contains(.numbers) ? number : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
         // A query cannot write a path that leads through a list or a map.
         var shape: IcebergType? = .structure(table.schema.fields)
         for name in column.path {
@@ -73,19 +67,26 @@ package struct ColumnRefusals {
             }
         }
         let value = shape == nil ? "VALUE" : path
+        let declaration = mark.advice(at: path, topic: table.topic)
+        guard let kinds = mark.kinds else {
+            return "\(declaration). For a range, use >= and <, which are exact. Otherwise write "
+                + "date_trunc('microseconds', \(value)) to accept that precision"
+        }
+        let isDecimal = mark.isDecimalText
+        let (number, caveat) = Self.numberType(for: mark)
+        let type = kinds.contains(.numbers) ? number : kinds.contains(.times) ? "TIMESTAMPTZ" : "BOOLEAN"
         let target = "(\(value) AS \(Self.name(of: shape, holding: type)))"
         let cast = isDecimal ? "CAST\(target)\(caveat), or " : "TRY_CAST\(target), or "
         let casts = kinds.isDisjoint(with: [.numbers, .times, .booleans]) ? "" : cast
         let subject = shape == nil ? "each of its values" : "it"
         let text = "\(value)::\(Self.name(of: shape, holding: "VARCHAR")) if you mean its text"
-        let declaration = field?.mixedKindsAdvice(at: path, topic: table.topic) ?? ""
         return "\(declaration). \(isDecimal ? "Cast" : "Or cast") \(subject) in the query: \(casts)\(text)"
     }
 
     /// The SQL type for the numbers of a mixed column, and what the author has to know about a cast to it.
-    private static func numberType(for field: IcebergField?) -> (name: String, caveat: String) {
-        guard let field, field.isDecimalText else { return ("DOUBLE", "") }
-        guard let scale = field.decimalTextScale else {
+    private static func numberType(for mark: ColumnMark) -> (name: String, caveat: String) {
+        guard case .decimalText(let scale) = mark else { return ("DOUBLE", "") }
+        guard let scale else {
             return ("DECIMAL(38, 9)", " with as many decimal places as it needs, because it rounds to those")
         }
         guard scale <= 38 else { return ("DOUBLE", ", which rounds, because no decimal type has \(scale) places") }

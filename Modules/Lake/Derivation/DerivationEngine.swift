@@ -91,7 +91,7 @@ package actor DerivationEngine {
 
     /// Ends the slice before a record that needs other columns. It is a fault once its partition has reached it.
     private func fitting(_ input: SliceInput, of batches: [InputBatches]) throws(DerivationFault) -> SliceInput {
-        let found = [try outgrowths.first(in: input, written: writer.schema), exactness.firstUnmet(in: input)]
+        let found = [exactness.firstUnmet(in: input), try outgrowths.first(in: input, written: writer.schema)]
         guard let (number, outgrowth) = found.compactMap(\.self).min(by: { $0.0 < $1.0 }) else { return input }
         guard !input.parts.contains(where: { $0.numbers.lowerBound == number }) else { throw .outgrown(outgrowth) }
         var shorter = limits

@@ -68,9 +68,20 @@ package struct DerivationPlan: Sendable {
                 of: query.fields, in: namespace, after: schema, descriptions: documentation.texts)
         case .json(let members, hasSchema: true):
             let schema = JSONForm.schema(of: members).adding(["title": .string(topic)])
-            return documentation.added(toJSONSchema: schema).text
+            return documentation.added(toJSONSchema: schema, of: .record(query.fields)).text
         case .json: return nil
         }
+    }
+
+    /// The output's `present` schema with the descriptions of this plan, which have the marks of its columns.
+    package func schema(_ present: String, forTopic topic: String, describedAgainBy documentation: FieldDocumentation)
+        throws(DerivedRefusal) -> String?
+    {
+        // Only the portal knows the tags of encrypted fields, and only Avro has them.
+        guard case .avro = encoding, let known = try? JSONValue(parsing: present, depthMax: 256) else {
+            return try schema(forTopic: topic, documentation)
+        }
+        return documentation.added(to: known).text
     }
 
     /// The record's value as people read it, by the names of the columns; null if it is too large to decode.

@@ -67,6 +67,7 @@ extension DerivedTopics<Draft> {
     /// - Parameter lineage: Nil if no column has another type.
     public mutating func widen(_ seen: DerivedTopic, to definition: DerivedDefinition, lineage: QueryLineage?) throws {
         guard var derived = try find(DerivedTopic.self, seen.id), derived == seen else { return }
+        if definition.schema != derived.definition.schema { derived.prepareAgain() }
         derived.definition = definition
         derived.revision += 1
         try noteSources(of: derived)

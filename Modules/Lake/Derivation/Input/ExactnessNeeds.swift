@@ -12,8 +12,7 @@ struct ExactnessNeeds {
     init(of plan: DerivationPlan) {
         let analysis = plan.query.analysis
         // The result gets these times untruncated, be it as a timestamp, a text or a number.
-        let times = zip(plan.query.fields, analysis.columns)
-            .flatMap { field, column in column.spelled.union(field.type.holdsTimestamp ? column.untruncated : []) }
+        let times = analysis.columns.flatMap { $0.spelled.union($0.type.holdsTime ? $0.untruncated : []) }
         // The first and the last time compare as the infinities do.
         let passed = analysis.columns.filter { $0.type != .scalar("BOOLEAN") }.flatMap(\.sources)
         for column in LeafColumn.all(in: plan.writtenColumns.recordFields) {
@@ -52,16 +51,5 @@ struct ExactnessNeeds {
             return (number, Outgrowth(partition: origin.partition, offset: origin.record.offset, need: need))
         }
         return nil
-    }
-}
-
-extension OutputType {
-    fileprivate var holdsTimestamp: Bool {
-        switch self {
-        case .timestamp, .localTimestamp: true
-        case .list(let inner), .map(let inner): inner.holdsTimestamp
-        case .record(let fields): fields.contains(where: \.type.holdsTimestamp)
-        default: false
-        }
     }
 }

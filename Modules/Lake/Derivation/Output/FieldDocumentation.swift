@@ -40,7 +40,7 @@ package struct FieldDocumentation {
         for column in analysis.columns {
             for (members, mark) in column.textMarks {
                 let path = ([column.name.lowercased()] + members).joined(separator: ".")
-                texts[path] = texts[path].map { "\(mark) \($0)" } ?? mark
+                texts[path] = texts[path].map { "\(mark.text) \($0)" } ?? mark.text
             }
         }
     }
@@ -52,8 +52,10 @@ package struct FieldDocumentation {
         case .object(let members):
             let field = schema["type"] == "record" ? nil : schema["name"]?.stringValue
             let path = field.map { path + [$0.lowercased()] } ?? path
-            let described = JSONValue.object(members.map { JSONMember($0.name, added(to: $0.value, below: path)) })
-            guard field != nil, case let name = path.joined(separator: ".") else { return described }
+            let name = path.joined(separator: ".")
+            let kept = members.filter { $0.name != "doc" || field == nil || texts[name] == nil }
+            let described = JSONValue.object(kept.map { JSONMember($0.name, added(to: $0.value, below: path)) })
+            guard field != nil else { return described }
             let tags = tags[name].map { JSONValue.array($0.map(JSONValue.string)) }
             return described.adding(
                 JSONValue(omittingEmpty: ["doc": texts[name].map(JSONValue.string), "confluent:tags": tags]))
@@ -62,17 +64,24 @@ package struct FieldDocumentation {
     }
 
     /// The JSON Schema with the description of each property.
-    func added(toJSONSchema schema: JSONValue, below path: [String] = []) -> JSONValue {
+    ///
+    /// A property may have another name than its column, such as `a.b` for `a_x2Eb`, so its position finds the column.
+    func added(toJSONSchema schema: JSONValue, of type: OutputType, below path: [String] = []) -> JSONValue {
         guard case .object(let members) = schema else { return schema }
         return .object(
             members.map { member in
-                guard member.name == "properties", case .object(let properties) = member.value else {
-                    return JSONMember(member.name, added(toJSONSchema: member.value, below: path))
+                switch type {
+                case .list(let element), .map(let element):
+                    return JSONMember(member.name, added(toJSONSchema: member.value, of: element, below: path))
+                default: break
                 }
-                let described = properties.map { property in
-                    let inner = path + [property.name.lowercased()]
+                guard case .record(let fields) = type, case .object(let properties) = member.value else {
+                    return member
+                }
+                let described = zip(properties, fields).map { property, field in
+                    let inner = path + [field.name.lowercased()]
                     let text = texts[inner.joined(separator: ".")].map(JSONValue.string)
-                    let value = added(toJSONSchema: property.value, below: inner)
+                    let value = added(toJSONSchema: property.value, of: field.type, below: inner)
                     return JSONMember(property.name, value.adding(JSONValue(omittingEmpty: ["description": text])))
                 }
                 return JSONMember(member.name, .object(described))

@@ -16,7 +16,7 @@ extension JSONForm {
         case .integer: return nullable("integer")
         case .float, .double, .decimal: return nullable("number")
         // JSON Schema's formats of times all need a zone.
-        case .string, .inputText, .mixedText, .time, .timestamp(isLocal: true): return nullable("string")
+        case .string, .inputText, .mixedText, .keyText, .time, .timestamp(isLocal: true): return nullable("string")
         case .date: return nullable("string").adding(["format": "date"])
         case .timestamp: return nullable("string").adding(["format": "date-time"])
         case .document: return [:]

@@ -29,6 +29,9 @@ indirect enum JSONForm: Sendable {
     /// Other text of a mixed column, in plain JSON. Its numbers and booleans are written as such, because the output's
     /// table would compare them as text if they were strings.
     case mixedText(ValueKinds)
+    /// Text of a mixed column that is the key too. Only a number in which a broker recognizes the key's text is written
+    /// as such, and in a copy of the input's field only if the record has it so.
+    case keyText(isOfInput: Bool)
     case array(JSONForm)
     case map(JSONForm)
     case object([Member])
@@ -47,15 +50,17 @@ indirect enum JSONForm: Sendable {
             let form = JSONForm(field.type, copying: sources[index], isInputField: isOfInput && isField && !isKey)
             // A broker hides a key that repeats a masked value, so the field has to have the key's text.
             if case .document = form, isKey { return Member(name, .string) }
-            return Member(
-                name, hasSchema || isKey ? form : form.marked(query.analysis.columns[index].textMarks, field.type))
+            guard !hasSchema else { return Member(name, form) }
+            let marked = form.marked(query.analysis.columns[index].textMarks, field.type)
+            guard isKey, case .mixedText(let kinds) = marked else { return Member(name, marked) }
+            return Member(name, kinds.contains(.numbers) ? .keyText(isOfInput: isOfInput && isField) : .string)
         }
     }
 
     /// - Parameter marks: See `DerivedColumn.textMarks`.
-    private func marked(_ marks: [[String]: String], _ type: OutputType, at path: [String] = []) -> JSONForm {
+    private func marked(_ marks: [[String]: ColumnMark], _ type: OutputType, at path: [String] = []) -> JSONForm {
         switch (self, type) {
-        case (.string, _): marks[path].flatMap(ValueKinds.init(note:)).map(JSONForm.mixedText) ?? self
+        case (.string, _): marks[path]?.kinds.map(JSONForm.mixedText) ?? self
         case (.array(let form), .list(let element)): .array(form.marked(marks, element, at: path))
         case (.map(let form), .map(let element)): .map(form.marked(marks, element, at: path))
         case (.object(let members), .record(let fields)):

@@ -43,6 +43,13 @@ extension RowEncoder {
             let isNumber = kinds.contains(.numbers) && JSONNumber(validating: bare) != nil
             if isNumber || kinds.contains(.booleans) && Bool(bare) != nil { text = Array(bare.utf8) }
             writer.writeBytes(text)
+        case .keyText(let isOfInput):
+            try cursor.readQuoted(into: &text)
+            let bare = String(decoding: text.dropFirst().dropLast(), as: UTF8.self)
+            // A broker reads 10.0 and 1e1 as 10.
+            let spelling = JSONNumber(validating: bare).map { number in number.integer.map { "\($0)" } ?? bare }
+            if spelling == bare, !isOfInput || isBareInInput { text = Array(bare.utf8) }
+            writer.writeBytes(text)
         case .document:
             try cursor.readString(into: &text)
             let document = (try? JSONValue(parsing: text)) ?? .string(String(decoding: text, as: UTF8.self))

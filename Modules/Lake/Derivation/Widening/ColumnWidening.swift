@@ -50,7 +50,7 @@ package struct ColumnWidening {
         default: field.type = renumbered(needed).type
         }
         // A comment also says how the values are read.
-        if field.type != saved.type || saved.isProvisional || needed.hasKinds(beyond: saved) { field.doc = needed.doc }
+        if field.type != saved.type || saved.isProvisional || needed.isMarked(beyond: saved) { field.doc = needed.doc }
         return field
     }
 

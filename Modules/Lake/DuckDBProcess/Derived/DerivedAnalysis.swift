@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import Iceberg
 
 /// What is known of a query that gives the same rows however the records of its stream are sliced.
 public struct DerivedAnalysis: Sendable {
@@ -56,7 +57,7 @@ public struct DerivedColumn: Hashable, Sendable {
     package let spelled: Set<SourceField>
     /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
     public let copyOf: SourceField?
-    /// The `textMark` of each mixed column that it passes on without a cast, by the names of the members that lead to
+    /// The mark of each mixed column that it passes on without a cast, by the names of the members that lead to
     /// that text, in lower case. A list or a map adds none.
-    package let textMarks: [[String]: String]
+    package let textMarks: [[String]: ColumnMark]
 }

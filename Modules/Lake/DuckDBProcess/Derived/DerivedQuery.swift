@@ -106,7 +106,7 @@ public struct DerivedQuery: Sendable {
     ///
     /// - Parameter meant: The query with the stars that give the columns of the lineage.
     private func textMarks(of meant: String, _ lineage: PlanLineage) async throws(DerivedRefusal)
-        -> [[[String]: String]]
+        -> [[[String]: ColumnMark]]
     {
         let mixed = lineage.schemas.flatMap { table, schema in
             schema.mixedColumns.map { SourceField(table: table, id: $0.field.id, path: $0.path) }

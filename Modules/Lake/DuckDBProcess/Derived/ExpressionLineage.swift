@@ -12,14 +12,12 @@ struct ExpressionLineage {
     let bindings: [Int: [Origin]]
 
     /// A lambda numbers its own parameters. The columns that it captures are further arguments of its function.
-    private static let withoutColumns: Set = ["lambda_expr", "function_data", "return_type"]
+    static let withoutColumns: Set = ["lambda_expr", "function_data", "return_type"]
     /// These functions and operators pass on or compare whole values.
     private static let keepingWhole: Set = [
         "struct_pack", "list_value", "list", "first", "min", "max", "count", "OPERATOR_COALESCE", "OPERATOR_IS_NULL",
         "OPERATOR_IS_NOT_NULL",
     ]
-    /// These functions drop the last digits of a time, because the author has asked for that.
-    private static let truncating: Set = ["date_trunc", "datetrunc", "time_bucket"]
 
     func origins(of expressions: [JSONValue]) throws(DerivedRefusal) -> [Origin] { try expressions.map(origin) }
 
@@ -61,7 +59,7 @@ struct ExpressionLineage {
         if keepsWhole || function == "__cast" && !SQLType(of: call).mayHoldDocument { return Origin(from: arguments) }
         let result = Origin(
             from: zip(call.list("children"), arguments).map { SQLType(of: $0).mayHoldDocument ? $1.rewritten : $1 })
-        return truncating.contains(function) ? result.truncated : result
+        return TimeDigits.truncating.contains(function) ? result.truncated : result
     }
 
     private static func part(pickedBy call: JSONValue, from arguments: [Origin]) -> Origin? {

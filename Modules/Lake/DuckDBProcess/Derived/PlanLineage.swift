@@ -18,6 +18,9 @@ struct PlanLineage {
         var joinedLookups: Set<TableName> = []
     }
 
+    /// An operator with the columns of each of its inputs.
+    typealias Step = (node: JSONValue, inputs: [[Origin]])
+
     let stream: TableName
     let schemas: [TableName: IcebergSchema]
     private(set) var result = Rows()
@@ -28,16 +31,19 @@ struct PlanLineage {
     private(set) var unnests = false
     /// Whether a step other than WHERE keeps or drops rows by the columns of one of the `Rows.joinedLookups`.
     private(set) var dropsByJoinedLookup = false
-    private var bindings: [Int: [Origin]] = [:]
+    private(set) var steps: [Step] = []
+    private(set) var bindings: [Int: [Origin]] = [:]
     private var commonTables: [Int: Rows] = [:]
 
     private static let equalComparisons: [JSONValue?] = ["COMPARE_EQUAL", "COMPARE_NOT_DISTINCT_FROM"]
     /// The id of a column that is not in the schema. A scan that needs no column reads `rowid`.
     private static let rowID = -1
 
-    /// - Parameter answer: What `json_serialize_plan` returns.
-    init(_ answer: JSONValue, stream: TableName, schemas: [TableName: IcebergSchema]) throws(DerivedRefusal) {
-        self.stream = stream
+    /// - Parameters:
+    ///   - answer: What `json_serialize_plan` returns.
+    ///   - stream: Nil for a query that reads only whole tables.
+    init(_ answer: JSONValue, stream: TableName?, schemas: [TableName: IcebergSchema]) throws(DerivedRefusal) {
+        self.stream = stream ?? TableName(namespace: "", name: "")
         self.schemas = schemas
         guard let plan = answer.list("plans").first else {
             throw .invalid("the query has no plan: \((answer["error_message"]?.stringValue ?? "").prefix(1_000))")
@@ -59,6 +65,7 @@ struct PlanLineage {
         if type == "RECURSIVE_CTE" { throw Self.notUnderstood("WITH RECURSIVE") }
         var inputs: [Rows] = []
         for child in node.list("children") { inputs.append(try rows(of: child)) }
+        steps.append((node, inputs.map(\.columns)))
         var rows = inputs.first ?? Rows()
         let expressions = node.list("expressions")
         switch type {

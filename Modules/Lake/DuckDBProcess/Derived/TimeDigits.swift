@@ -5,6 +5,8 @@ import Text
 ///
 /// An unknown function counts as one that does.
 enum TimeDigits {
+    /// These functions drop the last digits of a time, because the author has asked for that.
+    static let truncating: Set = ["date_trunc", "datetrunc", "time_bucket"]
     /// The result of each is the same whatever follows a time's microseconds.
     private static let coarse: Set = [
         "millennium", "century", "decade", "era", "year", "isoyear", "quarter", "month", "monthname", "week",
@@ -38,7 +40,7 @@ enum TimeDigits {
 
 extension SQLType {
     /// Whether it is a timestamp, or has one within it.
-    var holdsTime: Bool {
+    package var holdsTime: Bool {
         switch self {
         case .scalar(let name): name.hasPrefix("TIMESTAMP")
         case .decimal: false

@@ -7,20 +7,16 @@ extension ColumnCheck {
     ///
     /// - Parameter types: Those of the result's columns.
     func textMarks(of types: [SQLType], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
-        async throws(DuckDBFault) -> [[[String]: String]]
+        async throws(DuckDBFault) -> [[[String]: ColumnMark]]
     {
-        let marked = schemas.flatMap { table, schema in
-            schema.mixedColumns.map { MarkedColumn(table: table, path: $0.path, kinds: $0.field.mixedKinds) }
-        }
+        let marked = MarkedColumn.all(in: schemas).filter { $0.kinds != nil }
         let (values, columns) = try await arrivals(of: marked, on: schemas, limits: limits)
-        let fields = columns.map { column in schemas[column.table]?.mixedColumns.first { $0.path == column.path }?.field
-        }
         return types.enumerated().map { position, type in
             guard let value = values[position] else { return [:] }
             // A value that has lost its enum may be in any text of its column.
             let places = value.type.map { Self.enums(in: $0) } ?? type.textPaths.map { ($0, value.index) }
-            var marks: [[String]: String] = [:]
-            for (path, index) in places where fields.indices.contains(index) { marks[path] = fields[index]?.textMark }
+            var marks: [[String]: ColumnMark] = [:]
+            for (path, index) in places where columns.indices.contains(index) { marks[path] = columns[index].mark }
             return marks
         }
     }

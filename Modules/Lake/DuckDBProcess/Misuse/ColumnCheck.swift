@@ -2,10 +2,10 @@
 package import Iceberg
 import Text
 
-/// Finds out whether a query treats a `MarkedColumn` as plain text without saying so, expects `//` to cut off a
-/// fraction that it keeps, or has a `QuotedLiteral` that DuckDB would round.
+/// Finds out whether a query treats a `MarkedColumn` as plain text without saying so, needs nanoseconds that a column
+/// lacks, expects `//` to cut off a fraction that it keeps, or has a `QuotedLiteral` that DuckDB would round.
 ///
-/// DuckDB binds the query to empty tables in which each such column has a type of its own. Its binder then carries that
+/// DuckDB binds the query to empty tables in which each marked text has a type of its own. Its binder then carries that
 /// type through all subqueries, aliases, stars and nested values, and `MarkedPlan` sees where it arrives.
 /// - SeeAlso: docs/guides/sql.md
 package struct ColumnCheck: Sendable {
@@ -34,6 +34,36 @@ package struct ColumnCheck: Sendable {
         async throws(DuckDBFault) -> ColumnMisuse?
     {
         guard !schemas.isEmpty else { return nil }
+        let text = marked.filter { $0.mark != .cutTimes }
+        if let found = try await misuse(ofText: text, on: schemas, limits: limits) { return found }
+        return try await misuse(ofTimes: marked.filter { $0.mark == .cutTimes }, on: schemas, limits: limits)
+    }
+
+    /// DuckDB has no distinct type that still binds as a timestamp, so this follows the lineage of the real columns.
+    private func misuse(ofTimes marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> ColumnMisuse?
+    {
+        guard !marked.isEmpty else { return nil }
+        let outline = QueryOutline(of: source.tree)
+        let read = marked.filter { outline.mayReadUntruncated($0.path[0]) }
+        guard let first = read.first else { return nil }
+        let plan = try await plans(marking: [], on: schemas, limits: limits).marked
+        guard plan["error_message"] == nil || Self.serializationErrors.contains(plan["error_type"]) else { return nil }
+        do {
+            let queried = schemas.mapValues { IcebergSchema(fields: QueriedTable($0).fields) }
+            guard let use = try CutTimeUses(of: read, in: PlanLineage(plan, stream: nil, schemas: queried)).first()
+            else { return nil }
+            let problem = "its result would depend on the nanoseconds of \(use.column.quotedPath)"
+            return ColumnMisuse(problem: source.message(problem, at: use.offset), column: use.column)
+        } catch {
+            return ColumnMisuse(
+                problem: "its result may depend on the nanoseconds of \(first.quotedPath)", column: first)
+        }
+    }
+
+    private func misuse(ofText marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> ColumnMisuse?
+    {
         let mayRound = QuotedLiterals(in: source.tree).mayChange(on: schemas)
         guard mayRound || !marked.isEmpty || source.text.contains("//") else { return nil }
         let outline = QueryOutline(of: source.tree)

@@ -20,14 +20,15 @@ struct QueryOutline {
     private var rowNames: Set<String> = []
     /// How many references end with each name, in lower case.
     private var lastNames: [String: Int] = [:]
+    /// How many references have each name as a part and are not truncated right away, in lower case.
+    private var untruncatedCounts: [String: Int] = [:]
 
     /// - Parameter syntax: What `json_serialize_sql` returns.
     init(of syntax: JSONValue) { add(syntax) }
 
     /// False only if the query cannot read this top-level column.
     func mayRead(_ column: String) -> Bool {
-        hasUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys)
-            || names.contains { $0.lowercased() == column.lowercased() }
+        readsRows || names.contains { $0.lowercased() == column.lowercased() }
     }
 
     /// Whether it names the field at a path, or a whole value that has the field within it.
@@ -38,6 +39,11 @@ struct QueryOutline {
 
     /// Whether it may get a column that it does not name apart from the rest of its row.
     var mayPickUnnamedColumns: Bool { picksUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys) }
+
+    /// False only if the query reads this top-level column at most as an argument of `date_trunc` or the like.
+    func mayReadUntruncated(_ column: String) -> Bool { readsRows || untruncatedCounts[column.lowercased()] ?? 0 > 0 }
+
+    private var readsRows: Bool { hasUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys) }
 
     /// The places that the author's casts have in a plan.
     ///
@@ -60,6 +66,16 @@ struct QueryOutline {
         guard case .object = node else { return }
         let reference = node.list("column_names")
         names.formUnion((reference + node.list("using_columns")).compactMap(\.stringValue))
+        for name in reference + node.list("using_columns") {
+            untruncatedCounts[QuerySyntax.text(name), default: 0] += 1
+        }
+        if TimeDigits.truncating.contains(QuerySyntax.text(node["function_name"])) {
+            // An argument is the reference itself, or has it as its expression.
+            let arguments = (node.list("children") + node.list("arguments")).map { $0["expression"] ?? $0 }
+            for name in arguments.flatMap({ $0.list("column_names") }) {
+                untruncatedCounts[QuerySyntax.text(name), default: 0] -= 1
+            }
+        }
         if let last = reference.last { lastNames[QuerySyntax.text(last), default: 0] += 1 }
         if node["type"] == "BASE_TABLE" { rowNames.insert(QuerySyntax.text(node["alias"] ?? node["table_name"])) }
         if reference.count == 1 { references[QuerySyntax.text(reference[0]), default: []].append(Self.place(of: node)) }

@@ -109,13 +109,13 @@ package final class ResidentQuery: Sendable {
             cpuTimeMax: cpuTimeMax, outputBytesMax: outputBytesMax)
     }
 
-    /// Whether a cast keeps each value, or else fails, and text has only the kinds that the query was checked for.
+    /// Whether a cast keeps each value, or else fails, and a column has only the mark that the query was checked for.
     private static func castsExactly(_ stored: IcebergType, to analyzed: IcebergType) -> Bool {
         switch (stored, analyzed) {
         case (.structure(let fields), .structure(let wanted)):
             wanted.allSatisfy { field in
                 guard let own = fields.first(where: { $0.name == field.name }) else { return true }
-                return !own.hasKinds(beyond: field) && castsExactly(own.type, to: field.type)
+                return !own.isMarked(beyond: field) && castsExactly(own.type, to: field.type)
             }
         case (.list, .list), (.map, .map):
             zip(stored.children, analyzed.children).allSatisfy { castsExactly($0.type, to: $1.type) }

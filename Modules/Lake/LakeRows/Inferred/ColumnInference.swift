@@ -18,7 +18,9 @@ struct ColumnInference {
         var type: IcebergType
         var note: String?
 
-        static func text(of kinds: ValueKinds) -> Column { Column(type: .string, note: kinds.note) }
+        static func text(of kinds: ValueKinds) -> Column {
+            Column(type: .string, note: ColumnMark(textOf: kinds)?.text)
+        }
     }
 
     /// Where in a record the values of a column are.
@@ -155,7 +157,8 @@ struct ColumnInference {
     // MARK: Types
 
     private mutating func widen(_ field: inout IcebergField, to shape: ValueShape, at place: Place) {
-        let note = field.isJSONText ? OwnColumn.jsonTextNote : field.isProvisional ? field.doc : field.mixedKinds?.note
+        let mark = field.mark?.kinds.flatMap(ColumnMark.init(textOf:))
+        let note = field.isJSONText ? OwnColumn.jsonTextNote : field.isProvisional ? field.doc : mark?.text
         var column = Column(type: field.type, note: note)
         widen(part: &field, of: &column, to: [shape], at: place)
         if column.note != note { field.doc = column.note }
@@ -187,7 +190,7 @@ struct ColumnInference {
             if column.note == IcebergField.onlyNullNote || isEmptyObject && kind == .object {
                 column = self.column(for: shape, at: place)
             } else if column.note != OwnColumn.jsonTextNote {
-                let known = isEmptyObject ? .objects : column.note.flatMap(ValueKinds.init(note:)) ?? ValueKinds.strings
+                let known = isEmptyObject ? .objects : ColumnMark(comment: column.note)?.kinds ?? ValueKinds.strings
                 column = .text(of: known.union(ValueKinds(shape)))
             }
         case (.list(var element), .array):

@@ -36,7 +36,7 @@ package struct DeclaredTypes: Equatable, Sendable {
             let inner = path + [ColumnName.field(of: field.name)]
             guard seen.insert(ColumnName.stem(of: field.name)).inserted else { continue }
             if let type = self[inner] {
-                if field.mixedKinds != nil { fields[index].mixedKinds = nil }
+                fields[index].mark = nil
                 guard type != field.type.innermost || field.isProvisional || field.isJSONText else { continue }
                 fields[index] = IcebergField(id: field.id, name: field.name, type: field.type.withInnermost(type))
                 fields[index].renumber(after: &lastID)

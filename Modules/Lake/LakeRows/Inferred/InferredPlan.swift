@@ -107,7 +107,7 @@ final class InferredPlan {
                 Member(
                     node: node, name: store(name), key: store("\"\(field.id)\":".utf8),
                     isMasked: place(at: inner) == nil, isDeclared: declared[inner.compactMap(\.self)] != nil,
-                    kinds: field.mixedKinds ?? .strings))
+                    kinds: field.mark?.kinds ?? .strings))
         }
         return own
     }

@@ -116,9 +116,8 @@ struct ColumnBinder {
             claimed.insert(found)
             // The mark keeps SQL from comparing the decimals as text.
             let (kind, column) = (plan.nodes[draft.innermost.node].kind, fields[found])
-            if kind.isDecimalText, !isClosed, column.isDecimalText || column.mixedKinds == nil {
-                let mark = column.decimalTextMark(adding: kind.decimalTextScale)
-                if mark != column.textMark { fields[found].doc = mark }
+            if kind.isDecimalText, !isClosed, column.mark?.isDecimalText != false {
+                fields[found].mark = ColumnMark.decimalText(scale: kind.decimalTextScale).joined(to: column.mark)
             }
             columnPath.append(fields[found].name)
             members[index].node = bind(draft, to: &type, at: path + [own])

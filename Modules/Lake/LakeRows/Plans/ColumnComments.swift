@@ -23,14 +23,16 @@ extension IcebergField {
         column.type = type.described(by: field)
         // The schema of a derived topic passes on the mark of text that does not compare as its values do.
         let declared = IcebergField(id: id, name: name, type: type, doc: text.isEmpty ? nil : text)
+        let passed = type.innermost == .string ? declared.mark?.joined(to: mark) : nil
         if isJSONText {
             column.doc = text.isEmpty ? OwnColumn.jsonTextNote : Self.jsonTextPrefix + text
-        } else if let mark = type.isTextWithin ? textMark(joining: declared) : textMark {
-            column.doc = declared.unmarkedDoc.map { "\(mark) \($0)" } ?? mark
+        } else if let mark = passed ?? mark {
+            column.doc = declared.doc
+            column.mark = mark
         } else {
             column.doc = text.isEmpty ? nil : text
             // A schema's words must not become any other mark.
-            if column.isJSONText || column.isOverflow || column.isProvisional || column.mixedKinds != nil {
+            if column.isJSONText || column.isOverflow || column.isProvisional || column.mark != nil {
                 column.doc = "\"\(text)\""
             }
         }
@@ -39,14 +41,6 @@ extension IcebergField {
 }
 
 extension IcebergType {
-    /// Whether it is text, or a list or a map whose innermost values are.
-    fileprivate var isTextWithin: Bool {
-        switch self {
-        case .list(let inner), .map(_, let inner): inner.type.isTextWithin
-        default: self == .string
-        }
-    }
-
     /// A column whose field the tree lacks keeps its comment.
     func described(by tree: FieldTree) -> IcebergType {
         switch self {

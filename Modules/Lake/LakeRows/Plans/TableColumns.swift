@@ -33,8 +33,13 @@ struct TableColumns {
     var isClosed = false
     private let schemaID: Int
     private(set) var fields: [IcebergField] {
-        didSet { if IcebergSchema(fields: fields).dropsValues(of: .init(fields: oldValue)) { wideningCount += 1 } }
+        didSet {
+            if IcebergSchema(fields: fields).dropsValues(of: .init(fields: oldValue)) { wideningCount += 1 }
+            settledTimes = []
+        }
     }
+    /// The paths for which `noteCutTimes` has nothing to do. Most records of some producers have such a time.
+    private var settledTimes: [[String]] = []
     private(set) var wideningCount = 0
     private(set) var declared = DeclaredTypes()
     /// Those of every table in the order of `OwnColumn`, and then the others as they were added.
@@ -96,6 +101,34 @@ struct TableColumns {
         types.apply(to: &retyped, lastID: &lastID)
         (fields, declared) = (retyped, types)
         return true
+    }
+
+    /// Marks the columns that have got only the microseconds of finer times, unless the columns are closed.
+    ///
+    /// - Returns: Whether one of them has lacked the mark.
+    @discardableResult
+    mutating func noteCutTimes(among values: [InexactValue]) -> Bool {
+        func mark(_ path: ArraySlice<String>, among fields: inout [IcebergField]) {
+            guard let index = fields.firstIndex(where: { $0.name == path.first }) else { return }
+            if path.count > 1 {
+                fields[index].type.editStruct { mark(path.dropFirst(), among: &$0) }
+            } else if [.timestamp, .timestamptz].contains(fields[index].type.innermost) {
+                fields[index].mark = .cutTimes
+            }
+        }
+        var hasLacked = false
+        for value in values where value.kind == .time && !settledTimes.contains(value.path) {
+            let path = value.path
+            var marked = fields
+            if declared[path.map(ColumnName.field)] == nil { mark(path[...], among: &marked) }
+            if marked == fields {
+                settledTimes.append(path)
+            } else {
+                hasLacked = true
+                if !isClosed { fields = marked }
+            }
+        }
+        return hasLacked
     }
 
     /// Changes the columns of the records' fields. The edit takes new ids after the number that it gets.

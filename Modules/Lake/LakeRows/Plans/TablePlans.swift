@@ -120,6 +120,12 @@ final class TablePlans {
 
     func declare(_ types: DeclaredTypes) { if columns.maybeDeclare(types) { forgetBindings() } }
 
+    /// See `TableColumns.noteCutTimes`. No plan depends on that mark.
+    @discardableResult
+    func noteCutTimes(of row: Row) -> Bool {
+        !row.inexactValues.isEmpty && columns.noteCutTimes(among: row.inexactValues)
+    }
+
     var inferredPlan: InferredPlan {
         if let compiledColumns { return compiledColumns }
         let plan = InferredPlan(columns.fields, masks, declared: columns.declared)

@@ -11,7 +11,7 @@ package final class StreamLines {
     private var bounds = [0]
     /// By number, why a record has no line. No text quotes a value.
     package private(set) var errors: [Int: String] = [:]
-    /// The numbers of the lines that give a column of text a kind of value which its comment does not name.
+    /// The numbers of the lines that give a column a kind of value which its mark does not name.
     package private(set) var withNewKinds: [Int] = []
     /// By number, the values that a line has only roughly.
     package private(set) var inexactValues: [Int: [InexactValue]] = [:]

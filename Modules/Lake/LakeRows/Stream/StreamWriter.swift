@@ -77,7 +77,8 @@ package final class StreamWriter {
                     continue
                 }
                 guard try composer.maybeCompose(asItIs: record) else { return end = .missingSchema }
-                lines.append(composer.row, hasNewKind: exchange(&composer.hasNewKind, with: false))
+                let hasNewTime = plans.noteCutTimes(of: composer.row)
+                lines.append(composer.row, hasNewKind: exchange(&composer.hasNewKind, with: false) || hasNewTime)
             }
         }
         return end

@@ -25,10 +25,14 @@ extension DerivedDefinition {
             .analyze(stream: input.tableName, schemas: schemas, starOmitsMetadata: starOmitsMetadata == true)
     }
 
-    /// Why the portal would refuse the query on its columns of mixed types, with the remedies; nil if it would not.
+    func plan(for analysis: DerivedAnalysis) throws -> DerivationPlan {
+        try DerivationPlan(analysis, schemas: schemas, key: key, format: format, present: schema)
+    }
+
+    /// Why the portal would refuse the query on its marked columns, with the remedies; nil if it would not.
     func misuse(by duckDB: DuckDB, _ tools: WorkerTools) async throws -> String? {
         let schemas = try schemas
-        guard schemas.values.contains(where: { !$0.mixedColumns.isEmpty }) else { return nil }
+        guard schemas.values.contains(where: { !$0.markedColumns.isEmpty }) else { return nil }
         var tables: [TableName: ColumnRefusals.Table] = [:]
         for source in sources {
             tables[source.tableName] = schemas[source.tableName].map { .init(topic: source.topic, schema: $0) }

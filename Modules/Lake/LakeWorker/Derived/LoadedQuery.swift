@@ -143,8 +143,6 @@ actor LoadedQuery: SliceQuery {
             throw DerivedTrouble(
                 .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
         }
-        return try DerivationPlan(
-            analysis, schemas: definition.schemas, key: definition.key, format: definition.format,
-            present: definition.schema)
+        return try definition.plan(for: analysis)
     }
 }

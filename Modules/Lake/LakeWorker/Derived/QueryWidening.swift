@@ -68,12 +68,27 @@ struct QueryWidening {
         }
     }
 
-    /// Columns of text get further kinds of values. That changes neither the plan nor the lineage, and workers of the
-    /// earlier release can run the result.
+    /// Columns get further kinds of values, and keep their types. That changes neither the plan nor the lineage, and
+    /// workers of the earlier release can run the result.
     private func noteKinds(in wider: DerivedDefinition, for cause: String) async throws -> Never {
-        let fact = "\(cause) gives a column of text another kind of value"
+        let fact = "\(cause) gives a column another kind of value"
         try await requireNoMisuse(in: wider, because: fact)
-        try await store(wider, lineage: nil, because: fact)
+        var definition = wider
+        if wider.hasSchema { try await passMarks(of: wider.analysis(by: duckDB, context.tools), to: &definition) }
+        try await store(definition, lineage: nil, because: fact)
+    }
+
+    /// Gives the output's schema the marks that the result has now, so that the output's table gets them too.
+    private func passMarks(of analysis: DerivedAnalysis, to definition: inout DerivedDefinition) async throws {
+        let marks = analysis.columns.map(\.textMarks)
+        guard definition.hasSchema, marks.contains(where: { !$0.isEmpty }),
+            try await marks != derived.definition.analysis(by: duckDB, context.tools).columns.map(\.textMarks)
+        else { return }
+        let schemas = try definition.schemas
+        let documentation = FieldDocumentation(query: definition.query, analysis, schemas: schemas, tags: [:])
+        definition.schema =
+            try definition.plan(for: analysis)
+            .schema(definition.schema, forTopic: derived.topic, describedAgainBy: documentation) ?? ""
     }
 
     private func requireNoMisuse(in wider: DerivedDefinition, because fact: String) async throws {
@@ -85,7 +100,7 @@ struct QueryWidening {
             .query, "\(fact), and the query's result would be wrong: \(misuse). Then save the query again.\(times)")
     }
 
-    /// False if only the kinds of values in columns of text differ.
+    /// False if only the marks of columns differ.
     private static func changesTypes(from former: IcebergSchema, to new: IcebergSchema) -> Bool {
         IcebergType.structure(former.fields).sqlName != IcebergType.structure(new.fields).sqlName
             || former.allFields.map(\.isProvisional) != new.allFields.map(\.isProvisional)
@@ -128,9 +143,8 @@ struct QueryWidening {
                 "\(fact), so \(column) no longer fits the output's schema. Save the query again if the schema can "
                     + "take the new type. Otherwise edit it to give that column a new name, or to cast it.")
         }
-        _ = try DerivationPlan(
-            analysis, schemas: definition.schemas, key: definition.key, format: definition.format,
-            present: definition.schema)
+        _ = try definition.plan(for: analysis)
+        try await passMarks(of: analysis, to: &definition)
         try await store(definition, lineage: QueryLineage(analysis, of: definition, under: [:]), because: fact)
     }
 

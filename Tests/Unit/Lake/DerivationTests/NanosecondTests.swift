@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Derivation
+import DuckDBProcess
+import Iceberg
 import Primitives
 import SchemaRegistry
 import TestDuckDB
@@ -41,11 +43,40 @@ import Text
         let plan = try await shop.plan("SELECT \(query)", format: .protobuf)
         let engine = shop.engine(plan)
         let slice = try await engine.run([InputBatches(values)])
-        #expect(slice.origins == (isRefused ? [0] : [0, 1]) && slice.failures.isEmpty)
-        let outgrowth = try await engine.outgrowth(in: InputBatches(values, from: Offset(1)))
-        #expect(outgrowth?.offset == (isRefused ? Offset(1) : nil))
+        #expect(slice.origins == [0] && slice.failures.isEmpty)
+        let rest = InputBatches(values, from: Offset(1))
+        let need = try #require(try await engine.outgrowth(in: rest)).need
+        if case .columns(let marked) = need {
+            let again = try await shop.plan("SELECT \(query)", columns: marked, format: .protobuf)
+            #expect(try await shop.engine(again).run([rest]).origins == [1])
+        }
+        let needsConsent = if case .consent = need { true } else { false }
+        #expect(needsConsent == isRefused)
         let isAccepted = (try? shop.source.requireExactValues(of: [InputBatches(values)], in: plan)) != nil
         #expect(isAccepted != isRefused)
+    }
+
+    @Test(
+        "a condition is checked again before the first time with nanoseconds",
+        arguments: [("paid >= other", true), ("paid = other", false)])
+    func condition(text: String, isExact: Bool) async throws {
+        let type = #""type":{"type":"long","logicalType":"timestamp-nanos"}"#
+        let shop = try Shop(fields: #"{"name":"paid",\#(type)},{"name":"other",\#(type)}"#)
+        let query = "SELECT _offset FROM shop.orders WHERE \(text)"
+        let input = InputBatches([try shop.order(["paid": 1_001, "other": 1_000])])
+        let need = try await shop.engine(shop.plan(query)).outgrowth(in: input)?.need
+        let marked = if case .columns(let schema)? = need { schema } else { IcebergSchema(fields: []) }
+        #expect(marked.markedColumns.map(\.path) == [["paid"]])
+        let limits = QueryLimits(
+            timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
+        let check = try await DerivedQuery(parsing: query, by: DuckDB(setting: installedDuckDB), limits: limits)
+        let table = ColumnRefusals.Table(topic: "shop.orders", schema: marked)
+        var cause = ""
+        do {
+            try await ColumnRefusals(tables: [Shop.orders: table], coversCiphertext: false)
+                .require(check.columnCheck, limits: limits)
+        } catch { cause = "\(error)" }
+        #expect(isExact ? cause.isEmpty : cause.contains("date_trunc('microseconds', paid)"), "\(cause)")
     }
 
     @Test("that holds for Avro's renamed field too")

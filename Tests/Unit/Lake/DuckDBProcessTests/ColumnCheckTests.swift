@@ -18,11 +18,11 @@ struct ColumnCheckTests {
         field(14, "due", .date), field(15, "seen", .timestamp),
     ])
     private static let marked = [
-        MarkedColumn(table: orders, path: ["v"], kinds: [.numbers, .strings]),
-        MarkedColumn(table: orders, path: ["ts"], kinds: [.times, .strings]),
-        MarkedColumn(table: orders, path: ["items", "p"], kinds: [.numbers, .strings]),
-        MarkedColumn(table: orders, path: ["l"], kinds: [.numbers, .strings]),
-        MarkedColumn(table: orders, path: ["card"], kinds: nil),
+        MarkedColumn(table: orders, path: ["v"], mark: ColumnMark(textOf: [.numbers, .strings])),
+        MarkedColumn(table: orders, path: ["ts"], mark: ColumnMark(textOf: [.times, .strings])),
+        MarkedColumn(table: orders, path: ["items", "p"], mark: ColumnMark(textOf: [.numbers, .strings])),
+        MarkedColumn(table: orders, path: ["l"], mark: ColumnMark(textOf: [.numbers, .strings])),
+        MarkedColumn(table: orders, path: ["card"], mark: nil),
     ]
 
     private static let exact = [

@@ -91,6 +91,21 @@ struct FormatTests {
                 == #"{"at":[1,-1],"_rest":"{\"at.1\":\"1969-12-31T23:59:59.999999999Z\"}"}"#)
     }
 
+    @Test("a column is marked from its first time with nanoseconds, and keeps its description")
+    func cutTimes() throws {
+        let type = logical("long", "timestamp-nanos")
+        let fields = #"{"name":"at","type":\#(type),"doc":"When"},{"name":"other","type":\#(type)}"#
+        let version = table.register(.avro, #"{"type":"record","name":"R","fields":[\#(fields)]}"#)
+        _ = try table.row(#"{"at":1000,"other":1000}"#, version)
+        #expect(table.writer.schema.markedColumns.isEmpty)
+        let description = table.writer.schema.fields[0].doc
+        for time in [1001, 2000] {
+            _ = try table.row(#"{"at":\#(time),"other":1000}"#, version)
+            #expect(table.writer.schema.markedColumns.map(\.path) == [["at"]])
+            #expect(table.writer.schema.fields[0].unmarkedDoc == description)
+        }
+    }
+
     @Test("a value that is no record has the column 'value'")
     func bareValues() throws {
         #expect(try table.row(#""a""#, table.register(.avro, #""string""#)) == #"{"value":"a"}"#)
@@ -135,7 +150,7 @@ struct FormatTests {
             table.columns == "big decimal(20, 0), small long, note string, list [int], m [int: string], card string, "
                 + "next string as JSON, at timestamptz, flag boolean, free string as JSON, price string")
         #expect(table.writer.schema.mixedColumns.map(\.path) == [["price"]])
-        #expect(table.writer.schema.mixedColumns.map(\.field.isDecimalText) == [true])
+        #expect(table.writer.schema.mixedColumns.map(\.field.mark?.isDecimalText) == [true])
         let full = """
             {"big":"18446744073709551615","small":4294967295,"note":"","list":[-1,2],"m":{"0":"A","5":7},
             "next":{"m":{"1":"B"}},"at":"1970-01-01T00:00:01.5Z","flag":false,"free":{"a":[null,1.5]},"price":-1.50}

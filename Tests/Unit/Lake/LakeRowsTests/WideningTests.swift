@@ -45,7 +45,7 @@ private final class StoredTable {
 
     /// Each column of mixed kinds, such as `at.n: numbers and strings`.
     var marks: [String] {
-        schema.mixedColumns.map { "\($0.path.joined(separator: ".")): \($0.field.mixedKinds ?? [])" }
+        schema.mixedColumns.map { "\($0.path.joined(separator: ".")): \($0.field.mark?.kinds ?? [])" }
     }
 
     /// One of the table's own cells in each row.

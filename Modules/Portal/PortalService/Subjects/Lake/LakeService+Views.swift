@@ -23,10 +23,10 @@ extension LakeService {
     package func columns(of table: LakeTableView, for account: Account) async -> [LakeTableView.Field]? {
         try? await environment(table.environment).within(.pagePart) {
             let schema = try await metadata(of: served(table.fullName, in: table.environment, to: account)).schema
-            let mixed = Dictionary(grouping: schema.mixedColumns) { $0.path[0] }
+            let marked = Dictionary(grouping: schema.markedColumns) { $0.path[0] }
             return schema.fields.map { column in
-                let notes = mixed[column.name]?.compactMap { path, field in
-                    field.mixedKindsAdvice(at: path.joined(separator: "."), topic: table.topic).map { $0 + "." }
+                let notes = marked[column.name]?.compactMap { path, field in
+                    field.mark.map { $0.advice(at: path.joined(separator: "."), topic: table.topic) + "." }
                 }
                 return LakeTableView.Field(name: column.name, type: column.type.description, notes: notes)
             }

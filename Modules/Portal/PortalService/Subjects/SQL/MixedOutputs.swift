@@ -17,15 +17,11 @@ struct MixedOutputs: Sendable {
     init() {}
 
     init(of check: ColumnCheck, on schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault) {
-        var marked: [MarkedColumn] = []
-        for (table, schema) in schemas {
-            for (path, field) in schema.mixedColumns {
-                guard let own = field.mixedKinds, !own.isDisjoint(with: [.numbers, .booleans]) else { continue }
-                marked.append(MarkedColumn(table: table, path: path, kinds: own))
-                names.insert(field.name)
-                kinds.formUnion(own)
-            }
+        let marked = MarkedColumn.all(in: schemas).filter {
+            $0.mark?.kinds?.isDisjoint(with: [.numbers, .booleans]) == false
         }
+        names = Set(marked.compactMap(\.path.last))
+        kinds = ValueKinds(marked.compactMap(\.mark?.kinds))
         positions = try await check.outputs(of: marked, on: schemas, limits: limits)
     }
 

@@ -23,7 +23,8 @@ enum TypeAdvice {
                 let name = field.name.lowercased()
                 let isNamed = words.contains(name) || text.contains("\"\(name)\"")
                 switch field.type {
-                case .string: return isNamed && isAboutText && !field.isDecimalText ? [prefix + field.name] : []
+                case .string:
+                    return isNamed && isAboutText && field.mark?.isDecimalText != true ? [prefix + field.name] : []
                 case .decimal: return isNamed && isAboutScale ? [prefix + field.name] : []
                 case .structure(let inner): return suspects(among: inner, below: "\(prefix)\(field.name).")
                 default:
