@@ -382,6 +382,38 @@ def test_nanoseconds_stop_a_query_until_it_truncates_them(shop: Team) -> None:
     assert [row["id"] for row in derived.rows(2)] == [1, 2]
 
 
+@pytest.mark.long
+def test_nanoseconds_stop_a_comparison_in_sql_and_in_a_derived_topic(shop: Team) -> None:
+    source = Source(shop, "ticks", {"id": "long", "paid": {"type": "long", "logicalType": "timestamp-nanos"}})
+    source.write([{"id": 1, "paid": 1_000}])
+    current = source.lookup(1)
+    equal = Derived(shop, "equal", f"SELECT id FROM {source.topic} WHERE paid = '1970-01-01 00:00:00.000001'")
+    since = Derived(shop, "since", f"SELECT id FROM {source.topic} WHERE paid >= '1970-01-01 00:00:00.000001'")
+    source.write([{"id": 2, "paid": 1_001}])
+    assert "depend on the nanoseconds of 'paid'" in equal.reaches("stopped")["cause"] and equal.rows(1) == numbered(1)
+    assert since.rows(2) == numbered(1, 2)
+    for table in (source.topic, current):
+        recent = {"query": f"SELECT count(*) FROM {table} WHERE paid < now()"}
+        until(lambda: shop.account.post("sql", recent).json().get("rows") == [[2]])
+        refused = answered(shop.account.post("sql", {"query": f"SELECT count(DISTINCT paid) FROM {table}"}), 422)
+        assert "date_trunc('microseconds', paid)" in refused["detail"]
+
+
+@pytest.mark.long
+def test_the_schema_of_an_output_gets_the_mark_of_a_column_that_becomes_mixed(shop: Team) -> None:
+    sizes, writer = shop.topic("sizes"), shop.application("writer")
+    assert not writer.write(sizes, [{"key": "1", "value": '{"id":1,"size":"small"}'}])
+    answered(shop.account.call("PUT", f"topics/{sizes}/table", {"lagSeconds": 1, "current": True, "infer": True}))
+    until(lambda: shop.account.post("sql", {"query": f"SELECT size FROM {sizes}_current"}).json().get("rows") == [["small"]])
+    orders = counter(shop, 1)
+    derived = Derived(shop, "sized", f"SELECT id, size FROM {orders.topic} JOIN {sizes}_current USING (id)")
+    derived.records(1)
+    assert not writer.write(sizes, [{"key": "2", "value": '{"id":2,"size":10}'}])
+    orders.write(numbered(2))
+    assert [row["size"] for row in derived.rows(2)] == ["small", "10"]
+    assert "numbers and strings" in shop.get(f"topics/{derived.topic}/schemas/value/versions/2")["schema"]
+
+
 def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team) -> None:
     topic = shop.topic("trades")
     assert not shop.application("writer").write(topic, [{"key": "a", "value": '{"e":1,"E":2}'}])
