@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Derivation
+internal import DerivedProtection
 internal import DuckDBProcess
 internal import Iceberg
 internal import ServiceSettings

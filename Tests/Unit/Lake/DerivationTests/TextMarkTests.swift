@@ -126,7 +126,7 @@ import Text
         let (plan, documentation) = try await described(query, on: records, format: format)
         let schema = try plan.schema(present, forTopic: "shop.copy", describedAgainBy: documentation)
         #expect(try await markedPaths(in: schema, format: format) == [["v"]])
-        #expect(schema == (try plan.schema(forTopic: "shop.copy", documentation)))
+        #expect(try plan.schema(forTopic: "shop.copy", documentation) == schema)
     }
 
     @Test(
