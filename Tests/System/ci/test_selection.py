@@ -112,6 +112,7 @@ def test_the_linters_always_run_and_a_build_only_for_what_needs_it() -> None:
     linters = {stage.name for stage in [plan.INSTALL, *plan.INSTALLED_LINTERS]}
     assert stage_names(Selection()) == linters
     assert stage_names(Selection(unit_modules={"TextTests"})) == linters | {"build", "build-tests", "units"}
+    assert stage_names(Selection(unit_modules={"DerivationTests"})) == linters | {"build", "build-tests", "duckdb-units"}
     assert stage_names(Selection(unit_modules={"PortalTests"})) == linters | {"build", "build-tests", "timed-units-1"}
     assert stage_names(Selection(system_files={"test_lag.py"})) == linters | {"build", "end-to-end"}
     assert {stage.name for stage in plan.TIMED_UNITS} <= stage_names(select(["Tests/System/harness/object_store.py"], SOURCES)[0])
@@ -120,7 +121,7 @@ def test_the_linters_always_run_and_a_build_only_for_what_needs_it() -> None:
 def test_some_rule_chooses_each_stage_of_a_whole_run() -> None:
     """A new stage needs a rule, or else `--changed` would never run it."""
     stages = {"format", "fuzzers"}.union(STAGES_OF_EXECUTABLES, *STAGES_OF_SCRIPT.values(), *STAGES_OF_TARGET.values())
-    selection = Selection(stages=stages, unit_modules={"TextTests"}, system_files={"test_lag.py"}, has_timed_units=True)
+    selection = Selection(stages=stages, unit_modules={"TextTests", "DerivationTests"}, system_files={"test_lag.py"}, has_timed_units=True)
     assert stage_names(selection) == {stage.name for phase in plan.EVERYTHING for lane in phase for stage in lane}
     assert all((ROOT / script).exists() for script in STAGES_OF_SCRIPT)
 

@@ -99,9 +99,9 @@ def pipeline(run: StageRun) -> None:
     run.suite(PYTHON, "-m", "pytest", "-q", "Tests/System/ci", report_option="--junitxml")
 
 
-FORMAT = Stage("format", formatting, budget=60)
+FORMAT = Stage("format", formatting, budget=70)
 # These run programs that the stage `install` brings.
-INSTALLED_LINTERS = [
-    Stage("python", python, budget=40), Stage("sources", sources, budget=40), Stage("pipeline", pipeline, budget=10),
-    Stage("site", site, budget=25)]
+PIPELINE = Stage("pipeline", pipeline, budget=20)
+WITHOUT_DEADLINES = [Stage("python", python, budget=20), Stage("sources", sources, budget=55), Stage("site", site, budget=15)]
+INSTALLED_LINTERS = [PIPELINE, *WITHOUT_DEADLINES]
 LINTERS = [FORMAT, *INSTALLED_LINTERS]

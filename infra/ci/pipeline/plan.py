@@ -5,10 +5,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from pipeline.linters import FORMAT, INSTALLED_LINTERS, LINTERS
+from pipeline.linters import FORMAT, INSTALLED_LINTERS, LINTERS, PIPELINE, WITHOUT_DEADLINES
 from pipeline.selection import Selection
 from pipeline.stage import PYTHON, ROOT, SWIFT, Stage, StageRun, Word
-from pipeline.units import SANITIZERS, TIMED_UNITS, UNITS, stages_for, with_deadlines
+from pipeline.units import DUCKDB_UNITS, SANITIZERS, TIMED_UNITS, UNITS, stages_for, with_deadlines
 
 PYTEST: list[Word] = [PYTHON, "-m", "pytest", "-q"]
 
@@ -93,32 +93,33 @@ def package(run: StageRun) -> None:
 
 
 INSTALL = Stage("install", checking("infra/ci/install-dependencies", "test"))
-BUILD = Stage("build", build, budget=1500)
+BUILD = Stage("build", build, budget=1850)
 BUILD_TESTS = Stage(
-    "build-tests", checking(SWIFT, "build", "-c", "release", "--build-tests"), budget=600, gives_way=True, needs="build",
+    "build-tests", checking(SWIFT, "build", "-c", "release", "--build-tests"), budget=800, gives_way=True, needs="build",
     compiles=True)
-END_TO_END = Stage("end-to-end", end_to_end, budget=1150, needs="build")
+END_TO_END = Stage("end-to-end", end_to_end, budget=1300, needs="build")
 
 # A run has phases. The lanes of a phase run side by side, and the stages of a lane one after another. SwiftPM runs one
 # command at a time, so the stages that call it share a lane.
 Phase = list[list[Stage]]
-# Downloads, debootstrap and SwiftPM's first minute each use one processor at most, so they share a phase.
-BUILDING: Phase = [[BUILD], [INSTALL, *INSTALLED_LINTERS], [FORMAT]]
+# Downloads, debootstrap and SwiftPM's first minute each use one processor at most, so they share a phase. The build ends
+# with a chain of modules that leaves a processor idle, so the linters that can wait give way until then.
+BUILDING: Phase = [[BUILD], [INSTALL, PIPELINE, *(replace(stage, gives_way=True) for stage in WITHOUT_DEADLINES)], [FORMAT]]
 TESTING: Phase = [
     [END_TO_END],
     [
-        Stage("torture", torture, budget=110, needs="build"),
+        Stage("torture", torture, budget=70, needs="build"),
         Stage("exactly-once", exactly_once, budget=30, needs="build"),
         Stage("deployment", deployment, budget=25, needs="build"),
         Stage("fuzzers", checking("Tests/Fuzz/run", "--replay"), budget=10, needs="build"),
     ],
     [BUILD_TESTS],
-    [Stage("simulation", simulation, budget=100, gives_way=True, needs="build")],
+    [Stage("simulation", simulation, budget=120, gives_way=True, needs="build")],
 ]
-# The unit tests with deadlines wait most of their time, which the last lane uses.
+# The unit tests with deadlines wait most of their time. The others compute, so they have a lane for each processor.
 UNIT_TESTING: Phase = [
-    *([stage] for stage in [UNITS, *TIMED_UNITS]),
-    [Stage("scenes", scenes, budget=45, gives_way=True, needs="build")],
+    *([stage] for stage in [UNITS, DUCKDB_UNITS, *TIMED_UNITS]),
+    [Stage("scenes", scenes, budget=25, gives_way=True, needs="build")],
 ]
 EVERYTHING: list[Phase] = [BUILDING, TESTING, UNIT_TESTING]
 # The program that writes the man pages of the packages.

@@ -29,11 +29,21 @@ THREADED_WITHOUT_SOCKETS = [
     "TelemetryTests", "UsageStoreTests"]
 
 
-def with_deadlines() -> list[str]:
-    """The test modules that start nodes or use sockets."""
+def importing(*names: str) -> list[str]:
+    """The test modules that import one of these modules."""
     return sorted({
         path.relative_to(ROOT / "Tests/Unit").parts[1] for path in (ROOT / "Tests/Unit").glob("*/*Tests/**/*.swift")
-        if re.search(r"^(\w+ )?import (TestNode|Transport)$", path.read_text(), re.MULTILINE)})
+        if re.search(rf"^(\w+ )?import ({'|'.join(names)})$", path.read_text(), re.MULTILINE)})
+
+
+def with_deadlines() -> list[str]:
+    """The test modules that start nodes or use sockets."""
+    return importing("TestNode", "Transport")
+
+
+def with_duckdb() -> list[str]:
+    """The test modules without deadlines that start DuckDB. They take about as long as all other modules without deadlines."""
+    return sorted(set(importing("TestDuckDB")) - set(with_deadlines()))
 
 
 def pattern(modules: list[str]) -> str:
@@ -41,9 +51,13 @@ def pattern(modules: list[str]) -> str:
 
 
 def cores(run: StageRun, modules: list[str] | None = None) -> None:
-    """Runs these modules, or else all without deadlines."""
-    selection = ["--filter", pattern(modules)] if modules else ["--skip", pattern(with_deadlines())]
+    """Runs these modules, or else all that have no deadlines and do not start DuckDB."""
+    selection = ["--filter", pattern(modules)] if modules else ["--skip", pattern(with_deadlines() + with_duckdb())]
     run.suite(*RUNNER, *selection, report_option="--xunit-output")
+
+
+def duckdb_modules(run: StageRun) -> None:
+    cores(run, with_duckdb())
 
 
 def beside_object_store(run: StageRun, modules: list[str]) -> None:
@@ -58,14 +72,15 @@ def shares(modules: list[str]) -> list[list[str]]:
 def timed(share: int) -> Stage:
     def work(run: StageRun) -> None:
         beside_object_store(run, shares(with_deadlines())[share])
-    return Stage(f"timed-units-{share + 1}", work, budget=50, needs="build-tests")
+    return Stage(f"timed-units-{share + 1}", work, budget=55, needs="build-tests")
 
 
 def stages_for(modules: set[str]) -> list[Stage]:
     """The usual stages, with only these modules. None of them is empty."""
     with_deadline = modules.intersection(with_deadlines())
-    untimed = sorted(modules - with_deadline)
-    return ([replace(UNITS, work=partial(cores, modules=untimed))] if untimed else []) + [
+    duckdb = modules.intersection(with_duckdb())
+    untimed = [(UNITS, modules - with_deadline - duckdb), (DUCKDB_UNITS, duckdb)]
+    return [replace(stage, work=partial(cores, modules=sorted(share))) for stage, share in untimed if share] + [
         replace(stage, work=partial(beside_object_store, modules=share))
         for stage, share in zip(TIMED_UNITS, shares(sorted(with_deadline))) if share]
 
@@ -123,7 +138,8 @@ def show_coverage() -> None:
         print(f"  {module:16} {covered:7,} of {count:7,} lines  {covered / count:4.0%}", flush=True)
 
 
-UNITS = Stage("units", cores, budget=90, needs="build-tests")
+UNITS = Stage("units", cores, budget=140, needs="build-tests")
+DUCKDB_UNITS = Stage("duckdb-units", duckdb_modules, budget=140, needs="build-tests")
 TIMED_UNITS = [timed(share) for share in range(TIMED_SHARE_COUNT)]
 SANITIZERS = [
     Stage("thread-sanitizer", thread_sanitizer, compiles=True), Stage("address-sanitizer", address_sanitizer, compiles=True)]
