@@ -28,7 +28,7 @@ Start = Callable[..., Container]
 @pytest.fixture
 def image(tmp_path: Path) -> Start:
     needs.network_namespaces()
-    needs.need(DEBIAN.exists(), "infra/container/debian-root has made no root on this machine")
+    needs.need(DEBIAN.exists(), "this needs the Debian root that `infra/ci/install-dependencies long` makes")
 
     def container(environment: dict[str, str], **service: Any) -> Container:
         return Container({"environment": environment, **service}, tmp_path, BINARIES)
@@ -70,6 +70,7 @@ def test_dedicated_nodes_refuse_what_they_would_not_do() -> None:
     assert "myelin.rpc.tls=required" in check({"KAFKA_SECURITY_INTER_BROKER_PROTOCOL": "SSL"}, "broker").stderr
 
 
+@pytest.mark.long
 def test_a_compose_file_serves_both_listeners_from_its_volume(image: Start, tmp_path: Path) -> None:
     (tmp_path / "compose.yaml").write_text(f"""
         services:
