@@ -6,6 +6,8 @@ import subprocess
 from collections.abc import Iterator
 from typing import Any
 
+import pytest
+
 from harness.node import BINARIES
 from harness.waiting import PATIENCE
 
@@ -25,6 +27,7 @@ def unpaired(command: dict[str, Any], *path: str) -> Iterator[tuple[str, ...]]:
         yield from unpaired(one, *path, name)
 
 
+@pytest.mark.long
 def test_each_command_answers_to_the_other_name_of_its_pair() -> None:
     commands = list(unpaired(json.loads(output("--experimental-dump-help"))["command"]))
     assert ("config", "profile", "remove") in commands

@@ -5,6 +5,8 @@ import json
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from harness.portal.api import Portal
 from harness.portal.command_line import Tool
 from harness.portal.tenant_clients import Team
@@ -69,6 +71,7 @@ def test_a_team_works_with_its_topics_groups_and_schemas(portal: Portal, tmp_pat
     assert "600 records" in tool("topic", "delete", topic, "--yes")
 
 
+@pytest.mark.long
 def test_a_load_keeps_to_the_quota_and_fills_all_partitions(portal: Portal, tmp_path: Path) -> None:
     shop = Team(portal, "shop")
     topic, tool = f"{shop.name}.pages", Tool(portal, shop.account, tmp_path)

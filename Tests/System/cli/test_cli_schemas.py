@@ -66,6 +66,7 @@ def test_a_subject_from_its_first_version_to_its_deletion(node, topic):
     assert schema(node, "list", topic, "--deleted")["schemas"] == []
 
 
+@pytest.mark.long
 def test_check_and_register_agree_and_follow_the_level_and_the_mode(node, topic):
     register(node, topic, record(ID))
     breaking = record(ID, {"name": "price", "type": "int"})

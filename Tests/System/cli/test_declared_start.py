@@ -129,6 +129,7 @@ def test_a_healthy_node_has_keys_that_are_governed_and_outlast_a_restart(argumen
             "ann@example.com": (True, False), "declaration@myelin.invalid": (False, True)}
 
 
+@pytest.mark.long
 def test_a_node_starts_from_a_file_with_every_section(own_node: Callable[..., Node], arguments: list[str], tmp_path: Path) -> None:
     schemas = {"value": {"text": json.dumps({"type": "record", "name": "Row", "fields": [{"name": "id", "type": "long"}]})}}
     query = "SELECT o.id FROM shop.orders o JOIN shop.customers_current c ON c.id = o.id"

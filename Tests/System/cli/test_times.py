@@ -180,6 +180,7 @@ def test_every_period_of_the_api_takes_the_same_forms(shop: Shop) -> None:
     try_field(lambda text: shop.account.post("topics/shop.orders/schemas/value/traffic/check", {"schema": '"long"', "from": text}))
 
 
+@pytest.mark.long
 def test_every_deadline_of_the_api_takes_the_same_forms(shop: Shop) -> None:
     document = shop.account.get("openapi.json").json()
     fields = []
@@ -200,6 +201,7 @@ def test_every_deadline_of_the_api_takes_the_same_forms(shop: Shop) -> None:
         assert datetime.fromisoformat(event.json()["startsAt"]) == DEADLINE
 
 
+@pytest.mark.long
 def test_a_retention_is_the_same_in_a_setting_a_policy_and_a_form(shop: Shop) -> None:
     pages = Pages(shop.portal.address, shop.account)
 

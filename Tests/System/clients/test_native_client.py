@@ -108,6 +108,7 @@ def test_a_large_topic_comes_through_the_credit_of_a_session(node, topic):
     assert read == (0, 60_000, 100, 0)
 
 
+@pytest.mark.long
 def test_no_order_is_lost_or_doubled_while_leaders_are_killed(own_cluster):
     cluster = own_cluster()
     cluster.create("orders", 6, 3, **{"min.insync.replicas": "2"})

@@ -19,6 +19,7 @@ BUDGET, OPEN_FILES, PARTITIONS = 64 << 20, 2_048, range(200)
 BATCH = wire.batch([wire.record(bytes(100_000))])
 
 
+@pytest.mark.long
 def test_paused_consumers_hold_their_share_and_give_it_back(own_node: Callable[..., Node], topic: str) -> None:
     node = own_node(settings={"myelin.response.buffer.bytes": BUDGET}, wrapper=["prlimit", f"--nofile={OPEN_FILES}"])
 

@@ -235,6 +235,7 @@ def test_without_enough_replicas_nothing_is_acknowledged_and_later_everything(cl
     assert 10 in stored(cluster, topic)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("victims", [1, 2])
 def test_a_topic_with_one_copy_required_goes_on_while_brokers_die(cluster, topic, victims):
     cluster.create(topic, 3, **{"min.insync.replicas": "1"})

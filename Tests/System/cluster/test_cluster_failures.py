@@ -93,6 +93,7 @@ def test_without_a_majority_of_controllers_records_flow_and_admin_says_why_not(o
     cluster.create(f"{topic}-after", 3)
 
 
+@pytest.mark.long
 def test_everything_comes_back_after_all_nodes_were_killed(cluster, topic):
     cluster.create(topic, 6)
     told = produce(cluster, topic, 600)
@@ -171,11 +172,13 @@ def test_a_voter_is_found_at_its_new_address(own_cluster, tmp_path, topic):
             moved.kill()
 
 
+@pytest.mark.long
 def test_an_empty_folder_in_the_place_of_a_broker_that_runs_is_refused(pair, tmp_path):
     assert "another process is broker 2 and alive" in refusal_of_twin(pair.node("broker", 2), tmp_path, tmp_path / "empty")
     assert pair.node("broker", 2)["state"] == "ready"
 
 
+@pytest.mark.long
 def test_a_broker_with_an_older_folder_does_not_take_the_place_of_a_newer_one(own_cluster, topic, tmp_path):
     """A folder that was put back from before: what was acknowledged since then must not go with it."""
     cluster = own_cluster()

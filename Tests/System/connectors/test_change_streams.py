@@ -14,7 +14,8 @@ from harness.programs import create
 PORTAL_SETTINGS = PROMPT
 
 
-@pytest.mark.parametrize("form", [one if one == "avro" else pytest.param(one, marks=pytest.mark.long) for one in captured.FORMS])
+@pytest.mark.long
+@pytest.mark.parametrize("form", captured.FORMS)
 def test_a_captured_table_is_queried_shared_masked_and_erased(portal: Portal, form: str) -> None:
     shop, reports = Team(portal, "shop"), Team(portal, "reports")
     owner, topic = Party(shop.account, shop.name, "cdc", "debezium"), f"{shop.name}.cdc.public.customers"

@@ -145,6 +145,7 @@ def test_a_masked_column_is_followed_by_its_position(portal: Portal) -> None:
     until(lambda: "matches the mask on email" in team.account.get("notices").text, "the notice of the vanished column")
 
 
+@pytest.mark.long
 def test_setting_a_mask_warns_of_renamings(portal: Portal) -> None:
     team, warning = Team(portal), "A renamed field can escape its mask"
     path, pages = f"topics/{team.topic}", Pages(portal.address, team.account)

@@ -50,6 +50,7 @@ def test_a_source_that_is_resumed_with_a_lost_slot_fails_and_names_it(team: Team
     assert health["state"] == "failing" and config["slot.name"] in health["cause"] and "Drop the slot" in health["remedy"]
 
 
+@pytest.mark.long
 def test_an_old_debezium_is_refused_and_then_keeps_a_warning(team: Team) -> None:
     team.worker.version = "3.1.1.Final"
     assert "skipped-changes" in answered(team.call("PUT", "crm/postgresql", FORM), 409)["detail"] and not team.worker.connectors

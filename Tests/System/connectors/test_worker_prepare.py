@@ -4,6 +4,8 @@
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from harness.node import BINARIES, ROOT, clean_environment
 from harness.portal.api import PASSWORD, Portal
 from harness.portal.tenant_clients import Team, answered
@@ -57,6 +59,7 @@ def test_a_second_run_keeps_valid_secrets_and_no_run_takes_a_teams_own_key(porta
     assert len(answered(platform.get(f"applications/{team}.connect-worker"))["keys"]) == 1
 
 
+@pytest.mark.long
 def test_the_charts_job_fills_the_secret_and_signs_in_only_for_a_change(portal: Portal, tmp_path: Path) -> None:
     team = Team(portal, "risk").name
     common, connect = ((ROOT / "infra/helm/myelin/files" / name).read_text() for name in ("common.sh", "connect.sh"))

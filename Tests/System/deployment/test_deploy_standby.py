@@ -98,6 +98,7 @@ def test_a_folder_of_the_first_release_gets_the_settings_of_a_new_one(primary: F
     assert primary.settings("portal").read_text() == settings
 
 
+@pytest.mark.long
 def test_a_ca_is_replaced_in_order_and_its_revocations_hold_to_the_end(primary: Folder, standby: Folder) -> None:
     def refusal(step: str) -> str:
         done = primary.attempt(PRIMARY, "--replace-ca", step)

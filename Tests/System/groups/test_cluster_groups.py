@@ -81,6 +81,7 @@ def test_members_and_offsets_survive_their_coordinator(cluster, topic, end, make
         member.close()
 
 
+@pytest.mark.long
 def test_offsets_survive_all_nodes(cluster, topic):
     cluster.create(topic, 2)
     produce(cluster, topic, 100)

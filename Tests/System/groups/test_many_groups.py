@@ -81,6 +81,7 @@ def test_groups_that_keep_moving_take_turns_to_have_their_age_read(own_node: Cal
     until(all_alert)
 
 
+@pytest.mark.long
 def test_listings_of_three_brokers_may_be_larger_than_a_message(own_cluster: Callable[..., Cluster]) -> None:
     cluster = own_cluster()
     cluster.create("orders")

@@ -71,6 +71,7 @@ def test_a_refused_form_keeps_the_query_and_names_the_next_step(portal: Portal, 
         assert advice in answer and f"{query}</textarea>" in answer
 
 
+@pytest.mark.long
 def test_the_tool_keeps_the_key_in_an_edit_and_changes_nothing_in_a_dry_run(portal: Portal, orders: Source, tmp_path: Path) -> None:
     tool, name = Tool(portal, orders.team.account, tmp_path), f"{orders.team.name}.priced"
     query = f"SELECT id, cents::INT AS cents FROM {orders.topic}"
@@ -89,6 +90,7 @@ def test_the_tool_keeps_the_key_in_an_edit_and_changes_nothing_in_a_dry_run(port
     assert tool.json("derived", "list") == {"derivedTopics": []}
 
 
+@pytest.mark.long
 def test_copies_and_comments_describe_the_fields_that_a_product_needs(portal: Portal) -> None:
     team = Team(portal, "shop")
     answered(team.account.call("PATCH", f"tenants/{team.name}", {"contact": "#shop"}))
@@ -117,6 +119,7 @@ def declaration(team: str) -> str:
             {"name": f"{team}.orders", "partitions": 1, "maskedFields": ["mail"], "schemas": {"value": {"text": json.dumps(schema)}}}]})
 
 
+@pytest.mark.long
 def test_one_apply_makes_a_chain_and_its_product(portal: Portal, tmp_path: Path) -> None:
     team = Team(portal, "shop")
     tool, file = Tool(portal, team.account, tmp_path), declaration(team.name)

@@ -81,6 +81,7 @@ def test_masks_follow_columns_into_output_and_letters_also_later(portal: Portal,
     assert [sales.decode(record) for record in committed(ads, sales.topic)] == [{"contact": None, "town": None, "amount": 5}]
 
 
+@pytest.mark.long
 def test_masks_follow_protobuf_fields_and_what_is_cut_out_of_their_json(portal: Portal, shop: Team) -> None:
     topic = shop.topic("orders", maskedFields=["email", "pin"])
     schema = 'syntax = "proto3"; message Order { int64 id = 1; string email = 2; string note = 3; }'
@@ -93,6 +94,7 @@ def test_masks_follow_protobuf_fields_and_what_is_cut_out_of_their_json(portal: 
     assert sales.decode(record) == {"id": 7, "contact": None, "remark": '{"pin":null}', "part": None}
 
 
+@pytest.mark.long
 def test_masks_and_erasures_follow_plain_json_into_a_plain_output(portal: Portal, shop: Team) -> None:
     topic, writer = shop.topic("orders", partitions=1, settings={SUBJECT: "field:buyer"}), shop.application("writer")
     orders = [{"buyer": buyer, "sales_value": 47.11, "card": {"holder.name": "canary", "kind": 1}} for buyer in ("ann", "bob")]
@@ -115,6 +117,7 @@ def test_masks_and_erasures_follow_plain_json_into_a_plain_output(portal: Portal
     assert "1234" not in str([record.value() for record in committed(ads, sales.topic)])
 
 
+@pytest.mark.long
 def test_members_of_json_are_masked_once_they_can_be_attributes_of_cloudevents(portal: Portal, shop: Team) -> None:
     topic, writer = shop.topic("orders", maskedFields=["email"]), shop.application("writer")
     data = {"email": "canary@example.com", "city": "Rome"}
@@ -309,6 +312,7 @@ def test_records_that_cannot_be_masked_leave_letters_without_content_and_erased_
     assert "canary" not in content(copy.reader, copy.dead_letter_topic)
 
 
+@pytest.mark.long
 def test_the_inputs_owner_sees_the_columns_and_which_schema_breaks_them(portal: Portal, shop: Team) -> None:
     orders, risk = Source(shop, "orders", {"id": "long", "cents": "int", "note": "string"}), Team(portal, "risk")
     shop.grant(risk.application("scores"), orders.topic)

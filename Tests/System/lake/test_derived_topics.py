@@ -69,6 +69,7 @@ def test_a_query_with_a_lookup_becomes_a_topic_and_failures_become_dead_letters(
     until(lambda: large.show().get("lag") == 0, facts=large.show)
 
 
+@pytest.mark.long
 def test_an_edit_keeps_the_scale_of_a_decimal(shop: Team) -> None:
     orders = Source(shop, "orders", {"amount": {"type": "bytes", "logicalType": "decimal", "precision": 10, "scale": 2}})
     gross = Derived(shop, "gross", f"SELECT amount * 1.19 AS gross FROM {orders.topic}")
@@ -130,6 +131,7 @@ def test_it_reads_by_its_teams_grant_and_stops_without_it(portal: Portal, shop: 
     assert copy.rows(2) == numbered(1, 2)
 
 
+@pytest.mark.long
 def test_a_refused_query_leaves_nothing_behind(shop: Team) -> None:
     topic = counter(shop).topic
     assert "Flink" in refusal(shop, f"SELECT count(*) AS n FROM {topic}", 409)
@@ -142,6 +144,7 @@ def test_a_refused_query_leaves_nothing_behind(shop: Team) -> None:
     problem(shop.account.get(f"topics/{shop.name}.refused"), 404)
 
 
+@pytest.mark.long
 def test_output_and_dead_letters_take_the_timestamps_that_the_input_takes(shop: Team) -> None:
     day, ahead = 86_400_000, "message.timestamp.after.max.ms"
     orders = Source(shop, "orders", {"n": "string"}, settings={ahead: str(30 * day), "message.timestamp.before.max.ms": str(day)})
@@ -155,6 +158,7 @@ def test_output_and_dead_letters_take_the_timestamps_that_the_input_takes(shop: 
     assert [ahead in warning for warning in numbers.show()["warnings"]] == [True, True]
 
 
+@pytest.mark.long
 def test_readers_of_the_output_get_the_schemas_of_the_keys_that_it_keeps(portal: Portal, shop: Team) -> None:
     orders = counter(shop, 1)
     reader = Team(portal, "risk").application("reader")
@@ -178,6 +182,7 @@ def test_readers_of_the_output_get_the_schemas_of_the_keys_that_it_keeps(portal:
     until(lambda: may_read(first) and may_read(incompatible))
 
 
+@pytest.mark.long
 def test_a_tombstone_gives_a_row_only_if_the_query_asks_for_it(shop: Team) -> None:
     orders = counter(shop, 1)
     assert not orders.writer.write(orders.topic, [{"key": "1", "value": None}])
@@ -272,6 +277,7 @@ def test_the_old_records_of_a_compacted_input_do_not_expire_in_the_output(shop: 
     assert "shorter retention" in derived.show()["warnings"][0]
 
 
+@pytest.mark.long
 def test_the_deletions_of_a_compacted_input_reach_a_compacted_output(shop: Team) -> None:
     stores = Source(shop, "stores", {"id": "long", "staff": "long"}, settings={"cleanup.policy": "compact"})
     query = f"SELECT staff FROM {stores.topic} WHERE staff > 0"
@@ -292,6 +298,7 @@ def test_the_deletions_of_a_compacted_input_reach_a_compacted_output(shop: Team)
     assert "Replay" in problem(shop.account.post(f"topics/{staffed.dead_letter_topic}/dead-letters/resend", wish), 409)["detail"]
 
 
+@pytest.mark.long
 def test_a_consumers_dead_letter_that_is_sent_again_counts_once(shop: Team) -> None:
     orders, dead = counter(shop, 1), shop.topic("orders-dlq")
     copy = Derived(shop, "copy", f"SELECT id FROM {orders.topic}")
@@ -315,6 +322,7 @@ def test_a_query_of_plain_json_misses_no_record_after_the_topic_gets_a_schema(sh
     assert derived.rows(2) == numbered(1, 2)
 
 
+@pytest.mark.long
 def test_an_input_with_a_json_schema_gives_an_output_with_one(shop: Team) -> None:
     topic, writer = shop.topic("typed"), shop.application("writer")
     schema = {"type": "object", "properties": {"id": {"type": "integer"}, "email": {"type": "string"}}}
@@ -333,6 +341,7 @@ def test_an_input_with_a_json_schema_gives_an_output_with_one(shop: Team) -> Non
     assert json.loads(shop.get(f"topics/{derived.topic}/records")["items"][0]["value"]) == {"id": 1, "contact": "•••"}
 
 
+@pytest.mark.long
 def test_a_protobuf_input_gives_protobuf_that_old_and_new_consumers_read_after_an_edit(shop: Team) -> None:
     topic, writer = shop.topic("orders"), shop.application("writer")
     order = message_class("""syntax = "proto3"; import "google/protobuf/timestamp.proto";
@@ -414,6 +423,7 @@ def test_the_schema_of_an_output_gets_the_mark_of_a_column_that_becomes_mixed(sh
     assert "numbers and strings" in shop.get(f"topics/{derived.topic}/schemas/value/versions/2")["schema"]
 
 
+@pytest.mark.long
 def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team) -> None:
     topic = shop.topic("trades")
     assert not shop.application("writer").write(topic, [{"key": "a", "value": '{"e":1,"E":2}'}])
@@ -422,6 +432,7 @@ def test_a_query_cannot_spell_a_field_that_sql_would_take_for_another(shop: Team
     assert "Write E__2 for the field 'E'" in refusal["detail"]
 
 
+@pytest.mark.long
 def test_the_advice_for_mixed_values_in_a_list_names_a_cast_that_keeps_them(shop: Team) -> None:
     topic = shop.topic("nested")
     assert not shop.application("writer").write(topic, [{"key": "a", "value": '{"l":[9,100,"n/a"],"items":[{"p":9},{"p":"n/a"}]}'}])
@@ -431,6 +442,7 @@ def test_the_advice_for_mixed_values_in_a_list_names_a_cast_that_keeps_them(shop
     assert preview(shop, f"SELECT list_max(TRY_CAST(l AS DOUBLE[])) AS x FROM {topic}")["rows"] == [[100]]
 
 
+@pytest.mark.long
 def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
 
@@ -448,6 +460,7 @@ def test_the_types_of_plain_json_widen_until_the_query_needs_an_edit(shop: Team)
     assert not committed(derived.reader, derived.dead_letter_topic)
 
 
+@pytest.mark.long
 def test_a_filter_stops_instead_of_comparing_numbers_as_text(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
 
@@ -462,6 +475,7 @@ def test_a_filter_stops_instead_of_comparing_numbers_as_text(shop: Team) -> None
     assert derived.rows(2) == [{"price": 2}, {"price": 100}]
 
 
+@pytest.mark.long
 def test_a_number_in_a_column_of_text_stops_only_the_query_that_compares_it(shop: Team) -> None:
     topic, writer = shop.topic("plain", partitions=1), shop.application("writer")
     assert not writer.write(topic, [{"value": '{"size":"small"}'}])
@@ -475,6 +489,7 @@ def test_a_number_in_a_column_of_text_stops_only_the_query_that_compares_it(shop
     assert comparing.rows(2)[1] == {"size": 10}
 
 
+@pytest.mark.long
 def test_an_output_with_a_schema_stops_when_its_input_outgrows_it(shop: Team) -> None:
     orders = Source(shop, "orders", {"id": "int"})
     orders.write([{"id": 1}])

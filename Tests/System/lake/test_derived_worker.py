@@ -132,6 +132,7 @@ def test_an_input_that_ends_before_its_position_stops_it_and_no_new_record_is_sk
     assert copy.rows(4) == numbered(0, 1, 2, 3)
 
 
+@pytest.mark.long
 def test_its_metrics_go_with_it(portal: Portal, shop: Team) -> None:
     _, copy = copy_of_one_record(shop)
     until(lambda: metric(portal.node, "records_total", copy.topic))
@@ -168,6 +169,7 @@ def test_a_record_that_is_too_large_for_both_topics_leaves_a_short_letter(portal
     assert (letter.value(), dict(letter.headers())["myelin.dead.letter.offset"]) == (None, b"1")
 
 
+@pytest.mark.long
 def test_a_join_sees_earlier_rows_of_a_slow_lookup_and_an_unmatched_record_is_retried_alone(shop: Team) -> None:
     stores = Source(shop, "stores", {"id": "long", "region": "string"})
     stores.write([{"id": 1, "region": "south"}])

@@ -103,6 +103,7 @@ def test_rows_are_found_erased_and_masked_after_their_records_have_left_the_topi
     delete(table, topic)
 
 
+@pytest.mark.long
 def test_everybody_is_told_of_a_split_column_until_a_rebuild_joins_it(portal: Portal) -> None:
     team, node = Team(portal, "shop"), portal.node
     topic = team.topic("payments")

@@ -45,11 +45,7 @@ def check(portal, seed):
         assert team.account.call("DELETE", f"topics/{topic}/table?confirm=true").ok
 
 
-def test_readers_get_what_was_sent(portal):
-    check(portal, 0)
-
-
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(1, SEED_COUNT))
+@pytest.mark.parametrize("seed", range(SEED_COUNT))
 def test_readers_get_what_was_sent_for_many_schemas(portal, seed):
     check(portal, seed)

@@ -55,6 +55,7 @@ def test_the_state_has_the_last_value_of_each_key_for_the_topics_readers(portal:
     until(lambda: not list(table.folder().glob("*/*/*.*")), "the state's files are deleted")
 
 
+@pytest.mark.long
 def test_a_renamed_key_withholds_the_state_until_a_new_snapshot(portal: Portal) -> None:
     def send(op: str, name: str, number: int, snapshot: str = "false") -> None:
         source = {"connector": "postgresql", "name": "shop", "table": "items", "snapshot": snapshot}
@@ -77,6 +78,7 @@ def test_a_renamed_key_withholds_the_state_until_a_new_snapshot(portal: Portal) 
     assert answer()["rows"] == [[1]] and table.describe()["flaws"] == []
 
 
+@pytest.mark.long
 def test_an_added_column_withholds_only_itself_from_sql(portal: Portal) -> None:
     def struct(*names: str) -> dict[str, Any]:
         return {"type": "struct", "optional": True, "fields": [{"field": name, "type": "string", "optional": True} for name in names]}

@@ -4,6 +4,8 @@
 import json
 from typing import Any
 
+import pytest
+
 from harness.erasure import erase_and_wait
 from harness.lake.sales import PROMPT, doubts, rows, stored, trim
 from harness.lake.workers import Table, sql
@@ -16,6 +18,7 @@ from lake.derived import Derived
 PORTAL_SETTINGS = PROMPT
 
 
+@pytest.mark.long
 def test_plain_json_keeps_its_columns_and_its_protection(portal: Portal) -> None:
     shop = Team(portal, "shop")
     topic = shop.topic("orders", settings={"myelin.erasure.subject": "field:who"})

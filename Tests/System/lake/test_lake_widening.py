@@ -100,6 +100,7 @@ def test_each_value_comes_back_as_it_was_sent(portal: Portal, seed: int) -> None
     assert {column["name"]: column["type"] for column in columns if column["name"] in TYPED} == {name: kind for name, (_, kind) in TYPED.items()}
 
 
+@pytest.mark.long
 def test_a_schema_that_changes_long_to_double_keeps_one_column(portal: Portal) -> None:
     team, node = Team(portal, "shop"), portal.node
     topic = team.topic("payments")
@@ -131,6 +132,7 @@ def test_a_file_declares_a_type_and_ends_that_without_losing_a_value(portal: Por
         assert sql(team.account, f"SELECT total FROM {table.name}_current")["rows"] == [totals[1:]]
 
 
+@pytest.mark.long
 def test_earlier_rows_get_columns_and_the_table_says_why_one_is_text(portal: Portal) -> None:
     team = Team(portal, "shop")
     topic = team.topic("days")
@@ -165,6 +167,7 @@ def test_an_export_loads_back_with_its_mixed_columns_and_the_fields_that_have_no
         assert not refused.ok and "further fields are only in _value" in refused.text
 
 
+@pytest.mark.long
 def test_rows_from_before_a_json_schema_get_its_columns(portal: Portal) -> None:
     team, node = Team(portal, "shop"), portal.node
     topic = team.topic("totals")

@@ -90,6 +90,7 @@ def test_a_table_follows_its_topic_and_leaves_nothing_behind(portal):
     until(lambda: not rows(), facts=rows)
 
 
+@pytest.mark.long
 def test_workers_that_are_killed_lose_nothing_and_repeat_nothing():
     seed = choose_seed(is_new="MYELIN_KILLS" in os.environ)
     chance, committed, is_over = random.Random(seed), [], threading.Event()

@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 from typing import Any
 
+import pytest
 import requests
 
 from harness.lake.workers import sql
@@ -119,6 +120,7 @@ def test_a_derived_topic_shows_strangers_only_the_names_in_its_query(portal: Por
     answered(team.account.call("PUT", f"{derived}/issuers", {"query": f"{wider} -- The card has digits too."}))
 
 
+@pytest.mark.long
 def test_a_query_gets_its_table_or_says_whom_to_ask(portal: Portal, tmp_path: Path) -> None:
     team, other = Team(portal, "shop"), Team(portal, "reports")
     topic = topic_of_orders(team, "paid-orders")

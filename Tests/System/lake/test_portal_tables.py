@@ -74,6 +74,7 @@ def test_a_person_asks_for_a_product_and_reads_its_table_until_the_access_ends(p
     answered(shop.account.get(path), 404)
 
 
+@pytest.mark.long
 def test_a_file_declares_tables_and_the_catalog_gives_them_in_pages(portal, tmp_path):
     team, file = Team(portal, "desk"), tmp_path / "desk.yaml"
     file.write_text(f"""

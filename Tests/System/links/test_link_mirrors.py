@@ -133,6 +133,7 @@ def test_a_mirror_refuses_producers(source, target, mirrored):
     assert_same(source, target, mirrored)
 
 
+@pytest.mark.long
 def test_a_source_that_is_cut_off_is_reported_and_caught_up_with(source, target, mirrored):
     source.proxy.cut()
     links.produce(source, mirrored, ["meanwhile"])

@@ -135,6 +135,7 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
     assert len(read(daily, drafts, 1)) == 1 and shop.get(f"topics/{drafts}")["description"] == "Not mirrored"
 
 
+@pytest.mark.long
 def test_a_link_whose_user_has_only_wildcards_and_alter_mirrors_the_portal(own_site: Callable[..., links.Site]) -> None:
     # A standalone node that requires TLS for RPC has no portal.
     source = own_site("eu-west", secure=True, settings=QUICK | {"myelin.rpc.tls": "accepted"})

@@ -285,6 +285,7 @@ def test_failback_saves_what_only_the_former_source_has(own_site, asked):
     until(lambda: manifests() == wanted, "the manifests name the cut", facts=manifests)
 
 
+@pytest.mark.long
 def test_a_failback_does_not_multiply_the_acls_of_patterns(own_site):
     def rules(site):
         return {(rule["principal"], rule["resourceName"]) for rule in links.tool(site, "acl", "list")["rules"]}
@@ -308,6 +309,7 @@ def test_a_failback_does_not_multiply_the_acls_of_patterns(own_site):
     assert rules(old) == before | {("User:late", "shop.")}
 
 
+@pytest.mark.long
 def test_the_cut_binds_a_replica_that_was_away(own_site):
     new = own_site("eu-north")
     with closing(Cluster(controllers=1)) as old:

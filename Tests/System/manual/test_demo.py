@@ -178,6 +178,7 @@ def count_with_the_tour(demo: Demo) -> Iterator[int]:
         yield int(done.stdout)
 
 
+@pytest.mark.long
 def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
     tour = (ROOT / "docs/start/tour.md").read_text()
     assert re.findall(r"^(\d+)\. ", tour, re.MULTILINE) == [str(step) for step in range(1, 13)]

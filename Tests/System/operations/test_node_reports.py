@@ -43,6 +43,7 @@ def test_every_role_reports_its_build(secure):
     assert told(secure, "doctor", "builds", "certificates")["verdict"]["result"] == "passed"
 
 
+@pytest.mark.long
 def test_the_only_portal_is_down_and_an_operator_acknowledges_it(secure: Cluster) -> None:
     def is_well() -> bool:
         return secure.myelin("doctor", "processes", check=False).returncode == 0

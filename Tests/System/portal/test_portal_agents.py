@@ -112,6 +112,7 @@ def test_an_agent_finds_a_topic_and_asks_for_access(company):
     assert any(company.topic in notice["text"] for notice in ask(company.shop.account, "list_notices")["items"])
 
 
+@pytest.mark.long
 def test_an_agent_finds_a_product_and_asks_for_all_of_it(company):
     shop, team = company.shop, Team(company.portal, "agents")
     topic = shop.topic("returns", description="Parcels that came back")

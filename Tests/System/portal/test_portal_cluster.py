@@ -4,6 +4,8 @@
 import re
 from collections.abc import Callable
 
+import pytest
+
 from harness.cluster import Cluster
 from harness.portal.api import Account, Pages
 from harness.portal.tenant_clients import answered
@@ -12,6 +14,7 @@ from harness.waiting import until
 TABS = ["/cluster", "/cluster/partitions", "/cluster/reassignments", "/cluster/links", "/cluster/settings"]
 
 
+@pytest.mark.long
 def test_the_page_shows_a_broker_that_stops_and_refuses_a_member(own_cluster: Callable[..., Cluster]) -> None:
     settings = {"myelin.portal.password.cost": 4, "myelin.balance.interval.ms": 1000, "myelin.balance.enable": "false"}
     cluster = own_cluster(brokers=3, portals=1, settings=settings)

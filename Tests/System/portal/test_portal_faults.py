@@ -89,7 +89,8 @@ class Killer:
         self.thread.join()
 
 
-@pytest.mark.parametrize("role", ["portal", *(pytest.param(role, marks=pytest.mark.long) for role in ("broker", "controller"))])
+@pytest.mark.long
+@pytest.mark.parametrize("role", ["portal", "broker", "controller"])
 def test_each_thing_is_done_once_while_nodes_die(cluster, role):
     ann, bob, grants = Person(cluster), Person(cluster), []
     with Killer(cluster, role):

@@ -117,6 +117,7 @@ def test_a_group_is_for_its_team_and_its_lag_for_the_owners_of_the_topic(portal,
     assert company.reports.account.get(path).status_code == 404
 
 
+@pytest.mark.long
 def test_replay_from_yesterday(company, browser):
     group = commit(company.daily, "replay", {company.topic: 5})
     browser.sign_in(company.reports.account)

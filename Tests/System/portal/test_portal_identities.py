@@ -75,6 +75,7 @@ def test_the_approver_of_a_masked_grant_is_told_of_a_group_that_reads_in_full(po
     assert "the group 'analysts'" in warnings("acl", "allow", "--user-group", "analysts", *rule)
 
 
+@pytest.mark.long
 def test_a_team_without_passwords_is_masked_throttled_and_billed_across_a_failover(company: Company) -> None:
     with closing(company.site("eu-west")) as old, closing(company.site("eu-north")) as new:
         primary, standby = SitePortal(old.start()), SitePortal(new.start())
@@ -301,6 +302,7 @@ def test_a_certificate_and_a_token_log_in_to_kafka_and_the_registry(
     assert registry.register_schema(f"{topic}-value", Schema('"string"', "AVRO"))
 
 
+@pytest.mark.long
 def test_files_declare_identities(portal: SitePortal, root: Account, tmp_path: Path) -> None:
     team, file = Team(portal, "files"), tmp_path / "team.yaml"
     tool, name = Tool(portal, team.account, tmp_path), f"{team.name}.billing"
@@ -323,6 +325,7 @@ def test_files_declare_identities(portal: SitePortal, root: Account, tmp_path: P
     assert bound(portal.site, name) == [f"{team.name}:billing"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("has_schema", [False, True])
 def test_the_sample_program_runs_with_a_token_file(
     portal: SitePortal, root: Account, company: Company, tmp_path: Path, has_schema: bool,

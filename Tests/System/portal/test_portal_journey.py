@@ -106,6 +106,7 @@ def may_see(cluster, config, topic):
         yield client.list_topics(topic, timeout=PATIENCE).topics[topic].error is None
 
 
+@pytest.mark.long
 def test_two_teams_help_themselves(secure):
     step = Steps()
     with step("Ann registers and signs in"):

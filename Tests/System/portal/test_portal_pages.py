@@ -212,6 +212,7 @@ def test_the_programs_trust_the_cluster_by_the_certificate_that_the_page_gives(o
 TEXT = "<script>document.title = 'run'</script> {{csrf}} \" onfocus=\"x '\u202eabc " + 900 * "x"
 
 
+@pytest.mark.long
 def test_every_page_is_for_everybody(portal, open_browser):
     owner, other = portal.account(), portal.account()
     owner.post("tenants", {"name": "long", "contact": TEXT[:190]})

@@ -67,6 +67,7 @@ def test_the_built_in_patterns_are_their_folders_and_pass_for_added_ones(portal,
     answered(portal.administrator.call("DELETE", "patterns/outbox"), 409)
 
 
+@pytest.mark.long
 def test_a_file_is_taken_in_once_although_its_program_is_killed(team, tmp_path):
     project, count = Project(team, "file-import", "invoices", tmp_path), 3_000
     rows = "".join(f"{number};Müller;3.2.2026;{number},50 €\r\n" for number in range(count))

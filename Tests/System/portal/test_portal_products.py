@@ -97,6 +97,7 @@ def test_known_traffic_gives_the_factors_and_each_fact_takes_just_its_own(portal
     until(lambda: not notices(shop.account, "weakened"))
 
 
+@pytest.mark.long
 def test_one_approval_follows_the_topics_and_ends_with_the_product(portal):
     shop, reports = Team(portal, "shop"), Team(portal, "reports")
     (orders, _), (buyers, _) = described_topic(shop, "orders"), described_topic(shop, "buyers", classification="personal")

@@ -12,6 +12,7 @@ import pytest
 import yaml
 
 from harness import manual
+from harness.marks import long
 from harness.portal.api import Account, Portal
 from harness.portal.imitations import ImitatedDirectory, ImitatedProvider
 from harness.portal.provider import make_renewal_due
@@ -86,7 +87,7 @@ def set_role(boss: Account, method: str, member: str) -> None:
     assert answer.ok, answer.text
 
 
-@pytest.mark.parametrize("company", ["entra-id", "okta", "keycloak", "authentik"], indirect=True)
+@pytest.mark.parametrize("company", ["entra-id", *long("okta", "keycloak", "authentik")], indirect=True)
 def test_a_person_signs_in_gets_a_role_by_a_group_loses_it_and_leaves(company: Company) -> None:
     provider, vector, node = company.provider, company.vector, company.portal.node
     boss = company.found_team("admins")

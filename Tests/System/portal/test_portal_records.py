@@ -317,6 +317,7 @@ def test_a_dead_letter_has_the_masks_of_its_original_topic(portal):
     assert (numbers(team, contains="planted"), numbers(team, field="id=1")) == ([], [1])
 
 
+@pytest.mark.long
 def test_a_record_is_sent_by_the_schemas_and_the_tool_does_the_same(portal):
     team = Team(portal)
     team.register(ORDER)

@@ -164,6 +164,7 @@ def test_only_routes_that_derive_an_id_from_the_key_run_again(portal: Portal) ->
     assert repeated == {("post", "/erasures"), ("post", "/privacy-requests")}
 
 
+@pytest.mark.long
 def test_every_changing_route_answers_its_retry_as_before_without_running(attempts: list[Attempts]) -> None:
     for route, _, first, second, _ in attempts:
         assert first.status_code < 500, f"{route}: {first.text}"
@@ -176,6 +177,7 @@ def test_every_changing_route_answers_its_retry_as_before_without_running(attemp
     assert refused.keys() == REFUSED_HERE, {route: refused.get(route, "accepted") for route in refused.keys() ^ REFUSED_HERE}
 
 
+@pytest.mark.long
 def test_every_retry_without_the_response_follows_the_rule_of_its_route(attempts: list[Attempts]) -> None:
     wrong = []
     for route, rule, first, _, retry in attempts:

@@ -135,6 +135,7 @@ def test_a_scheduled_review_is_incomplete_while_a_cluster_does_not_answer(closed
         assert ",gap,away," in root.get("access-reviews/latest/report", params={"format": "csv"}).text
 
 
+@pytest.mark.long
 def test_a_review_from_start_to_report_in_a_browser(portal: Portal, browser: Visitor) -> None:
     shop, other = Team(portal, "shop"), Team(portal, "other")
     shop.grant(other.application("reports"), shop.topic("sales"))

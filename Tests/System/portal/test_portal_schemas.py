@@ -53,6 +53,7 @@ def test_versions_and_their_differences(portal):
         assert problem(team.account.post(f"{team.schemas}/{call}", {"schema": "{"}), 422)["field"] == "schema"
 
 
+@pytest.mark.long
 def test_a_check_says_whom_a_change_would_break(portal):
     owner, reader, writer = Team(portal), Team(portal), Team(portal)
     owner.let_in(reader, "read")
@@ -85,6 +86,7 @@ def test_a_check_says_whom_a_change_would_break(portal):
     assert (retyped["isAllowed"], retyped["conflictingVersion"]) == (False, 1)
 
 
+@pytest.mark.long
 def test_another_scale_is_allowed_with_a_warning_to_the_owner_and_the_readers(portal):
     def amounts(scale):
         return record(ID, {"name": "total", "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": scale}})
@@ -189,6 +191,7 @@ def test_the_list_of_schemas_has_only_the_subjects_that_the_viewer_may_read(port
     assert stranger.session.get(portal.address + address).status_code == 403
 
 
+@pytest.mark.long
 def test_events_with_a_schema_are_shown_as_json(portal):
     team = Team(portal)
     team.set(level="NONE")

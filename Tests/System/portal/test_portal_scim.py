@@ -60,6 +60,7 @@ def admit(team: Team, group: str) -> None:
     assert team.account.call("PUT", f"tenants/{team.name}/members/group:{group}", {"role": "developer"}).ok
 
 
+@pytest.mark.long
 def test_the_conformance_checks_pass(directory: Directory) -> None:
     headers = {"authorization": f"Bearer {directory.token}"}
     with httpx2.Client(base_url=f"{directory.address}/scim/v2", headers=headers, trust_env=False, timeout=PATIENCE) as http:

@@ -55,6 +55,7 @@ def test_each_way_to_take_something_is_proposed_and_then_made_as_it_was(portal, 
     assert not shop.team.get(f"{shop.path}/terms")["changes"]
 
 
+@pytest.mark.long
 def test_only_the_losing_part_of_a_change_waits(portal):
     shop = Shop(portal)
     account, topic = shop.team.account, f"topics/{shop.topic}"
@@ -76,6 +77,7 @@ def test_only_the_losing_part_of_a_change_waits(portal):
     assert terms["isCurrent"] and not terms["breaches"]
 
 
+@pytest.mark.long
 def test_data_rules_are_terms(portal):
     shop = Shop(portal)
     account, schemas = shop.team.account, f"topics/{shop.topic}/schemas/value"

@@ -117,6 +117,7 @@ def test_a_policy_on_disks_allows_for_ever_only_in_the_store(portal):
     assert "breaks the policy" in answered(team.account.call("PATCH", f"topics/{topic}", {"settings": off}), 422)["detail"]
 
 
+@pytest.mark.long
 def test_bytes_in_the_store_are_metered_billed_exported_and_limited(portal):
     team = Team(portal, "shop")
     kept, other, job = team.topic("kept", keepForEver=True), team.topic("other"), team.application("job")
@@ -213,6 +214,7 @@ def test_a_later_team_of_the_same_name_gets_nothing(portal):
     assert "was deleted" in answered(portal.administrator.post(f"topics/{topic}/undelete"), 409)["detail"]
 
 
+@pytest.mark.long
 def test_the_archive_of_a_tiered_topic_is_tiered(portal):
     team = Team(portal, "shop")
     topic = team.topic("old", keepForEver=True)

@@ -211,6 +211,7 @@ def test_no_message_quotes_a_masked_value_and_the_reading_is_audited(portal):
     until(lambda: sum(team.topic in json.dumps(entry) for entry in portal.audit("--action", "ReadRecords")) == 4)
 
 
+@pytest.mark.long
 def test_what_was_not_looked_at_is_unknown(portal):
     team = Team(portal, settings={"cleanup.policy": "compact"})
     version, key = team.register('"long"'), team.register('"string"', part="key")
@@ -249,6 +250,7 @@ def test_the_newest_records_of_all_partitions_are_tried(portal):
     assert outcome(recent) == ("passed", 0, 60) and f"from {recent['from']} to {recent['to']}" in evidence(recent)
 
 
+@pytest.mark.long
 def test_only_committed_records_count_and_their_writers_are_named(portal):
     team, writer = Team(portal), Team(portal)
     team.let_in(writer, "write")
@@ -281,6 +283,7 @@ def test_the_step_of_the_manual_runs_as_it_stands(portal, tmp_path):
         assert subprocess.run(["bash", "-c", script], cwd=tmp_path, env=variables, timeout=PATIENCE).returncode == status
 
 
+@pytest.mark.long
 def test_a_form_leads_to_the_change_that_waits_for_its_notice(portal):
     shop = Shop(portal)
     pages, rules = Pages(portal.address, shop.team.account), f"/topics/{shop.topic}/schemas/value/rules"

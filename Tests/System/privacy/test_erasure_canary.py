@@ -140,6 +140,7 @@ class History:
             assert {record.value for record in records.values()} | set(saved) == self.others[topic]
 
 
+@pytest.mark.long
 def test_no_certified_canary_comes_back(own_site: Callable[..., Site], tmp_path: Path) -> None:
     history = History(1, own_site, tmp_path)
     for step in history.dice.sample([history.fail_over_and_back, history.erase_on_the_mirror_and_promote, history.restore], 3):

@@ -162,6 +162,7 @@ def test_masked_readers_wait_until_each_mask_has_matched_a_field(shop: Shop) -> 
     assert "no field matches 'crad'" in answered(shop.tills.account.post(f"requests/{request}/approve"), 409)["detail"]
 
 
+@pytest.mark.long
 def test_the_forms_propose_masked(shop: Shop) -> None:
     asker, decider = Pages(shop.portal.address, shop.ads.account), Pages(shop.portal.address, shop.tills.account)
     assert re.search(r'name="operation"[^>]*>\s*<option value="read"[^>]*>Read records, without', asker.text(f"/topics/{shop.topic}/access"))
@@ -202,6 +203,7 @@ def test_a_file_gets_a_masked_grant_for_a_product_and_renews_it_so(shop: Shop, t
     assert [one["masked"] for one in shop.tills.get(f"products/{product}")["readers"]] == [True]
 
 
+@pytest.mark.long
 def test_a_topic_shows_where_its_data_is(shop: Shop) -> None:
     dead, sums = shop.tills.topic("dead"), shop.ads.topic("sums")
     answered(shop.tills.account.call("PATCH", f"topics/{shop.topic}", {"settings": {"myelin.schema.dead.letter.topic": dead}}))

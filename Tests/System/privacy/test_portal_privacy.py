@@ -108,6 +108,7 @@ def test_find_export_and_erase_agree_and_a_possible_hit_keeps_the_certificate_ba
     assert "PRIVACY-2" in rows and "canary" not in rows + audit + certificate + "".join(portal.node.errors)
 
 
+@pytest.mark.long
 def test_the_tool_names_the_lines_that_were_not_found_and_saves_an_export(portal: LinkedPortal, officer: Account, tmp_path: Path) -> None:
     shop = Team(portal, "shop")
     topic, people, saved = shop.topic("orders", settings=BY_KEY), tmp_path / "people.csv", tmp_path / "records.jsonl"
@@ -137,6 +138,7 @@ def test_a_former_mirror_in_an_environment_is_erased_there_and_certified() -> No
         assert erased["isCertified"] and erased["places"]["overseas", orders]["erased"] == [1], erased
 
 
+@pytest.mark.long
 def test_the_search_leads_to_the_pages_and_their_form_makes_a_request(portal: LinkedPortal, officer: Account) -> None:
     for word in ("privacy", "erasure", "GDPR"):
         for account, paths in ((officer, {"/privacy-requests", "/erasures"}), (portal.account(), {"/erasures"})):

@@ -87,6 +87,7 @@ def test_a_secret_ends_with_its_key_and_with_its_application(portal: Portal, tea
     assert sender.name not in portal.node.myelin("user", "list").stdout
 
 
+@pytest.mark.long
 def test_the_pages_give_a_curl_line_that_works_and_take_origins(portal: Portal, team: Team) -> None:
     topic = team.topic("orders", settings={"cleanup.policy": "compact"})
     till = team.application("till")

@@ -112,6 +112,7 @@ def test_rights_and_passwords_end_on_open_connections_of_every_broker(secure, to
         "the client is let in no more")
 
 
+@pytest.mark.long
 def test_nodes_stop_start_and_are_added(secure, topic):
     secure.stop("broker", 2)
     secure.begin("broker", 2)

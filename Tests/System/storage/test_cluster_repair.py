@@ -122,6 +122,7 @@ def test_a_killed_broker_with_flipped_and_cut_files_is_mended(cluster, topic, ro
     until(lambda: not damaged(cluster), "no damage is known")
 
 
+@pytest.mark.long
 def test_damage_below_running_brokers_is_found_by_the_scrub_and_mended(own_cluster, topic):
     cluster = own_cluster(settings=SCRUB)
     told = fill(cluster, topic)
@@ -153,6 +154,7 @@ def test_what_is_damaged_on_every_replica_is_refused_and_the_rest_goes_on(own_cl
     assert damaged(cluster)
 
 
+@pytest.mark.long
 def test_a_replica_is_copied_anew_when_the_others_have_compacted_what_is_damaged(own_cluster, topic):
     """Nothing that they have fits into its place."""
     cluster = own_cluster(settings={**SCRUB, "log.cleaner.backoff.ms": 50, "replica.lag.time.max.ms": 1_000})

@@ -135,6 +135,7 @@ def aborted(records):
     return [(key, b"aborted") for key, _ in records]
 
 
+@pytest.mark.long
 def test_a_transactional_log_is_compacted_to_what_was_committed(own_node, topic):
     # Slow enough that a kill falls into passes and exchanges, now here, now there.
     node = own_node(settings={**SETTINGS, "log.cleaner.io.max.bytes.per.second": 4_000_000})
@@ -234,6 +235,7 @@ def raw(bootstrap, topic):
     return [message.offset() for message in messages(bootstrap, topic, isolation="read_uncommitted")]
 
 
+@pytest.mark.long
 def test_a_follower_that_was_away_catches_up_from_a_compacted_leader(own_cluster, topic):
     cluster = own_cluster(brokers=3, controllers=1, settings=SETTINGS)
     cluster.create(topic, 1, **TOPIC)

@@ -131,6 +131,7 @@ def test_a_node_that_is_only_read_writes_no_witness(own_node: Nodes) -> None:
     until(stays, "the witness stays for three of its intervals")
 
 
+@pytest.mark.long
 def test_an_old_copy_of_a_data_folder_waits_for_a_whole_replica(own_cluster: Clusters, topic: str, tmp_path: Path) -> None:
     cluster = own_cluster(brokers=2, controllers=1)
     cluster.create(topic, 1, 2, **{"min.insync.replicas": 2})
@@ -152,6 +153,7 @@ def test_an_old_copy_of_a_data_folder_waits_for_a_whole_replica(own_cluster: Clu
     assert len(read_all(cluster, topic)) == 20
 
 
+@pytest.mark.long
 def test_a_lost_partition_is_copied_or_waits_for_an_unclean_election(own_cluster: Clusters) -> None:
     cluster = own_cluster(brokers=2, controllers=1)
     cluster.create("pair", 1, 2, **{"min.insync.replicas": 2})

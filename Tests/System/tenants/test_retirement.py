@@ -5,6 +5,7 @@ import json
 import random
 from contextlib import closing
 
+import pytest
 import requests
 from confluent_kafka import KafkaError
 from confluent_kafka.admin import AdminClient
@@ -208,6 +209,7 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
     assert deleted["archive"] not in old.cluster_topics()
 
 
+@pytest.mark.long
 def test_an_archive_is_deleted_when_its_time_is_up(portal):
     old = Retiree(portal)
     retirement = old.retire(advances=3, archiveSeconds=1)

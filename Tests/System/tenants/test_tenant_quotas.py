@@ -105,6 +105,7 @@ def test_only_the_tenant_is_charged_and_a_users_own_quota_still_applies(secure):
     assert produce(settings, "shopping.carts", 1_100, partitions=[0]) == [] and any(waits)
 
 
+@pytest.mark.long
 def test_writing_stops_over_the_storage_quota_and_resumes_by_itself(secure):
     create(secure, "logs.raw", 3)
     create(secure, "logs.small", 3)

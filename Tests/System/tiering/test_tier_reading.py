@@ -245,6 +245,7 @@ def test_a_new_broker_copies_only_the_tail_and_knows_the_earlier_producers(clust
     assert read(cluster, topic, 2) == [b"old", b"new"] and offset(cluster, topic, LATEST) == 2
 
 
+@pytest.mark.long
 def test_the_tier_survives_its_leader_and_wins_an_unclean_election(cluster, topic):
     # Broker 2 misses the records of this topic, and is elected all the same.
     unclean, mended = f"{topic}-unclean", f"{topic}-mended"

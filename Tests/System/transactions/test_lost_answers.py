@@ -22,7 +22,6 @@ from kafka import KafkaProducer
 from kafka.structs import OffsetAndMetadata
 from kafka.structs import TopicPartition as PythonTopicPartition
 
-from harness.marks import long
 from harness.node import Node, free_ports
 from harness.producer import Producer
 from harness.waiting import PATIENCE, briefly, until
@@ -348,7 +347,8 @@ def heal_after(proxy, name, loss):
     return thread
 
 
-@pytest.mark.parametrize("kind", [Confluent, *long(PurePython, Async)])
+@pytest.mark.long
+@pytest.mark.parametrize("kind", [Confluent, PurePython, Async])
 def test_no_lost_request_or_answer_changes_what_was_committed(lossy, kind):
     node, proxy = lossy
     admin = AdminClient({"bootstrap.servers": f"127.0.0.1:{proxy.port}"})

@@ -371,6 +371,7 @@ def transaction_coordinator(cluster, name):
     return until(find, f"{name} has a coordinator")
 
 
+@pytest.mark.long
 def test_a_coordinator_killed_before_the_commit_leaves_it_to_the_next(cluster):
     topic = new_topic(cluster)
     producer = transactional(cluster, topic)

@@ -95,6 +95,7 @@ def test_a_topic_names_its_avoidable_traffic_to_its_team(site: Site) -> None:
     until(lambda: list(savings(team, topic)) == ["readerRacks", "producerZones"])
 
 
+@pytest.mark.long
 def test_the_tool_switches_a_topic_and_its_producer_settings_work(site: Site) -> None:
     team = Team(site, "shop")
     topic, job = site.topic_and_job(team)
