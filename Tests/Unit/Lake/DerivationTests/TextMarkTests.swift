@@ -44,7 +44,7 @@ import Text
         #expect(marked.map { $0.path.joined(separator: ".") } == ["amt", "sizes", "price", "filled", "part.Size"])
         #expect(marked.map(\.field.mark?.isDecimalText) == [true, false, true, true, false])
         #expect(marked.map(\.field.unmarkedDoc) == [nil, nil, "In euros", nil, nil])
-        #expect(marked.last?.field.mark?.advice(at: "a", topic: "t")?.contains("--column") == false)
+        #expect(marked.last?.field.mark?.advice(at: "a", topic: "t").contains("--column") == false)
     }
 
     @Test(
