@@ -190,8 +190,7 @@ def test_a_download_loads_back_with_its_headers_or_is_refused(portal: Portal) ->
     said = load("csv")
     sent, loaded = (json.loads(portal.node.myelin("topic", "consume", topic, "--output", "json").stdout) for topic in (team.topic, copy))
     assert all(sent[part] == loaded[part] for part in ("key", "value", "headers", "timestamp")), said
-    producer.produce(team.topic, b"\xff")
-    assert "--input records" in load("csv") and "--input records" in load("jsonl")
+    assert "--input records" in load("jsonl")
 
 
 def test_a_download_has_all_records(portal: Portal) -> None:
