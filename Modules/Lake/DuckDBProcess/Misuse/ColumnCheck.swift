@@ -51,8 +51,10 @@ package struct ColumnCheck: Sendable {
         guard plan["error_message"] == nil || Self.serializationErrors.contains(plan["error_type"]) else { return nil }
         do {
             let queried = schemas.mapValues { IcebergSchema(fields: QueriedTable($0).fields) }
-            guard let use = try CutTimeUses(of: read, in: PlanLineage(plan, stream: nil, schemas: queried)).first()
-            else { return nil }
+            let lineage = try PlanLineage(plan, stream: nil, schemas: queried)
+            guard let use = try CutTimeUses(of: read, in: lineage, clockOffsets: outline.clockOffsets).first() else {
+                return nil
+            }
             let problem = "its result would depend on the nanoseconds of \(use.column.quotedPath)"
             return ColumnMisuse(problem: source.message(problem, at: use.offset), column: use.column)
         } catch {

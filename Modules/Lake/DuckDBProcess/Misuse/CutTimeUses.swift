@@ -23,14 +23,14 @@ struct CutTimeUses {
     ]
     /// These aggregates pass on their first argument, and order by their second.
     private static let picking: Set = ["arg_max", "arg_min", "argmax", "argmin", "max_by", "min_by"]
-    private static let clocks: Set = [
-        "now", "get_current_timestamp", "transaction_timestamp", "current_localtimestamp",
-    ]
 
     private let columns: [MarkedColumn]
     private let lineage: PlanLineage
+    /// See `QueryOutline.clockOffsets`.
+    private let clockOffsets: Set<Int>
 
-    init(of columns: [MarkedColumn], in lineage: PlanLineage) {
+    init(of columns: [MarkedColumn], in lineage: PlanLineage, clockOffsets: Set<Int>) {
+        self.clockOffsets = clockOffsets
         self.columns = columns
         self.lineage = lineage
     }
@@ -53,18 +53,18 @@ struct CutTimeUses {
         }
         for condition in node.list("conditions") {
             guard let left = condition["left"], let right = condition["right"] else {
-                if let use = try Self.use(within: condition, all) { return use }
+                if let use = try self.use(within: condition, all) { return use }
                 continue
             }
             let (first, second) = (source(among: step.inputs.first ?? []), source(among: step.inputs.last ?? []))
-            if let use = try Self.use(within: left, first) { return use }
-            if let use = try Self.use(within: right, second) { return use }
+            if let use = try self.use(within: left, first) { return use }
+            if let use = try self.use(within: right, second) { return use }
             // An ASOF join also orders the rows of its second input.
             if node["type"] == "LOGICAL_ASOF_JOIN", let column = try second(right) { return (column, nil) }
             let sides = [(left, try first(left)), (right, try second(right))]
-            if let column = Self.inexact(sides, by: condition["comparison"]?.stringValue ?? "") { return (column, nil) }
+            if let column = inexact(sides, by: condition["comparison"]?.stringValue ?? "") { return (column, nil) }
         }
-        return try Self.use(within: node, except: ["children", "conditions"], all)
+        return try self.use(within: node, except: ["children", "conditions"], all)
     }
 
     private func source(among origins: [Origin]) -> Source {
@@ -81,7 +81,7 @@ struct CutTimeUses {
         }
     }
 
-    private static func use(
+    private func use(
         within node: JSONValue, except names: Set<String> = ExpressionLineage.withoutColumns, _ source: Source
     ) throws(DerivedRefusal) -> Use? {
         for part in SyntaxTree.parts(of: node, except: names) {
@@ -103,20 +103,21 @@ struct CutTimeUses {
         return inexact(operands, of: node).map { ($0, node.integer("query_location")) }
     }
 
-    private static func inexact(_ operands: [(JSONValue, MarkedColumn?)], of call: JSONValue) -> MarkedColumn? {
+    private func inexact(_ operands: [(JSONValue, MarkedColumn?)], of call: JSONValue) -> MarkedColumn? {
         let (name, type, result) = (SyntaxTree.function(of: call), call["type"]?.stringValue ?? "", SQLType(of: call))
         let column = operands.compactMap(\.1).first
         if type.hasPrefix("COMPARE_") { return inexact(operands, by: type) }
         if call["aggregate_type"] == "DISTINCT" || call["distinct"] == true { return column }
-        if picking.contains(name) { return operands.dropFirst().compactMap(\.1).first }
+        if Self.picking.contains(name) { return operands.dropFirst().compactMap(\.1).first }
         if case .scalar(let name) = result, name.hasSuffix("_NS") { return column }
         guard result.holdsTime || result == .scalar("BOOLEAN") else {
             return TimeDigits.areSpelled(by: call) ? column : nil
         }
-        return passing.contains(name) || passing.contains(type) || TimeDigits.truncating.contains(name) ? nil : column
+        return Self.passing.contains(name) || Self.passing.contains(type) || TimeDigits.truncating.contains(name)
+            ? nil : column
     }
 
-    private static func inexact(_ sides: [(JSONValue, MarkedColumn?)], by comparison: String) -> MarkedColumn? {
+    private func inexact(_ sides: [(JSONValue, MarkedColumn?)], by comparison: String) -> MarkedColumn? {
         let marked = sides.compactMap(\.1)
         guard marked.count == 1, sides.count > 1 else { return marked.first }
         let isLeft = sides[0].1 != nil
@@ -132,9 +133,10 @@ struct CutTimeUses {
     }
 
     /// Whether it is the present time, perhaps shifted.
-    private static func isClock(_ node: JSONValue) -> Bool {
+    private func isClock(_ node: JSONValue) -> Bool {
         let name = SyntaxTree.function(of: node)
-        return clocks.contains(name)
-            || SQLType(of: node).holdsTime && passing.contains(name) && node.list("children").contains(where: isClock)
+        return node.integer("query_location").map(clockOffsets.contains) == true
+            || SQLType(of: node).holdsTime && Self.passing.contains(name)
+                && node.list("children").contains(where: isClock)
     }
 }

@@ -3,6 +3,13 @@ import Text
 
 /// What the syntax tree of a query tells about its columns and casts.
 struct QueryOutline {
+    private static let clocks: Set = [
+        "now", "current_timestamp", "get_current_timestamp", "transaction_timestamp", "localtimestamp",
+        "current_localtimestamp",
+    ]
+
+    /// Where the text has the present time, perhaps shifted. A plan may have a constant in its place.
+    private(set) var clockOffsets: Set<Int> = []
     /// The parts of all references to columns, as the query spells them.
     private(set) var names: Set<String> = []
     /// The places of the casts that the author has written, and of their operands.
@@ -83,6 +90,14 @@ struct QueryOutline {
             castPlaces.formUnion([Self.place(of: node), Self.place(of: operand)].filter { $0[0] != nil })
             // In `total::DOUBLE AS total`, the name keeps meaning the column.
             if !alias.isEmpty, lastNames[alias] == useCount { castAliases.insert(alias) }
+        }
+        let operands = node.list("arguments").compactMap { $0["expression"]?.integer("query_location") }
+        let isShift = node["function_name"] == "+" || node["function_name"] == "-"
+        if Self.clocks.contains(QuerySyntax.text(node["function_name"] ?? reference.first))
+            || isShift && operands.contains(where: clockOffsets.contains),
+            let offset = node.integer("query_location")
+        {
+            clockOffsets.insert(offset)
         }
         if node["function_name"] == "//" { hasIntegerDivision = true }
         if node["class"] == "STAR" || node["class"] == "POSITIONAL_REFERENCE" || node["type"] == "PIVOT"

@@ -34,6 +34,7 @@ struct CutTimeTests {
         "SELECT max(date_trunc('microseconds', t)), count(DISTINCT t::DATE), first(t) FROM s.o",
         "SELECT a.t, lag(b.t) OVER (ORDER BY a.id) FROM s.o a JOIN s.o b ON a.id = b.id AND a.t >= b.other",
         "SELECT list_transform(l, lambda x: date_trunc('microseconds', x)) FROM s.o",
+        "SELECT id FROM s.o WHERE t > current_timestamp - INTERVAL 1 DAY - INTERVAL 1 HOUR AND part.seen <= now()",
         "SELECT date_trunc('day', t) FROM s.o USING SAMPLE 5",
         "SELECT coalesce(_rest->>'t', date_trunc('microseconds', t)::VARCHAR)::TIMESTAMPTZ_NS AS n FROM s.o ORDER BY n",
     ]
@@ -48,6 +49,7 @@ struct CutTimeTests {
         "SELECT t FROM s.o UNION SELECT other FROM s.o", "SELECT epoch_ns(t) FROM s.o", "SELECT t - other FROM s.o",
         "WITH w AS (SELECT coalesce(t, other) + INTERVAL 1 DAY AS u FROM s.o) SELECT min(u) FROM w",
         "SELECT max(x) FROM s.o, unnest(l) u(x)", "SELECT list_filter(l, lambda x: x = other) FROM s.o",
+        "SELECT id FROM s.o WHERE t > date_trunc('day', now()) - INTERVAL 1 DAY",
         "SELECT part.seen::TIMESTAMP_NS FROM s.o", "SELECT max(t) FROM s.o USING SAMPLE 5",
     ]
 
