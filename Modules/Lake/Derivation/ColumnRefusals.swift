@@ -39,6 +39,20 @@ package struct ColumnRefusals {
         throw .refused(([misuse.problem] + [misuse.column.map(advice)].compactMap(\.self)).joined(separator: ". "))
     }
 
+    /// For SQL. A derived topic has no `_rest` in its `*`, and `ExactnessNeeds` judges it by its lineage.
+    ///
+    /// - Throws: `.refused` if the query would read numbers that their column has rounded, and does not accept that.
+    package func requireUnroundedNumbers(_ check: ColumnCheck) throws(DuckDBFault) {
+        for table in tables.values.sorted(by: { $0.topic < $1.topic }) {
+            guard let column = check.roundedColumn(of: table.schema) else { continue }
+            let cause = ColumnMark.roundedNumbers.advice(at: column.path.joined(separator: "."), topic: table.topic)
+            let member = column.steps.map { $0.map(ColumnName.field) ?? "0" }.joined(separator: ".")
+            throw .refused(
+                "\(cause). To accept that, cast \(column.ownCast). Or read the originals from _rest, as in "
+                    + "_rest->>'\(member.replacing("'", with: "''"))'")
+        }
+    }
+
     package static func isAboutMissingColumn(_ error: String) -> Bool {
         let cause = error.prefix { $0 != "\n" }.lowercased()
         return ["not found", "does not have a column", "could not find key"].contains { cause.contains($0) }

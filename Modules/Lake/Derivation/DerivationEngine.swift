@@ -18,6 +18,7 @@ package actor DerivationEngine {
     private let writer: StreamWriter
     private let outgrowths: OutgrowthSearch
     private let exactness: ExactnessNeeds
+    private let lookupFault: DerivationFault?
     private let process: QueryProcess
     private var search = FailureSearch()
     /// The records that have cost a process since the query last succeeded.
@@ -43,6 +44,7 @@ package actor DerivationEngine {
         self.writer = writer
         outgrowths = OutgrowthSearch(for: plan, reading: source)
         exactness = ExactnessNeeds(of: plan)
+        lookupFault = ExactnessNeeds.unmet(inLookupsOf: plan)
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits, countCPUTime: countCPUTime)
     }
 
@@ -60,6 +62,7 @@ package actor DerivationEngine {
     /// - Parameter inputs: At most one for each partition.
     package func run(_ inputs: [InputBatches]) async throws(DerivationFault) -> DerivedSlice {
         precondition(!isRunning, "an engine runs one slice at a time")
+        if let lookupFault { throw lookupFault }
         isRunning = true
         defer { isRunning = false }
         let input = try await read(inputs)

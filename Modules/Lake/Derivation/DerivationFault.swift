@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import DuckDBProcess
-internal import LakeRows
+package import LakeRows
 package import Primitives
 
 /// Why a slice has no result. No single record is to blame, and no text has a value of a record or a lookup.
@@ -14,6 +14,8 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
     /// All records before it in its partition are dealt with.
     case outgrown(Outgrowth)
     case lookupChanged(TableName)
+    /// The lookup has had a value that its column holds only roughly, and the query has not accepted that.
+    case inexactLookup(TableName, InexactValue.Kind, field: String, remedy: String)
     case lookupsTooLarge
     /// It fails without any input.
     case queryFails(String)
@@ -26,7 +28,9 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
     package var mayPass: Bool {
         switch self {
         case .duckDB, .registry, .corruptBatch: true
-        case .maskedColumns, .outgrown, .lookupChanged, .lookupsTooLarge, .queryFails, .tooCostly, .unknownFormat: false
+        case .maskedColumns, .outgrown, .lookupChanged, .inexactLookup, .lookupsTooLarge, .queryFails, .tooCostly,
+            .unknownFormat:
+            false
         }
     }
 
@@ -49,6 +53,8 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
             }
         case .lookupChanged(let table):
             "A column of \(table) that the query uses is gone or is masked. Edit the query."
+        case .inexactLookup(let table, let kind, let field, let remedy):
+            "The table \(table) has \(Self.loss(of: kind, in: field)). To accept that, edit the query to \(remedy)."
         case .lookupsTooLarge: "The lookup tables do not fit into the query's memory. Use fewer of their columns."
         case .queryFails(let cause): "The query fails even without input records: \(cause)"
         case .tooCostly: "The query exceeds its limit of CPU time or memory even for single records. Simplify it."

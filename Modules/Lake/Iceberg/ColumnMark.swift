@@ -13,6 +13,8 @@ package enum ColumnMark: Hashable, Sendable {
     case decimalText(scale: Int?)
     /// Timestamps of which some have had digits beyond microseconds.
     case cutTimes
+    /// Numbers of which some have had more digits than the column.
+    case roundedNumbers
 
     // Tables and schemas store these words.
     private static let mixedStart = "Text, because no other type holds all its "
@@ -20,6 +22,7 @@ package enum ColumnMark: Hashable, Sendable {
     private static let decimalSentence = "Text, because no decimal type holds all that its schema allows."
     private static let scaleStart = " Its scale is "
     private static let cutSentence = "Cut to microseconds, while _rest has the times with nanoseconds."
+    private static let roundedSentence = "Rounded, while _rest has the numbers with more digits."
 
     /// Nil for plain strings.
     package init?(textOf kinds: ValueKinds) {
@@ -41,6 +44,8 @@ package enum ColumnMark: Hashable, Sendable {
             self = .mixed(ValueKinds(describedBy: names), isFromSchema: isFromSchema)
         } else if rest(of: comment, after: Self.cutSentence) != nil {
             self = .cutTimes
+        } else if rest(of: comment, after: Self.roundedSentence) != nil {
+            self = .roundedNumbers
         } else {
             return nil
         }
@@ -52,6 +57,7 @@ package enum ColumnMark: Hashable, Sendable {
             "\(Self.mixedStart)\(kinds)." + (isFromSchema ? Self.fromSchemaSentence : "")
         case .decimalText(let scale): Self.decimalSentence + (scale.map { "\(Self.scaleStart)\($0)." } ?? "")
         case .cutTimes: Self.cutSentence
+        case .roundedNumbers: Self.roundedSentence
         }
     }
 
@@ -60,7 +66,7 @@ package enum ColumnMark: Hashable, Sendable {
         switch self {
         case .mixed(let kinds, _): kinds
         case .decimalText: .numbers
-        case .cutTimes: nil
+        case .cutTimes, .roundedNumbers: nil
         }
     }
 
@@ -69,7 +75,7 @@ package enum ColumnMark: Hashable, Sendable {
     /// The mark of a column of text that has had `earlier`, once a schema gives it this one.
     package func joined(to earlier: ColumnMark?) -> ColumnMark? {
         switch (self, earlier) {
-        case (.cutTimes, _): earlier
+        case (.cutTimes, _), (.roundedNumbers, _): earlier
         case (.decimalText, nil): self
         case (.decimalText(let scale?), .decimalText(let known?)?): .decimalText(scale: max(scale, known))
         case (.decimalText, .decimalText?): .decimalText(scale: nil)
@@ -82,6 +88,7 @@ package enum ColumnMark: Hashable, Sendable {
         switch self {
         case .decimalText: return "'\(path)' is text, because no decimal type holds all its values"
         case .cutTimes: return "'\(path)' has times with nanoseconds, and its column keeps only their microseconds"
+        case .roundedNumbers: return "'\(path)' has numbers with more digits than its column, which has rounded them"
         case .mixed(let kinds, let isFromSchema):
             let cause = "'\(path)' is text, because no other type holds all its \(kinds)"
             guard !isFromSchema else {

@@ -252,7 +252,7 @@ package final class RowWriter {
             if let end = try call.composer.compose(record, originHeaders: watchedHeaders) {
                 return call.result.end = end
             }
-            plans.noteCutTimes(of: call.composer.row)
+            plans.mark(for: call.composer.row.inexactValues)
             call.takeRow(of: record, at: place)
             for header in record.headers where watchedHeaders.contains(header.key) {
                 // No topic has a longer name.

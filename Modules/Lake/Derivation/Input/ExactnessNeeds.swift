@@ -5,20 +5,24 @@ internal import Iceberg
 internal import LakeRows
 internal import RecordBatch
 
-/// The columns of a query's input in which an `InexactValue` would make the output wrong without its author's consent.
+/// The columns of a query's source in which an `InexactValue` would make the output wrong without its author's consent.
 struct ExactnessNeeds {
     private var needs: [InexactValue.Kind: [[String]: Outgrowth.Need]] = [:]
 
+    /// Those of the input.
     init(of plan: DerivationPlan) {
-        let analysis = plan.query.analysis
+        self.init(of: plan.writtenColumns.recordFields, in: plan.query.analysis.stream, plan.query.analysis)
+    }
+
+    private init(of fields: [IcebergField], in table: TableName, _ analysis: DerivedAnalysis) {
         // The result gets these times untruncated, be it as a timestamp, a text or a number.
         let times = analysis.columns.flatMap { $0.spelled.union($0.type.holdsTime ? $0.untruncated : []) }
         // The first and the last time compare as the infinities do.
         let passed = analysis.columns.filter { $0.type != .scalar("BOOLEAN") }.flatMap(\.sources)
-        for column in LeafColumn.all(in: plan.writtenColumns.recordFields) {
+        for column in LeafColumn.all(in: fields) {
             let path = column.path
             func isAmong(_ fields: some Sequence<SourceField>) -> Bool {
-                fields.contains { $0.table == analysis.stream && path.starts(with: $0.path) }
+                fields.contains { $0.table == table && path.starts(with: $0.path) }
             }
             func need(_ kind: InexactValue.Kind, accepting remedy: String) {
                 needs[kind, default: [:]][path] = .consent(kind, field: path.joined(separator: "."), remedy: remedy)
@@ -38,6 +42,21 @@ struct ExactnessNeeds {
             default: continue
             }
         }
+    }
+
+    /// Why the query cannot run with a lookup that has had such a value; nil if it can. A lookup whose marks go beyond
+    /// those of the plan does not load, so the plan gets them first.
+    static func unmet(inLookupsOf plan: DerivationPlan) -> DerivationFault? {
+        for table in plan.query.analysis.lookups {
+            let schema = IcebergSchema(fields: plan.query.usedColumns(of: table))
+            let needs = ExactnessNeeds(of: schema.recordFields, in: table, plan.query.analysis).needs
+            for (path, field) in schema.markedColumns where field.mark?.kinds == nil {
+                let kind: InexactValue.Kind = field.mark == .cutTimes ? .time : .number
+                guard case .consent(_, let name, let remedy)? = needs[kind]?[path] else { continue }
+                return .inexactLookup(table, kind, field: name, remedy: remedy)
+            }
+        }
+        return nil
     }
 
     var isEmpty: Bool { needs.isEmpty }

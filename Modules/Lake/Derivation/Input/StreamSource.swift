@@ -60,8 +60,10 @@ package struct StreamSource: Sendable {
         return nil
     }
 
-    /// Refuses a query that would stop at an inexact value of a sampled record. Call `columns(sampling:)` first.
+    /// Refuses a query that would stop at an inexact value of a lookup or a sampled record. Call `columns(sampling:)`
+    /// first.
     package func requireExactValues(of samples: [InputBatches], in plan: DerivationPlan) throws(DerivationFault) {
+        if let fault = ExactnessNeeds.unmet(inLookupsOf: plan) { throw fault }
         let needs = ExactnessNeeds(of: plan)
         guard !needs.isEmpty else { return }
         let input = try SliceInput(samples, by: writer(of: plan.writtenColumns), masking, DerivationLimits())

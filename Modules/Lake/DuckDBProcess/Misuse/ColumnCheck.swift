@@ -34,7 +34,7 @@ package struct ColumnCheck: Sendable {
         async throws(DuckDBFault) -> ColumnMisuse?
     {
         guard !schemas.isEmpty else { return nil }
-        let text = marked.filter { $0.mark != .cutTimes }
+        let text = marked.filter { $0.mark == nil || $0.kinds != nil }
         if let found = try await misuse(ofText: text, on: schemas, limits: limits) { return found }
         return try await misuse(ofTimes: marked.filter { $0.mark == .cutTimes }, on: schemas, limits: limits)
     }

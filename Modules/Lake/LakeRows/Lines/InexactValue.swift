@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Iceberg
+
 /// A value of a record that its column holds only roughly. A table keeps the original in `_rest`.
 package struct InexactValue: Equatable, Sendable {
     package enum Kind: Sendable {
@@ -14,4 +16,30 @@ package struct InexactValue: Equatable, Sendable {
     package let kind: Kind
     /// The names of the columns that lead to it. A list or a map adds none.
     package let path: [String]
+}
+
+extension [IcebergField] {
+    /// Gives the value's column the mark by which queries know that it has such a value.
+    ///
+    /// A declared type has its owner's consent. An infinity needs no mark, because its stand-in orders as it does.
+    mutating func mark(for value: InexactValue, unless declared: DeclaredTypes) {
+        if declared[value.path.map(ColumnName.field)] == nil { mark(value.path[...], for: value.kind) }
+    }
+
+    private mutating func mark(_ path: ArraySlice<String>, for kind: InexactValue.Kind) {
+        guard let index = firstIndex(where: { $0.name == path.first }), !self[index].isOverflow else { return }
+        guard path.count == 1 else { return self[index].type.editStruct { $0.mark(path.dropFirst(), for: kind) } }
+        if let possible = self[index].type.inexactness, possible.kind == kind { self[index].mark = possible.mark }
+    }
+}
+
+extension IcebergType {
+    /// The values that a column of this type, or a list or a map of it, is marked for.
+    var inexactness: (kind: InexactValue.Kind, mark: ColumnMark)? {
+        switch innermost {
+        case .timestamp, .timestamptz: (.time, .cutTimes)
+        case .float, .double, .decimal: (.number, .roundedNumbers)
+        default: nil
+        }
+    }
 }

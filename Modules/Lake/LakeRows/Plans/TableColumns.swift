@@ -35,11 +35,11 @@ struct TableColumns {
     private(set) var fields: [IcebergField] {
         didSet {
             if IcebergSchema(fields: fields).dropsValues(of: .init(fields: oldValue)) { wideningCount += 1 }
-            settledTimes = []
+            settledValues = []
         }
     }
-    /// The paths for which `noteCutTimes` has nothing to do. Most records of some producers have such a time.
-    private var settledTimes: [[String]] = []
+    /// Those for which `mark(for:)` has nothing to do. Most records of some producers have a time with nanoseconds.
+    private var settledValues: [InexactValue] = []
     private(set) var wideningCount = 0
     private(set) var declared = DeclaredTypes()
     /// Those of every table in the order of `OwnColumn`, and then the others as they were added.
@@ -103,26 +103,17 @@ struct TableColumns {
         return true
     }
 
-    /// Marks the columns that have got only the microseconds of finer times, unless the columns are closed.
+    /// Marks the columns that hold these values only roughly, unless the columns are closed.
     ///
     /// - Returns: Whether one of them has lacked the mark.
     @discardableResult
-    mutating func noteCutTimes(among values: [InexactValue]) -> Bool {
-        func mark(_ path: ArraySlice<String>, among fields: inout [IcebergField]) {
-            guard let index = fields.firstIndex(where: { $0.name == path.first }) else { return }
-            if path.count > 1 {
-                fields[index].type.editStruct { mark(path.dropFirst(), among: &$0) }
-            } else if [.timestamp, .timestamptz].contains(fields[index].type.innermost) {
-                fields[index].mark = .cutTimes
-            }
-        }
+    mutating func mark(for values: some Sequence<InexactValue>) -> Bool {
         var hasLacked = false
-        for value in values where value.kind == .time && !settledTimes.contains(value.path) {
-            let path = value.path
+        for value in values where !settledValues.contains(value) {
             var marked = fields
-            if declared[path.map(ColumnName.field)] == nil { mark(path[...], among: &marked) }
+            marked.mark(for: value, unless: declared)
             if marked == fields {
-                settledTimes.append(path)
+                settledValues.append(value)
             } else {
                 hasLacked = true
                 if !isClosed { fields = marked }

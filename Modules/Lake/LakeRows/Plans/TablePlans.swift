@@ -120,11 +120,9 @@ final class TablePlans {
 
     func declare(_ types: DeclaredTypes) { if columns.maybeDeclare(types) { forgetBindings() } }
 
-    /// See `TableColumns.noteCutTimes`. No plan depends on that mark.
+    /// See `TableColumns.mark(for:)`. No plan depends on those marks.
     @discardableResult
-    func noteCutTimes(of row: Row) -> Bool {
-        !row.inexactValues.isEmpty && columns.noteCutTimes(among: row.inexactValues)
-    }
+    func mark(for values: some Sequence<InexactValue>) -> Bool { columns.mark(for: values) }
 
     var inferredPlan: InferredPlan {
         if let compiledColumns { return compiledColumns }

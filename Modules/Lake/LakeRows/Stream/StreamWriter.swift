@@ -77,7 +77,8 @@ package final class StreamWriter {
                     continue
                 }
                 guard try composer.maybeCompose(asItIs: record) else { return end = .missingSchema }
-                let hasNewTime = plans.noteCutTimes(of: composer.row)
+                // A query that reads a rounded number stops at its record, so only times need another check.
+                let hasNewTime = plans.mark(for: composer.row.inexactValues.lazy.filter { $0.kind == .time })
                 lines.append(composer.row, hasNewKind: exchange(&composer.hasNewKind, with: false) || hasNewTime)
             }
         }

@@ -41,7 +41,7 @@ struct JSONRow {
             guard let number = Double(text), number.isFinite else { return row.misfit("is too large for a double") }
             row.write(number)
             let isShort = text.utf8.count <= Self.exactDigitCount && number.isNormal
-            if !isShort, JSONNumber(number.description) != JSONNumber(text) { row.keep(text, ofInexact: .number) }
+            if !isShort, !JSONNumber(text).denotes(number) { row.keep(text, ofInexact: .number) }
         case (.date, .string(let text)):
             guard let parts = TimeText.parts(of: text), let date = parts.date, parts.clockNanoseconds == nil else {
                 return row.misfit("is not a date")

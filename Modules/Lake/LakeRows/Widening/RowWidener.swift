@@ -92,7 +92,11 @@ package final class RowWidener {
         {
             return line
         }
-        return SharedBytes((rawRows?.line(for: old) ?? convertedLine(for: old)).text + "\n")
+        let line = rawRows?.line(for: old) ?? convertedLine(for: old)
+        if StoredRow(line, in: old.layout)[.rest] != nil {
+            plans.mark(for: StoredRow(line, in: RowLayout(schema)).inexactValues)
+        }
+        return SharedBytes(line.text + "\n")
     }
 
     /// Whether a row without columns may be plain JSON from before the table inferred any.

@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import NodeRuntime
 internal import Primitives
 internal import Tenancy
 
@@ -14,8 +15,9 @@ struct Migration {
 
     init(_ round: TableRound) { self.round = round }
 
+    /// - Parameter intake: Notes in the head between the slow steps that records wait.
     /// - Returns: The table's version afterwards.
-    func prepare(_ table: IcebergTable) async throws -> IcebergTable {
+    func prepare(_ table: IcebergTable, pausing intake: Intake) async throws -> IcebergTable {
         // A worker of version 0.6.0 drops this from the head.
         try await round.write { $0.noteBeginning(of: table) }
         guard !table.isWidened else { return table }
@@ -24,8 +26,31 @@ struct Migration {
             change.note(lackOfRecordsBefore: time)
             try await round.commit(change)
         }
+        try await markColumns(of: table, intake)
         if OwnColumn.hasFirstRules(table.metadata.schema) { _ = try await TableIdentity(round).completeKeyHashes() }
         return try await round.table() ?? table
+    }
+
+    /// Marks the columns with rounded numbers or cut times, in as many rounds as that takes.
+    private func markColumns(of table: IcebergTable, _ intake: Intake) async throws {
+        var survey = MarkSurvey(of: table.metadata.schema, declared: Widening(round).wish.declared)
+        let end = round.now + TableRound.sliceDuration
+        var read = round.memory.widening.surveyedFiles
+        var isComplete = true
+        for file in table.files where !read.contains(file.path) {
+            guard let columns = survey.columns(toReadOf: file) else { continue }
+            isComplete = round.now < end
+            guard isComplete else { break }
+            try await intake.pause()
+            try await round.scan(round.download(file), of: table, columns: columns) { survey.note($0) }
+            read.insert(file.path)
+        }
+        if survey.schema != table.metadata.schema {
+            try await round.commit(TableChange(schema: survey.schema))
+            round.memory.cache.writer = nil
+        }
+        round.memory.widening.surveyedFiles = isComplete ? [] : read
+        guard isComplete else { throw RoundEnd.unfinished }
     }
 
     /// The value for `LakeHead.lacksRecordsBefore`, which version 0.6.0 does not keep.

@@ -25,6 +25,8 @@ struct Widening {
         fileprivate var pass: Pass?
         /// What the files were last found to obey.
         var checkedWish: Wish?
+        /// The paths of the files whose marks an unfinished `Migration` has committed.
+        var surveyedFiles: Set<String> = []
     }
 
     fileprivate final class Pass {
@@ -81,7 +83,7 @@ struct Widening {
         guard var table = try await round.table() else { return }
         let known = round.memory.widening.pass
         if known?.metadataPath != table.metadataPath || known?.wish != wish {
-            table = try await Migration(round).prepare(table)
+            table = try await Migration(round).prepare(table, pausing: intake)
             let due = try await duePass(on: table, intake)
             round.memory.widening.pass = due
         }

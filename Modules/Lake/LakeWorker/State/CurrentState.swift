@@ -109,7 +109,7 @@ struct CurrentState {
         memory.reading.dueAt = memory.reading.dueAt.map { min($0, end) }
     }
 
-    /// Nil if the history has no new row.
+    /// Nil if the history has no new row and no new mark.
     private func nextPass() async throws -> StatePass? {
         if round.head.current?.basisFile == nil { _ = try await TableIdentity(round).completeKeyHashes() }
         guard let history = try await round.table() else { return nil }
@@ -120,7 +120,11 @@ struct CurrentState {
             try await begin(engine.layout, at: start)
         }
         guard let tables = try await round.stateTables() else { return nil }
-        guard tables.progress.offsets == positions.nextOffsets, round.head.current?.completeUntil != nil else {
+        // A migration marks columns without adding a row.
+        let marked = [tables.served.metadata.schema, engine.layout.schema].map { $0.markedColumns.map(\.field) }
+        guard tables.progress.offsets == positions.nextOffsets, round.head.current?.completeUntil != nil,
+            marked[0] == marked[1]
+        else {
             return StatePass(from: tables, to: history, at: positions, by: engine, in: round)
         }
         try await round.write { [head = round.head] in

@@ -2,9 +2,7 @@
 
 import Derivation
 import DuckDBProcess
-import Foundation
 import Iceberg
-import LakeRows
 import Primitives
 import SchemaRegistry
 import TestDuckDB
@@ -37,7 +35,7 @@ import Text
         let item = #"{"type":"object","properties":{"price":{"type":"number"},"size":{"type":"number"}}}"#
         let fields = #""id":{"type":"integer"},"n":{"type":"number"},"items":{"type":"array","items":\#(item)}"#
         shop.register(SchemaDefinition(.json, #"{"type":"object","properties":{\#(fields)}}"#))
-        let values = try ["0.1", "9007199254740993"].map {
+        let values = try ["0.10000000000000001", "9007199254740993"].map {
             try shop.order(["id": 1, "n": .number($0), "items": [["price": .number($0), "size": 1]]])
         }
         let message = try await stop(of: query, at: values, in: shop)
@@ -75,6 +73,38 @@ import Text
     }
 
     @Test(
+        "a query stops once a lookup has an inexact value that it would read, unless it accepts that",
+        arguments: [
+            ("rate", "cast rate::DOUBLE."), ("rate > 1 AS high", "cast rate::DOUBLE."), ("rate::DOUBLE AS rate", nil),
+            ("seen", "date_trunc('microseconds', seen) AS seen"), ("region", nil), ("seen::DATE AS day", nil),
+            ("date_trunc('microseconds', seen) AS seen", nil),
+        ] as [(String, String?)])
+    func lookup(selection: String, remedy: String?) async throws {
+        let shop = try Shop()
+        shop.customerColumns.fields += [
+            IcebergField(id: 3, name: "rate", type: .double), IcebergField(id: 4, name: "seen", type: .timestamptz),
+        ]
+        let query = "SELECT \(selection) FROM shop.orders JOIN shop.customers_current USING (id)"
+        let earlier = shop.engine(try await shop.plan(query))
+        shop.customerColumns.fields[2].mark = .roundedNumbers
+        shop.customerColumns.fields[3].mark = .cutTimes
+        let plan = try await shop.plan(query)
+        let (engine, input) = (shop.engine(plan), InputBatches(try shop.orders(notes: ["a"])))
+        let lookups = try await shop.customers(regions: ["north"])
+        await engine.setLookups(lookups)
+        guard let remedy else {
+            try shop.source.requireExactValues(of: [], in: plan)
+            #expect(try await engine.run([input]).origins == [0])
+            return
+        }
+        await earlier.setLookups(lookups)
+        await #expect(throws: DerivationFault.lookupChanged(Shop.customers)) { try await earlier.run([input]) }
+        let fault = try #require(await #expect(throws: DerivationFault.self) { try await engine.run([input]) })
+        #expect(fault.description.hasPrefix("The table shop.customers_current") && fault.description.contains(remedy))
+        #expect(throws: fault) { try shop.source.requireExactValues(of: [], in: plan) }
+    }
+
+    @Test(
         "SQL refuses to read a column with rounded numbers, unless it casts the column or has the originals",
         arguments: [
             ("sum(n) FROM shop.orders", "n"), ("* FROM shop.orders WHERE n > 1", "n"),
@@ -83,30 +113,28 @@ import Text
             ("* FROM shop.orders", nil), ("count(*) FROM shop.orders", nil),
             ("sum(n::DOUBLE), sum(line.size) FROM shop.orders", nil), ("line.prices::DOUBLE[] FROM shop.orders", nil),
             ("coalesce(_rest->>'n', n::VARCHAR) FROM shop.orders", nil),
-            ("later FROM (SELECT * FROM shop.orders)", nil),
+            ("later FROM (SELECT * FROM shop.orders)", nil), ("o.* FROM shop.orders AS o", nil),
+            ("* EXCLUDE (later) FROM shop.orders", nil), ("line.* FROM shop.orders", "line.prices"),
+            ("o.* EXCLUDE (o._rest) FROM shop.orders AS o", "n"),
+            ("sum(m) FROM (SELECT * RENAME (n AS m) FROM shop.orders)", "n"),
         ] as [(String, String?)])
     func sql(text: String, refused: String?) async throws {
-        func field(_ id: Int, _ name: String, _ type: IcebergType) -> IcebergField {
-            IcebergField(id: id, name: name, type: type)
+        func field(_ id: Int, _ name: String, _ type: IcebergType, _ mark: ColumnMark? = nil) -> IcebergField {
+            IcebergField(id: id, name: name, type: type, doc: mark?.text)
         }
-        let line = [field(5, "prices", .list(field(6, "element", .double))), field(7, "size", .double)]
+        let prices = field(5, "prices", .list(field(6, "element", .double)), .roundedNumbers)
         let schema = IcebergSchema(fields: [
-            field(1, "n", .double), field(2, "line", .structure(line)), field(3, "later", .double),
-            field(4, "_rest", .string),
+            field(1, "n", .double, .roundedNumbers), field(2, "line", .structure([prices, field(7, "size", .double)])),
+            field(3, "later", .double), field(4, "_rest", .string),
         ])
-        let rest = JSONValue.string(#"{"n":9007199254740993,"line.prices.0":0.10000000000000000001,"later":1}"#)
-        let row = #"{"1":9007199254740992,"2":{"5":[0.1],"7":1},"4":\#(rest.text)}\#n"#
-        let (duckDB, folder) = (try DuckDB(setting: installedDuckDB), FileManager.default.temporaryDirectory.path)
-        let file = try await ParquetFiles(duckDB, in: folder, memoryBytes: 256 << 20, timeoutMilliseconds: 120_000)
-            .write(lines: UnnamedFile(Array(row.utf8), in: folder), schema: schema)
-        let table = LocalTable(schema: schema, copies: [file.content])
         let limits = QueryLimits(
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
-        let query = try await Query(checking: "SELECT \(text)", by: duckDB, limits: limits)
-        let result = try await query.run(on: [Shop.orders: table], limits: limits)
+        let query = try await Query(checking: "SELECT \(text)", by: DuckDB(setting: installedDuckDB), limits: limits)
+        let table = ColumnRefusals.Table(topic: "shop.orders", schema: schema)
         do throws(DuckDBFault) {
-            try await RoundingCheck(of: query.columnCheck) { ColumnName.field(of: $0) }
-                .require(table, giving: result.columns, limits: limits)
+            let refusals = ColumnRefusals(tables: [Shop.orders: table], coversCiphertext: true)
+            try refusals.requireUnroundedNumbers(query.columnCheck)
+            try await refusals.require(query.columnCheck, limits: limits)
             #expect(refused == nil)
         } catch {
             #expect("\(error)".contains("'\(refused ?? "")' has numbers with more digits"))

@@ -30,10 +30,10 @@ final class TestRegistry: RegistrySource {
 final class Shop {
     static let orders = TableName(namespace: "shop", name: "orders")
     static let customers = TableName(namespace: "shop", name: "customers_current")
-    private static let customerColumns = IcebergSchema(fields: [
+
+    var customerColumns = IcebergSchema(fields: [
         IcebergField(id: 1, name: "id", type: .long), IcebergField(id: 2, name: "region", type: .string),
     ])
-
     let registry = TestRegistry()
     var source: StreamSource
     var limits = DerivationLimits()
@@ -77,7 +77,7 @@ final class Shop {
 
     /// Customers whose ids count from 0.
     func customers(regions: [String], column: String = "region") async throws -> [TableName: LocalTable] {
-        var schema = Self.customerColumns
+        var schema = customerColumns
         schema.fields[1].name = column
         let lines = regions.enumerated().reversed().map { #"{"1":\#($0),"2":"\#($1)"}\#n"# }.joined()
         let file = try await ParquetFiles(duckDB, in: folder, memoryBytes: 256 << 20, timeoutMilliseconds: 120_000)
@@ -98,7 +98,7 @@ final class Shop {
     {
         let limits = QueryLimits(
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
-        let schemas = [Self.orders: columns, Self.customers: Self.customerColumns]
+        let schemas = [Self.orders: columns, Self.customers: customerColumns]
         let query = try await DerivedQuery(parsing: text, by: duckDB, limits: limits)
         let analysis = try await query.analyze(stream: Self.orders, schemas: schemas)
         return try DerivationPlan(analysis, schemas: schemas, key: key, format: format, present: present)

@@ -82,6 +82,7 @@ import Text
             mixed + " Its schema declares it as text.": .mixed([.numbers, .times], isFromSchema: true),
             decimal: .decimalText(scale: nil), decimal + " Its scale is 18.": .decimalText(scale: 18),
             "Cut to microseconds, while _rest has the times with nanoseconds.": .cutTimes,
+            "Rounded, while _rest has the numbers with more digits.": .roundedNumbers,
         ]
         for (text, mark) in stored {
             let column = IcebergField(id: 1, name: "a", type: .string, doc: text + " In euros.")

@@ -9,6 +9,12 @@ import SchemaRegistry
 import Testing
 import Text
 
+extension IcebergSchema {
+    fileprivate func columns(marked mark: ColumnMark) -> [String] {
+        markedColumns.filter { $0.field.mark == mark }.map { $0.path.joined(separator: ".") }
+    }
+}
+
 /// Keeps the lines of a table, and treats them as a worker treats its files.
 private final class StoredTable {
     let table: Table
@@ -46,6 +52,15 @@ private final class StoredTable {
     /// Each column of mixed kinds, such as `at.n: numbers and strings`.
     var marks: [String] {
         schema.mixedColumns.map { "\($0.path.joined(separator: ".")): \($0.field.mark?.kinds ?? [])" }
+    }
+
+    var roundedColumns: [String] { schema.columns(marked: .roundedNumbers) }
+
+    /// The columns with the marks that a worker gives to a table of an earlier release.
+    var surveyed: IcebergSchema {
+        var survey = MarkSurvey(of: schema, declared: declared)
+        for line in lines { survey.note(StoredRow(line, in: RowLayout(schema))) }
+        return survey.schema
     }
 
     /// One of the table's own cells in each row.
@@ -277,10 +292,72 @@ struct WideningTests {
         let whole = register("long")
         let old = try stored.table.encode(#"{"n":9007199254740993,"all":[1]}"#, whole)
         try stored.add([old])
-        try stored.add([stored.table.encode(#"{"n":0.5,"all":[1.5]}"#, register("double")), old])
+        try stored.add([stored.table.encode(#"{"n":0.5,"all":[1.5]}"#, register("double"))])
+        #expect(stored.roundedColumns == ["n"])
+        try stored.add([old])
         let rounded = #"{"n":9007199254740993,"all":[1],"_rest":"{\"n\":9007199254740993}"}"#
         #expect(try stored.rows == [rounded, #"{"n":0.5,"all":[1.5]}"#, rounded])
         #expect(stored.table.columns == "n double, all [double]")
+    }
+
+    @Test("a rounded number marks its column, also if its field has had another name")
+    func roundedAlias() throws {
+        let stored = StoredTable(inferring: false)
+        func register(_ field: String) -> SchemaVersion {
+            stored.table.register(.avro, #"{"type":"record","name":"Sale","fields":[\#(field)]}"#)
+        }
+        let former = register(#"{"name":"n","type":"long"}"#)
+        let latest = register(#"{"name":"total","aliases":["n"],"type":"double"}"#)
+        try stored.add([stored.table.encode(#"{"total":0.5}"#, latest), stored.table.encode(#"{"n":1}"#, former)])
+        #expect(stored.roundedColumns.isEmpty)
+        try stored.add([stored.table.encode(#"{"n":9007199254740993}"#, former)])
+        #expect(stored.roundedColumns == ["total"])
+    }
+
+    @Test(
+        "a double that is printed with up to 17 digits is not rounded, in a new row or in a stored one",
+        arguments: [
+            ("0.10000000000000001", false), ("-0.29999999999999999", false), ("9.9999999999999992e+22", false),
+            ("4.9406564584124654e-324", false), ("1.7976931348623157e+308", false), ("1.0000000000000001e-05", false),
+            ("0.10000000000000002", false), ("0.10000000000000003", false), ("0.099999999999999999", true),
+            ("0.30000000000000001", true), ("0.100000000000000006", true), ("9007199254740993", true),
+            ("36028797018963968", true), ("9007199254740992.5", true), ("1e-400", true),
+        ])
+    func printedDoubles(text: String, isRounded: Bool) throws {
+        let stored = StoredTable(inferring: false)
+        let schema = stored.table.register(.json, #"{"type":"object","properties":{"n":{"type":"number"}}}"#)
+        try stored.add([stored.table.encode(#"{"n":\#(text)}"#, schema)])
+        #expect(stored.roundedColumns == (isRounded ? ["n"] : []) && (stored.cells(.rest) != [nil]) == isRounded)
+        let cell = JSONValue.number(try #require(Double(text)).description)
+        let released = try StoredTable(
+            [IcebergField(id: 31, name: "n", type: .double)], rules: "Column rules 2",
+            lines: [["31": cell, "_rest": .string(#"{"n":\#(text)}"#)]])
+        #expect(released.surveyed.columns(marked: .roundedNumbers) == stored.roundedColumns)
+    }
+
+    @Test("a table of version 0.6.0 gets its marks from the originals in _rest")
+    func releasedMarks() throws {
+        func field(_ id: Int, _ name: String, _ type: IcebergType) -> IcebergField {
+            IcebergField(id: id, name: name, type: type)
+        }
+        let item = IcebergType.structure([field(42, "price", .decimal(precision: 38, scale: 2))])
+        let fields = [
+            field(31, "total", .double), field(32, "later", .double), field(33, "paid", .timestamptz),
+            field(34, "sent", .timestamptz), field(35, "items", .list(field(41, "element", item))),
+            field(36, "small", .float),
+        ]
+        // `total` was called `n`, `later` had no column yet, and `sent` lacked only its zone.
+        let rest: JSONValue = [
+            "n": .number("9007199254740993"), "later": .number("1.00000000000000000001"), "small": 16_777_217,
+            "paid": "1970-01-01T00:00:01.000000001Z", "sent": "1970-01-01T00:00:01", "items.0.price": .number("0.125"),
+        ]
+        let line: JSONValue = [
+            "31": .number("9007199254740992.0"), "33": 1_000_000, "34": 1_000_000, "35": [["42": "0.12"]],
+            "36": .number("16777216.0"), "_rest": .string(rest.text),
+        ]
+        let schema = try StoredTable(fields, rules: "Column rules 2", lines: [line]).surveyed
+        #expect(schema.columns(marked: .roundedNumbers) == ["total", "items.price", "small"])
+        #expect(schema.columns(marked: .cutTimes) == ["paid"])
     }
 
     @Test("a row without _value keeps its cell when plain JSON widens the column")

@@ -3,7 +3,6 @@
 internal import Derivation
 internal import DuckDBProcess
 internal import Iceberg
-internal import LakeRows
 internal import Logging
 internal import ObjectStorage
 package import PortalAPI
@@ -303,8 +302,9 @@ package struct SQLService: SubjectService {
         let checked = zip(entries, tables).map {
             ColumnRefusals.Table(topic: $0.topic.name, schema: query.aliases.hidingColumns(of: $1.metadata.schema))
         }
-        try await ColumnRefusals(tables: named(checked), coversCiphertext: true)
-            .require(query.columnCheck, limits: limits())
+        let refusals = ColumnRefusals(tables: named(checked), coversCiphertext: true)
+        try refusals.requireUnroundedNumbers(query.columnCheck)
+        try await refusals.require(query.columnCheck, limits: limits())
         let hasText = entries.contains { $0.table.infersColumns == true && $0.head.hasRawValues == true }
         for attempt in 0...Self.planCountMax {
             let plan =
@@ -321,10 +321,6 @@ package struct SQLService: SubjectService {
             do throws(DuckDBFault) {
                 let result = try await query.run(
                     on: named(local), toleratesText: hasText, into: spool, limits: limits())
-                let rounding = RoundingCheck(of: query.columnCheck) { ColumnName.field(of: $0) }
-                for (table, read) in zip(local, selections) where RoundingCheck.isNeeded(for: read.files, read.schema) {
-                    try await rounding.require(table, giving: result.columns, limits: limits())
-                }
                 return (selections, .success(result))
             } catch {
                 if error != .planOutdated { return (selections, .failure(error)) }
