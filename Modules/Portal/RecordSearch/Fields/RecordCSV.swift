@@ -35,7 +35,9 @@ package struct RecordCSV: Sendable {
         let cells = columns.cells(of: fields)
         // An empty cell stands for an absent field, so it cannot show a null.
         let shownCount = cells.count { $0 != nil && $0?.kind != .null }
-        let isComplete = fields.map { $0.isComplete && !$0.hasDottedName && $0.all.count == shownCount } == true
+        // The cells of a change event do not tell its own fields from the columns of its row.
+        let isComplete =
+            fields.map { $0.isComplete && !$0.hasDottedName && $0.change == nil && $0.all.count == shownCount } == true
         return CSVWriter.row(
             [time, "\(partition)", Self.figure("\(offset)"), Self.cell(json: key)] + cells.map(Self.cell(of:))
                 + [Self.cell(json: isComplete ? nil : value), Self.cell(json: headers)])

@@ -5,7 +5,7 @@ package import Text
 /// How the rows of a file are written.
 package enum FileFormat: String, CaseIterable, Sendable {
     case csv, tsv, json, jsonl
-    /// Whole records, as `topic consume --output json` prints them.
+    /// Whole records, as `topic consume --output json` prints them or the portal downloads them.
     case records
 
     package var isTable: Bool { self == .csv || self == .tsv }

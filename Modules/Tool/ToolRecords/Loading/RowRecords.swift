@@ -17,6 +17,8 @@ package struct RowRecords {
     private let hasWholeRecords: Bool
     private let export: ExportedRecord?
     private var isFirstRow = true
+    /// Whether the whole records are lines of the portal's download.
+    private var isDownload = false
     /// Ends the next batch, so that the rows before a bad one are handed out first.
     private var failure: Failure?
 
@@ -51,19 +53,15 @@ package struct RowRecords {
         }
         guard !rows.isEmpty else { return nil }
         let bytes = SharedBytes(json)
-        if isFirstRow, !hasWholeRecords, PrintedRecord.isOne(bytes.slice(rows[0].range)) {
+        if isFirstRow, !hasWholeRecords, let maker = Self.maker(ofWholeRecord: bytes.slice(rows[0].range)) {
             throw Failure(
-                "\(noun) \(rows[0].number) is a whole record, as `topic consume --output json` prints it",
+                "\(noun) \(rows[0].number) is a whole record, as \(maker)",
                 advice: [
                     "To copy it with its key, headers and time: --input records",
                     "To store each line as it stands, leave out --input.",
                 ])
         }
-        if isFirstRow, PrintedRecord.isDownloaded(bytes.slice(rows[0].range)) {
-            throw Failure(
-                "\(noun) \(rows[0].number) is a whole record as the portal shows it, without its bytes",
-                advice: [ExportedRecord.exactCopyAdvice, "To store each line as it stands, leave out --input."])
-        }
+        if isFirstRow, hasWholeRecords { isDownload = DownloadedLine(bytes.slice(rows[0].range)) != nil }
         isFirstRow = false
         return try rows.map { row throws(Failure) in
             do throws(Failure) {
@@ -74,16 +72,23 @@ package struct RowRecords {
         }
     }
 
+    private static func maker(ofWholeRecord row: SharedBytes) -> String? {
+        if PrintedRecord.isOne(row) { return "`topic consume --output json` prints it" }
+        return DownloadedLine(row) == nil ? nil : "the portal downloads it"
+    }
+
     private func record(_ row: SharedBytes, number: Int64) throws(Failure) -> LineRecord {
         var (record, isEncoded) = (template, false)
-        if hasWholeRecords {
+        if isDownload, let line = DownloadedLine(row) {
+            _ = try ExportedRecord.download.restore(&record, from: line.cells(), by: fields)
+        } else if hasWholeRecords {
             let printed = try PrintedRecord(row)
             (record.key, record.value, record.timestamp) = (printed.key, printed.value, printed.timestamp)
             record.headers = printed.headers + record.headers
             isEncoded = !printed.isDecoded
         } else {
             record.value = row
-            try export?.restore(&record, from: row, isKeyJSON: fields.isKeyJSON)
+            isEncoded = try export?.restore(&record, from: row, by: fields) == true
             try fields.fill(&record, from: row)
         }
         try fields.checkIsRetained(record.timestamp)

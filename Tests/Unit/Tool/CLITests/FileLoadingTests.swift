@@ -232,33 +232,55 @@ struct CSVLoadingTests {
         #expect(parts.allSatisfy { $0 == SharedBytes(bytes) })
     }
 
+    @Test("a downloaded change event loads back without the columns that repeat its row")
+    func changeEvent() throws {
+        let event = #"{"after":{"id":1,"transaction":"x"},"op":"c","source":{"connector":"mysql"}}"#
+        let head =
+            "\u{feff}_timestamp,_partition,_offset,_key,_operation,id,transaction,after.id,op,source.connector,_value,"
+            + "_headers\r\n-,0,7,k,insert,1,x,1,c,mysql,"
+        #expect(try LoadedFile(head + CSVWriter.cell(event) + ",\r\n").values == [event])
+        #expect(refusal(head + ",\r\n") == "line 2 is a change event without its '_value'")
+    }
+
+    @Test("an export gives back a key, a value and a header that are not text")
+    func exportedBytes() throws {
+        let names = "\u{feff}_partition,_offset,_timestamp,_key,_key_bytes,_headers,_value,_value_bytes\r\n"
+        let headers = CSVWriter.cell(#"[{"key":"h","value":null,"bytes":"\\xFF\\x22"}]"#)
+        let record = try LoadedFile(names + #"0,7,,,\xFE \x5C,\#(headers),,\x00a\x27\#r\#n"#).records[0].record
+        #expect(record.key?.array == [0xfe, 0x20, 0x5c] && record.value?.array == [0, 0x61, 0x27])
+        #expect(record.headers.map(\.value?.array) == [[0xff, 0x22]])
+    }
+
     @Test(
-        "a download that cannot give its records back is refused, with the option that copies them",
+        "an export gets back what `_rest` has, if the file tells where it belongs",
         arguments: [
-            ("_key,_operation,id,op,source.connector,_value,_headers\n-,0,7,k,insert,1,c,mysql,,", "is a change event"),
-            ("_key,payload.op,payload.source.connector,_value,_headers\n-,0,7,k,c,mysql,,", "is a change event"),
-        ])
-    func lossyDownload(rest: String, cause: String) {
-        let failure = #expect(throws: Failure.self) { try LoadedFile("\u{feff}_timestamp,_partition,_offset," + rest) }
-        #expect(failure?.message.hasPrefix("line 2 \(cause)") == true)
-        #expect(failure?.advice.first?.contains("--input records") == true)
+            (#"{"n":1.25}"#, #"{"n":1.25,"l":[{"at":"2027-01-05T08:00:00Z"}]}"#),
+            (
+                #"{"l.0.at":"2027-01-05T08:00:00.000000001Z","c.d":{"e":1}}"#,
+                #"{"n":1.2,"l":[{"at":"2027-01-05T08:00:00.000000001Z"}],"c.d":{"e":1}}"#
+            ), (#"{"n":7.25}"#, nil), (#"{"l.0.x":1}"#, nil), (#"{"former":1.25}"#, nil),
+            (#"{"_unknown":"CAE="}"#, nil),
+        ] as [(String, String?)])
+    func rest(members: String, value: String?) throws {
+        let cells = [CSVWriter.cell(#"[{"at":"2027-01-05T08:00:00Z"}]"#), CSVWriter.cell(members, marksAsText: true)]
+        let text = "\u{feff}n,l,_rest\r\n1.2,\(cells.joined(separator: ","))\r\n"
+        if let value {
+            #expect(try LoadedFile(text).values == [value])
+        } else {
+            #expect(refusal(text).hasSuffix("in '_rest', and does not tell which field that is"))
+        }
     }
 
-    @Test(
-        "an export is refused if its columns lack what `_rest` has",
-        arguments: [("", ""), (",_partition,_offset,_timestamp,_key", ",0,7,,k")])
-    func rest(names: String, cells: String) throws {
-        let head = "\u{feff}n,_rest\(names)\r\n"
-        let rest = CSVWriter.cell(#"{"n":1.25}"#, marksAsText: true)
-        let failure = #expect(throws: Failure.self) { try LoadedFile(head + "1.2,\(rest)\(cells)\r\n") }
-        #expect(failure?.message.hasPrefix("line 2 has values in '_rest'") == true)
-        #expect(failure?.advice.first?.contains("--input records") == true)
-        #expect(try LoadedFile(head + "1.2,\(cells)\r\n").values == [#"{"n":1.2}"#])
-    }
-
-    @Test("the JSON lines of a download do not load as values")
-    func downloadedLines() {
-        let line = #"{"partition":0,"offset":7,"timestamp":"t","timestampMilliseconds":1,"value":"v","headers":{}}"#
+    @Test("the JSON lines of a download load as whole records, and not as values")
+    func downloadedLines() throws {
+        let start = #"{"partition":0,"offset":7,"timestamp":"t","timestampMilliseconds":1,"key":"\\xff","headers":{}"#
+        let line = start + #","value":"\\xff","exact":{"key":"\\x5cxff","headers":{"h":null}}}"#
+        let record = try LoadedFile(line, as: .records).records[0].record
+        #expect(
+            record.key == SharedBytes(#"\xff"#) && record.value?.array == [0xff] && record.timestamp == Timestamp(1))
+        #expect(record.headers.map(\.key) == [SharedBytes("h")] && record.headers[0].value == nil)
+        #expect(try LoadedFile(start + #","exact":{}}"#, as: .records).records.map(\.record.value) == [nil])
+        #expect(throws: Failure.self) { try LoadedFile(start + "}", as: .records) }
         let failure = #expect(throws: Failure.self) { try LoadedFile(line, as: .jsonl) }
         #expect(failure?.advice.first?.contains("--input records") == true)
     }
@@ -275,7 +297,7 @@ struct CSVLoadingTests {
         let file = try LoadedFile(names + "\(number),\(time),,0,7,,k,false,\(original),\r\n,,5,0,8,,k,false,,\r\n")
         #expect(file.values == [value, #"{"n":null,"at":null,"_offset":5}"#])
         #expect(try LoadedFile(names + ",,,0,7,,k,true,,\r\n").records.map(\.record.value) == [nil])
-        #expect(refusal(names + ",,,0,7,,k,false,,\\xFF\r\n") == "line 2 has bytes that are not text")
+        #expect(refusal(names + ",,,0,7,,k,false,,\\xZZ\r\n").hasSuffix("where an export has bytes"))
     }
 
     @Test(

@@ -113,11 +113,22 @@ package final class RecordExport: Sendable {
 extension SeenRecord {
     fileprivate func line(in csv: RecordCSV) -> String {
         csv.line(
-            time: TimeText.format(timestamp), partition: partition, offset: offset,
-            key: exportedKey.map { Self.cell($0, isBinary: isKeyBinary) },
-            value: exportedValue.map { Self.cell($0, isBinary: isValueBinary) }, fields: fields,
-            headers: headers.isEmpty ? nil : exportedHeaders.text)
+            time: TimeText.format(timestamp), partition: partition, offset: offset, key: keyCell, value: valueCell,
+            fields: fields, headers: headers.isEmpty ? nil : exportedHeaders.text)
     }
+
+    /// The JSON object that a line with this key and value needs to load back. It has the cells of a CSV download, as
+    /// far as those say more.
+    package func exactParts(besideKey key: String?, value: String?) -> String {
+        JSONValue(omittingEmpty: [
+            "key": keyCell == key ? nil : keyCell.map(JSONValue.string),
+            "value": valueCell == value ? nil : valueCell.map(JSONValue.string),
+            "headers": headers.isEmpty ? nil : exportedHeaders,
+        ]).text
+    }
+
+    private var keyCell: String? { exportedKey.map { Self.cell($0, isBinary: isKeyBinary) } }
+    private var valueCell: String? { exportedValue.map { Self.cell($0, isBinary: isValueBinary) } }
 
     private static func cell(_ text: String, isBinary: Bool) -> String { isBinary ? text : ByteText.unmistakable(text) }
 

@@ -80,8 +80,10 @@ struct RecordFile: Reply {
             .contentType: format == .csv ? "text/csv; charset=utf-8" : "application/jsonl", .cacheControl: "no-store",
             .contentDisposition: "attachment; filename=\"\(topic).\(format.rawValue)\"",
         ]
-        let line: @Sendable (SeenRecord) throws -> String = {
-            String(decoding: try RecordView($0, in: form).json(), as: UTF8.self) + "\n"
+        let line: @Sendable (SeenRecord) throws -> String = { record in
+            let view = RecordView(record, in: form)
+            let members = String(decoding: try view.json().dropLast(), as: UTF8.self)
+            return "\(members),\"exact\":\(record.exactParts(besideKey: view.key, value: view.value))}\n"
         }
         body = ResponseBody { writer in
             switch format {

@@ -14,7 +14,7 @@ struct ExportedRecord {
     /// A download begins with these columns, and has the fields' own names.
     static let downloadStart = ["_timestamp", "_partition", "_offset", "_key"]
     /// Their cells are text, whatever they look like.
-    static let textColumns = ["_key", "_value"]
+    static let textColumns = ["_key", "_key_bytes", "_value", "_value_bytes"]
     private static let parts = ["_timestamp", "_key", "_key_bytes", "_headers", "_tombstone", "_value", "_value_bytes"]
     /// A table has here what its columns could not hold. In a download, it is the name of a field.
     private static let rest = "_rest"
@@ -25,11 +25,17 @@ struct ExportedRecord {
     static let exactCopyAdvice =
         "To copy records with their bytes, give the output of `topic consume --output json` to --input records."
 
-    private static let hexDigits = Array("0123456789abcdef".utf8)
-
     /// The metadata columns that the file has.
     let columns: Set<String>
     let isDownload: Bool
+
+    /// For the rows of a download that have no fields.
+    static let download = ExportedRecord(columns: Set(parts), isDownload: true)
+
+    private init(columns: Set<String>, isDownload: Bool) {
+        self.columns = columns
+        self.isDownload = isDownload
+    }
 
     /// Nil unless the file is an export with metadata columns.
     init?(_ layout: CSVLayout) throws(Failure) {
@@ -49,22 +55,17 @@ struct ExportedRecord {
     /// A key that the user has given stays.
     ///
     /// - Parameter row: A JSON object with all cells of the row.
+    /// - Returns: Whether the key and the value are the bytes to store, whatever schemas there are.
     /// - Throws: A sentence that lacks the row as its subject.
-    func restore(_ record: inout ProducerRecord, from row: SharedBytes, isKeyJSON: Bool) throws(Failure) {
+    func restore(_ record: inout ProducerRecord, from row: SharedBytes, by options: RowFields) throws(Failure) -> Bool {
         guard case .object(let cells)? = try? JSONValue(record: row) else { throw Failure("is nested too deeply") }
         let own = JSONValue.object(cells.filter { columns.contains($0.name) && $0.value != .null })
-        let headers = headers(in: own["_headers"])
-        guard let headers, own["_value_bytes"] == nil, own["_key_bytes"] == nil || own["_key"] != nil else {
-            throw Failure("has bytes that are not text", advice: [Self.exactCopyAdvice])
-        }
-        // Its paths do not tell a dot in a name from a step, and Protobuf's unknown fields have no form in JSON.
-        guard own[Self.rest] == nil else {
-            throw Failure(
-                "has values in '\(Self.rest)' that its columns lack or have rounded", advice: [Self.exactCopyAdvice])
-        }
-        record.headers = headers + record.headers
-        if record.key == nil, let key = own["_key"]?.stringValue {
-            record.key = isKeyJSON ? json(ofKey: key) : bytes(of: key)
+        record.headers = try headers(in: own["_headers"]) + record.headers
+        let (keyBytes, valueBytes) = (try Self.blob(own["_key_bytes"]), try Self.blob(own["_value_bytes"]))
+        let isStored = valueBytes != nil && record.key == nil && options.keys.isEmpty
+        if record.key == nil {
+            let key = own["_key"]?.stringValue.map(options.isKeyJSON && !isStored ? json(ofKey:) : bytes(of:))
+            record.key = isStored ? keyBytes ?? key : key ?? keyBytes
         }
         // A download has a dash for a record without a time.
         if let time = own["_timestamp"], time != "-" {
@@ -75,52 +76,55 @@ struct ExportedRecord {
             }
             record.timestamp = timestamp
         }
-        let fields = cells.filter { !columns.contains($0.name) }.map { JSONMember(field(of: $0.name), $0.value) }
-        record.value = own["_tombstone"] == true ? nil : value(of: fields, original: own["_value"]?.stringValue)
-        if isDownload, let value = record.value, Self.isChangeEvent(value) {
-            throw Failure(
-                "is a change event, to which a download adds the columns of its row", advice: [Self.exactCopyAdvice])
+        var fields = cells.filter { !columns.contains($0.name) }.map { JSONMember(field(of: $0.name), $0.value) }
+        let original = own["_value"]?.stringValue
+        if let rest = own[Self.rest], original == nil, valueBytes == nil {
+            try ExportedRest.restore(rest, into: &fields)
         }
+        if isDownload { fields = try Self.withoutRowOfChangeEvent(fields, original: original) }
+        record.value = own["_tombstone"] == true ? nil : valueBytes ?? value(of: fields, original: original)
+        return isStored
+    }
+
+    /// The bytes in a cell of a query's export, which has `\xNN` for a backslash and for all but printable ASCII.
+    private static func blob(_ cell: JSONValue?) throws(Failure) -> SharedBytes? {
+        guard let cell, cell != .null else { return nil }
+        guard let bytes = cell.stringValue.flatMap(ExportedBytes.unescaped(blob:)) else {
+            throw Failure("has \(cell.excerpt) where an export has bytes", advice: [exactCopyAdvice])
+        }
+        return SharedBytes(bytes)
     }
 
     /// The bytes of a key, a value or a part of a header.
     private func bytes(of cell: String) -> SharedBytes {
-        (isDownload ? Self.unescaped(cell) : nil).map { SharedBytes($0) } ?? SharedBytes(cell)
-    }
-
-    /// Nil unless the cell is spelled as a download spells bytes: printable ASCII as it is, and `\xNN` for all others
-    /// and for a backslash. A text that is spelled so is escaped in the same way.
-    private static func unescaped(_ cell: String) -> [UInt8]? {
-        func isPlain(_ byte: UInt8) -> Bool { (0x20..<0x7f).contains(byte) && byte != UInt8(ascii: "\\") }
-        guard cell.utf8.contains(UInt8(ascii: "\\")) else { return nil }
-        var (rest, bytes) = (Array(cell.utf8)[...], [UInt8]())
-        while let first = rest.popFirst() {
-            if isPlain(first) {
-                bytes.append(first)
-                continue
-            }
-            let digits = rest.dropFirst().prefix(2).compactMap { hexDigits.firstIndex(of: $0) }
-            guard first == UInt8(ascii: "\\"), rest.first == UInt8(ascii: "x"), digits.count == 2,
-                case let byte = UInt8(digits[0] << 4 | digits[1]), !isPlain(byte)
-            else { return nil }
-            bytes.append(byte)
-            rest = rest.dropFirst(3)
-        }
-        return bytes
+        (isDownload ? ExportedBytes.unescaped(cell) : nil).map { SharedBytes($0) } ?? SharedBytes(cell)
     }
 
     /// The key as the encoder of a key schema takes it. That refuses bytes that are not text, which so stay unquoted.
     private func json(ofKey cell: String) -> SharedBytes {
         let key = bytes(of: cell)
         let text = key.text(in: 0..<key.count)
-        let isText = text == cell || Self.unescaped(text) != nil
+        let isText = text == cell || ExportedBytes.unescaped(text) != nil
         return isText && (try? JSONValue(parsing: text)) == nil ? SharedBytes(JSONValue.string(text).text) : key
     }
 
-    /// Whether the value has the fields by which the portal knows Debezium's envelope.
-    private static func isChangeEvent(_ value: SharedBytes) -> Bool {
-        guard let document = try? JSONValue(record: value) else { return false }
-        return [document, document["payload"]].contains { $0?["op"] != nil && $0?["source"]?["connector"] != nil }
+    /// A download adds the operation and the columns of its row to a change event, and has the event in `_value`.
+    private static func withoutRowOfChangeEvent(_ fields: [JSONMember], original: String?) throws(Failure)
+        -> [JSONMember]
+    {
+        guard fields.contains(where: { $0.value != .null }) else { return fields }
+        let document = original.flatMap { try? JSONValue(record: SharedBytes($0)) }
+        guard case .object(let event)? = document else {
+            let filled = Set(fields.filter { $0.value != .null }.map(\.name))
+            guard filled.contains("_operation"),
+                !filled.isDisjoint(with: ["source.connector", "payload.source.connector"])
+            else { return fields }
+            throw Failure("is a change event without its '_value'", advice: ["Download it again.", exactCopyAdvice])
+        }
+        guard
+            [document, document?["payload"]].contains(where: { $0?["op"] != nil && $0?["source"]?["connector"] != nil })
+        else { return fields }
+        return fields.filter { cell in event.contains { (cell.name + ".").hasPrefix($0.name + ".") } }
     }
 
     /// A field that is named like a metadata column has a prefix in a download, and a number in a table.
@@ -129,17 +133,18 @@ struct ExportedRecord {
         return columns.contains(name) && (isDownload || column.hasSuffix("__2")) ? name : column
     }
 
-    /// Nil if a table's export has a binary one.
-    private func headers(in cell: JSONValue?) -> [RecordHeader]? {
-        func header(_ name: String, _ value: JSONValue?) -> RecordHeader {
-            RecordHeader(key: bytes(of: name), value: value?.stringValue.map(bytes))
+    private func headers(in cell: JSONValue?) throws(Failure) -> [RecordHeader] {
+        func header(_ name: String, _ value: JSONValue?, blob: SharedBytes? = nil) -> RecordHeader {
+            RecordHeader(key: bytes(of: name), value: blob ?? value?.stringValue.map(bytes))
         }
         switch cell {
         case nil: return []
         case .object(let members)?: return members.map { header($0.name, $0.value) }
-        case .array(let list)? where list.allSatisfy({ ($0["bytes"] ?? .null) == .null && $0["key"] != nil }):
-            return list.map { header($0["key"]?.stringValue ?? "", $0["value"]) }
-        default: return nil
+        case .array(let list)? where list.allSatisfy({ $0["key"] != nil }):
+            return try list.map { one throws(Failure) in
+                header(one["key"]?.stringValue ?? "", one["value"], blob: try Self.blob(one["bytes"]))
+            }
+        default: throw Failure("has no list of headers in '_headers'", advice: [Self.exactCopyAdvice])
         }
     }
 

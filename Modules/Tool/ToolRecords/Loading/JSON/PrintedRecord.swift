@@ -37,12 +37,6 @@ struct PrintedRecord {
 
     static func isOne(_ row: SharedBytes) -> Bool { document(row) != nil }
 
-    /// Whether it is a line of the portal's download, which has the key, the value and the headers only as shown text.
-    static func isDownloaded(_ row: SharedBytes) -> Bool {
-        guard let json = try? JSONValue(parsing: row) else { return false }
-        return ["partition", "offset", "timestamp", "timestampMilliseconds", "headers"].allSatisfy { json[$0] != nil }
-    }
-
     private static func document(_ row: SharedBytes) -> JSONValue? {
         guard let json = try? JSONValue(parsing: row), names.allSatisfy({ json[$0] != nil }) else { return nil }
         return json
