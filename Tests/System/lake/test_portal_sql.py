@@ -165,20 +165,23 @@ def test_an_export_loads_back_with_its_values(portal, shop, tmp_path):
     assert [list(json.loads(line).values()) for line in portal.node.myelin("topic", "consume", copy).stdout.splitlines()] == rows
 
 
-def test_a_download_loads_back_with_its_bytes_and_the_texts_that_look_like_them(portal, shop, tmp_path):
-    source, copy = (shop.team.topic(name, partitions=1) for name in ("bytes", "bytes-copy"))
+@pytest.mark.parametrize(("form", "option"), [("csv", "csv"), ("jsonl", "records")])
+def test_a_download_loads_back_with_its_bytes_and_the_texts_that_look_like_them(portal, shop, tmp_path, form, option):
+    source, copy = (shop.team.topic(f"{name}-{form}", partitions=1) for name in ("bytes", "bytes-copy"))
     producer = Producer({"bootstrap.servers": portal.node.bootstrap})
     for part in (b"\xff", rb"\xff", rb"\x5cxff", b"a\0\\"):
         producer.produce(source, part, part, headers=[("h", part), (r"\xff", b"")])
+    event = {"before": {"id": 1}, "after": {"id": 2}, "source": {"connector": "mysql", "name": "db", "table": "t"}, "op": "u"}
+    producer.produce(source, json.dumps(event), b"k", headers=[("h", b"a, b"), ("h", None)])
     assert producer.flush() == 0
-    (tmp_path / "download.csv").write_bytes(shop.team.account.get(f"topics/{source}/records/download?format=csv").content)
-    portal.node.myelin("topic", "produce", copy, "--input", "csv", "--file", str(tmp_path / "download.csv"))
+    (tmp_path / "download").write_bytes(shop.team.account.get(f"topics/{source}/records/download?format={form}").content)
+    portal.node.myelin("topic", "produce", copy, "--input", option, "--file", str(tmp_path / "download"))
 
     def records(topic):
         lines = portal.node.myelin("topic", "consume", topic, "--output", "json").stdout.splitlines()
         return sorted(json.dumps(json.loads(line) | {"topic": None, "offset": None}) for line in lines)
 
-    assert records(copy) == records(source) and len(records(copy)) == 4
+    assert records(copy) == records(source) and len(records(copy)) == 5
 
 
 def test_a_rounded_number_is_read_only_with_a_cast(shop):

@@ -252,6 +252,27 @@ struct CSVLoadingTests {
     }
 
     @Test(
+        "an export gives back the bytes of a field",
+        arguments: [
+            (
+                SchemaFormat.avro,
+                #"{"type":"record","name":"R","fields":[{"name":"b","type":"bytes"},{"name":"s","type":"string"},"#
+                    + #"{"name":"m","type":{"type":"map","values":"bytes"}}]}"#,
+                #"{"b":"ÿa","s":"\\xFF","m":{"k":"þ"}}"#
+            ),
+            (
+                .protobuf, #"syntax = "proto3"; message R { bytes b = 1; string s = 2; map<string, bytes> m = 3; }"#,
+                #"{"b":"/2E=","s":"\\xFF","m":{"k":"/g=="}}"#
+            ),
+        ])
+    func exportedFields(format: SchemaFormat, text: String, value: String) throws {
+        let part = RecordEncoder.Part(
+            try ParsedSchema(format, SchemaSource(text)), id: SchemaID(1), name: "s", messageIndexes: [0])
+        let file = "\u{feff}b,s,m\r\n" + #"\xFFa,\xFF,\#(CSVWriter.cell(#"{"k":"\\xFE"}"#))"#
+        #expect(try LoadedFile(Array(file.utf8), FileOptions(.csv), schema: part).values == [value])
+    }
+
+    @Test(
         "an export gets back what `_rest` has, if the file tells where it belongs",
         arguments: [
             (#"{"n":1.25}"#, #"{"n":1.25,"l":[{"at":"2027-01-05T08:00:00Z"}]}"#),

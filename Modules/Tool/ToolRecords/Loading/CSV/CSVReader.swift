@@ -46,7 +46,14 @@ struct CSVReader: RowReader {
             if end > start { json.append(.comma) }
             json += member.prefix
             if let cell = rows.cell(member.column.index, in: bytes) {
-                if try write(hasGuards ? cell.unguarded(in: bytes) : cell, in: bytes, member.column, &json) { continue }
+                let valueStart = json.count
+                if try write(hasGuards ? cell.unguarded(in: bytes) : cell, in: bytes, member.column, &json) {
+                    if let blobs = member.column.blobs, let value = try? JSONValue(parsing: Array(json[valueStart...]))
+                    {
+                        json.replaceSubrange(valueStart..., with: blobs.restoring(in: value).text.utf8)
+                    }
+                    continue
+                }
             } else if member.column.takesEmptyText, rows.hasEmptyText(in: member.column.index) {
                 json += [.quote, .quote]
                 continue

@@ -19,6 +19,7 @@ struct ColumnPlan {
         /// The value of an empty cell; nil to leave the field out.
         var emptyValue: JSONValue? = .some(.null)
         var takesEmptyText = false
+        var blobs: ExportedBlobs?
     }
 
     private struct Source {
@@ -110,6 +111,9 @@ struct ColumnPlan {
         columns = sources.map { source in
             var column = Column(index: source.index, name: source.field?.name ?? source.name, kind: kind(of: source))
             if let fields { column.emptyValue = fields.emptyValue(of: source.field) }
+            if hasTableNames, let fields, let field = source.field {
+                column.blobs = ExportedBlobs(in: field, of: fields.format, isKnownExport: export != nil)
+            }
             column.takesEmptyText =
                 [.text, .mixed].contains(column.kind)
                 && source.field.map { $0.kind == .string && $0.symbols.isEmpty } != false

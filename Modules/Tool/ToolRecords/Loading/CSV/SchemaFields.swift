@@ -6,7 +6,7 @@ import Text
 /// The fields of a schema that the columns of a table fill.
 struct SchemaFields {
     private let fields: [FieldTree]
-    private let format: SchemaFormat
+    let format: SchemaFormat
 
     init(_ part: RecordEncoder.Part) {
         fields = FieldTree(of: part.schema, message: part.messageIndexes).children
