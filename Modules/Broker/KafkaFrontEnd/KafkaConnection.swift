@@ -109,7 +109,7 @@ package final class KafkaConnection: FrameHandler {
     package private(set) var client = ClientIdentity(host: "", listener: "")
     /// The account that the client's responses are charged to; nil before its first request.
     private var knownAccount: ResponseAccount?
-    var login: Login
+    let login: Login
     private var loginTimer: TimerID?
     /// Nil if the connection cannot move, or the broker has one shard.
     private var affinity: ShardAffinity?
@@ -171,7 +171,9 @@ package final class KafkaConnection: FrameHandler {
 
     package func received(_ frame: SharedBytes) {
         guard stream != nil, !isDraining else { return }
-        guard !kafka.refusesClients else { return reject(.restoring) }
+        // Each use of the unowned property would cost a retain and a release.
+        let shard = shard
+        guard !KafkaService.of(shard).refusesClients else { return reject(.restoring) }
         guard !shard.isIsolated || listener == nil else { return reject(.isolated) }
         if let seat, seat.shard != shard.index, !isHoldingBack, heldBack.isEmpty { prepareMove() }
         guard !isHoldingBack else { return heldBack.append(frame) }

@@ -22,24 +22,26 @@ struct FetchAnswer {
     init(by route: FetchRoute, in session: FetchSession) { (self.route, self.session) = (route, session) }
 
     /// An incremental response leaves the partition out if the client knows all of the outcome.
-    mutating func add(_ outcome: FetchReport.Outcome, of partition: SessionPartition, _ context: RequestContext) {
+    mutating func add(
+        _ outcome: consuming FetchReport.Outcome, of partition: SessionPartition, _ context: RequestContext
+    ) {
         var data = FetchResponse.PartitionData()
         data.partitionIndex = partition.wanted.target.index.rawValue
         (data.records, data.abortedTransactions) = (.inline(.empty), route.head.readsCommitted ? [] : nil)
         // After an error, the next success is news.
-        let known = partition.sent.take()
-        switch outcome {
+        let (known, endsLongPoll) = (partition.sent.take(), outcome.endsLongPoll)
+        switch consume outcome {
         case .success(var read):
             if context.connection.mistakesEmptyBatches { EmptyBatches.replace(in: &read) }
             let offsets = (read.highWatermark, read.lastStableOffset, read.logStartOffset)
-            if !outcome.endsLongPoll { partition.sent = offsets }
+            if !endsLongPoll { partition.sent = offsets }
             // The first records always fit, so that a consumer gets past a batch larger than its limit (KIP-74).
             if case let count = read.records.byteCount, count > 0,
                 byteCount == 0 || byteCount + count <= route.head.byteCountMax
             {
                 addRecords(read, of: partition, to: &data)
                 meter(read, of: partition, sentTo: context.connection)
-            } else if session.isIncremental, !outcome.endsLongPoll, let known, known == offsets {
+            } else if session.isIncremental, !endsLongPoll, let known, known == offsets {
                 return
             }
             data.highWatermark = read.highWatermark.rawValue

@@ -11,7 +11,7 @@ package import Shard
 internal import Transport
 
 /// The authentication state of a connection to a SASL listener.
-struct Login {
+final class Login {
     enum Exchange {
         case none
         case underWay(SaslServer)
@@ -49,7 +49,7 @@ struct Login {
         }
     }
 
-    mutating func succeed(until expiresAt: Instant?) {
+    func succeed(until expiresAt: Instant?) {
         (isProved, exchange, isBare) = (true, .none, false)
         self.expiresAt = expiresAt
     }
