@@ -646,8 +646,7 @@ let clients: [Target] = [
     tests(
         "MyelinClient",
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
-            "AdminClient",
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "Transport", "AdminClient",
             "MyelinClient", "TestNode",
         ]),
     tests(

@@ -3,14 +3,15 @@
 internal import DequeModule
 internal import KafkaProtocol
 internal import Primitives
-internal import Transport
+internal import Synchronization
+package import Transport
 internal import WireProtocol
 
 /// A Kafka protocol session with one broker, inside a `Clients.session` call. Requests are sent in order, each with a
 /// deadline.
 ///
 /// A failed session never recovers; its user must ask `RPCSessions` for a new one.
-final class BrokerSession: @unchecked Sendable {
+package final class BrokerSession: @unchecked Sendable {
     // Proof of @unchecked: the `let`s are immutable, and everything else is accessed only on `loop`. Every method that
     // callers use hops there first, and the call's events arrive there.
 
@@ -46,14 +47,14 @@ final class BrokerSession: @unchecked Sendable {
     /// - Parameters:
     ///   - client: The RPC client whose connection carries this session, along with others.
     ///   - loop: The event loop of `client`.
-    init(_ client: RPCClient, clientID: String, loop: ShardLoop) {
+    package init(_ client: RPCClient, clientID: String, loop: ShardLoop) {
         self.client = client
         self.clientID = clientID
         self.loop = loop
     }
 
     /// Asks the broker for its API versions and features. Must be called before any other request.
-    func open(withinMilliseconds milliseconds: Int64) async throws(ClientError) {
+    package func open(withinMilliseconds milliseconds: Int64) async throws(ClientError) {
         var request = ApiVersionsRequest()
         request.clientSoftwareName = "myelin-client"
         request.clientSoftwareVersion = "0.1"
@@ -64,10 +65,12 @@ final class BrokerSession: @unchecked Sendable {
                 api.minVersion <= api.maxVersion ? (api.apiKey, api.minVersion...api.maxVersion) : nil
             }, uniquingKeysWith: { first, _ in first })
         let features = Set(response.supportedFeatures.map(\.name))
-        await onLoop { ($0.versions, $0.features) = (known, features) }
+        try await onLoop { ($0.versions, $0.features) = (known, features) }
     }
 
-    func supports(_ feature: String) async -> Bool { await onLoop { $0.features.contains(feature) } }
+    func supports(_ feature: String) async throws(ClientError) -> Bool {
+        try await onLoop { $0.features.contains(feature) }
+    }
 
     /// Sends a request in the newest version that both sides support, at most `newest`, and waits for the response.
     ///
@@ -80,7 +83,7 @@ final class BrokerSession: @unchecked Sendable {
     }
 
     func version(of api: APIKey, newest: Int16) async throws(ClientError) -> Int16 {
-        let range: ClosedRange<Int16>? = await onLoop { $0.versions[api.rawValue] }
+        let range: ClosedRange<Int16>? = try await onLoop { $0.versions[api.rawValue] }
         guard let range, range.lowerBound <= newest else {
             throw ClientError(.refused("UNSUPPORTED_VERSION"), "broker \(address) does not serve \(api.name) here")
         }
@@ -89,20 +92,17 @@ final class BrokerSession: @unchecked Sendable {
 
     /// Sends a request that has no response. Returns once flow control has let it be sent.
     func post<Request: ProtocolRequest>(_ request: Request, newest: Int16) async throws(ClientError) {
-        let refusal: ClientError? = await withCheckedContinuation { done in
-            loop.execute { [self] in
-                if let failure { return done.resume(returning: failure) }
-                let version = min(newest, versions[Request.apiKey.rawValue]?.upperBound ?? newest)
-                enqueue(request, version: version) { done.resume(returning: $0) }
-            }
+        try await awaitLoop { [self] (reply: Reply<Void>) in
+            if let failure { return reply.send(.failure(failure)) }
+            let version = min(newest, versions[Request.apiKey.rawValue]?.upperBound ?? newest)
+            enqueue(request, version: version) { reply.send($0.map { .failure($0) } ?? .success(())) }
         }
-        if let refusal { throw refusal }
     }
 
-    var isUsable: Bool { get async { await onLoop { $0.failure == nil } } }
+    package var isUsable: Bool { get async { (try? await onLoop { $0.failure == nil }) == true } }
 
-    func close() async {
-        await onLoop { session in
+    package func close() async {
+        try? await onLoop { session in
             session.stream?.cancel()
             session.fail(.closed)
         }
@@ -110,19 +110,38 @@ final class BrokerSession: @unchecked Sendable {
 
     // MARK: On the loop
 
-    private func onLoop<Value: Sendable>(_ body: @escaping @Sendable (BrokerSession) -> Value) async -> Value {
-        await withCheckedContinuation { done in loop.execute { done.resume(returning: body(self)) } }
+    /// Resumes a caller once. A loop that has ended drops its work, and the caller then gets `.closed`.
+    private final class Reply<Value: Sendable>: Sendable {
+        private let caller: Mutex<CheckedContinuation<Result<Value, ClientError>, Never>?>
+
+        init(_ caller: CheckedContinuation<Result<Value, ClientError>, Never>) { self.caller = Mutex(caller) }
+
+        deinit { send(.failure(.closed)) }
+
+        func send(_ result: Result<Value, ClientError>) { caller.withLock { $0.take() }?.resume(returning: result) }
+    }
+
+    private func awaitLoop<Value>(_ body: @escaping @Sendable (Reply<Value>) -> Void) async throws(ClientError) -> Value
+    {
+        let result: Result<Value, ClientError> = await withCheckedContinuation { caller in
+            let reply = Reply(caller)
+            loop.execute { body(reply) }
+        }
+        return try result.get()
+    }
+
+    private func onLoop<Value: Sendable>(
+        _ body: @escaping @Sendable (BrokerSession) -> Value
+    ) async throws(ClientError) -> Value {
+        try await awaitLoop { $0.send(.success(body(self))) }
     }
 
     func exchange<Request: ProtocolRequest>(
         _ request: Request, version: Int16, withinMilliseconds milliseconds: Int64
     ) async throws(ClientError) -> Request.Response {
-        let answer: Answer = await withCheckedContinuation { done in
-            loop.execute { [self] in
-                submit(request, version: version, withinMilliseconds: milliseconds) { done.resume(returning: $0) }
-            }
+        let frame = try await awaitLoop { [self] (reply: Reply<SharedBytes>) in
+            submit(request, version: version, withinMilliseconds: milliseconds, reply: reply.send)
         }
-        let frame = try answer.get()
         do throws(DecodeError) {
             var reader = ByteReader(frame)
             _ = try ResponseHeader(

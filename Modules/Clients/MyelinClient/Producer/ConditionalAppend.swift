@@ -107,7 +107,7 @@ extension Producer {
         ) { () async throws(ClientError) in
             guard !isAbandoned else { throw .closed }
             let session = try await cluster.session(with: .leader(partition), lane)
-            guard await session.supports(ProduceRequest.conditionFeature) else {
+            guard try await session.supports(ProduceRequest.conditionFeature) else {
                 throw ClientError(
                     .refused("UNSUPPORTED_VERSION"), "the leader of \(partition) does not support conditional appends",
                     remedy: "Upgrade the brokers.")
