@@ -29,28 +29,45 @@ package struct ColumnRefusals {
 
     /// - Throws: `.refused` with the column, the cause and the remedies.
     package func require(_ check: ColumnCheck, limits: QueryLimits) async throws(DuckDBFault) {
+        try await require(check, showsResult: false, limits: limits)
+    }
+
+    /// For SQL. A derived topic has no `_rest` in its `*`, and `ExactnessNeeds` judges it by its records.
+    ///
+    /// - Throws: What `require` does, and `.refused` if the query would read rounded numbers or show cut times, and
+    ///   does not accept that.
+    package func requireExactAnswer(_ check: ColumnCheck, limits: QueryLimits) async throws(DuckDBFault) {
+        if let (name, column) = try await check.roundedColumn(on: tables.mapValues(\.schema), limits: limits) {
+            let path = column.path.joined(separator: ".")
+            let cause = ColumnMark.roundedNumbers.advice(at: path, topic: tables[name]?.topic ?? "")
+            let originals = Self.originals(of: column) { $0 }
+            throw .refused("in \(name), \(cause). To accept that, cast \(column.ownCast). \(originals)")
+        }
+        try await require(check, showsResult: true, limits: limits)
+    }
+
+    private func require(_ check: ColumnCheck, showsResult: Bool, limits: QueryLimits) async throws(DuckDBFault) {
         try requireDistinctNames(check)
         let schemas = tables.mapValues(\.schema)
         let encrypted = schemas.flatMap { name, schema in
             (coversCiphertext ? schema.encryptedPaths : []).map { MarkedColumn(table: name, path: $0, mark: nil) }
         }
         let marked = MarkedColumn.all(in: schemas) + encrypted
-        guard let misuse = try await check.misuse(of: marked, on: schemas, limits: limits) else { return }
-        throw .refused(([misuse.problem] + [misuse.column.map(advice)].compactMap(\.self)).joined(separator: ". "))
+        guard let misuse = try await check.misuse(of: marked, on: schemas, showsResult: showsResult, limits: limits)
+        else { return }
+        let remedies = misuse.column.map { advice(for: $0, offersOriginals: showsResult) }
+        throw .refused(([misuse.problem] + [remedies].compactMap(\.self)).joined(separator: ". "))
     }
 
-    /// For SQL. A derived topic has no `_rest` in its `*`, and `ExactnessNeeds` judges it by its lineage.
+    /// How SQL reads a column with all digits. `_rest` has only the values that their column has changed.
     ///
-    /// - Throws: `.refused` if the query would read numbers that their column has rounded, and does not accept that.
-    package func requireUnroundedNumbers(_ check: ColumnCheck) throws(DuckDBFault) {
-        for table in tables.values.sorted(by: { $0.topic < $1.topic }) {
-            guard let column = check.roundedColumn(of: table.schema) else { continue }
-            let cause = ColumnMark.roundedNumbers.advice(at: column.path.joined(separator: "."), topic: table.topic)
-            let member = column.steps.map { $0.map(ColumnName.field) ?? "0" }.joined(separator: ".")
-            throw .refused(
-                "\(cause). To accept that, cast \(column.ownCast). Or read the originals from _rest, as in "
-                    + "_rest->>'\(member.replacing("'", with: "''"))'")
-        }
+    /// - Parameter accepting: Gives the expression that a query may cast to text, for that of a value.
+    private static func originals(of column: LeafColumn, accepting: (String) -> String) -> String {
+        guard let value = column.firstValue else { return "Or select _rest, which has the originals" }
+        let member = column.steps.map { $0.map(ColumnName.field) ?? "0" }.joined(separator: ".")
+        let note = column.steps.contains(nil) ? ". _rest counts the elements of a list from 0, and SQL from 1" : ""
+        return "Or read the originals, as in "
+            + "coalesce(_rest->>'\(member.replacing("'", with: "''"))', \(accepting(value))::VARCHAR)\(note)"
     }
 
     package static func isAboutMissingColumn(_ error: String) -> Bool {
@@ -65,7 +82,7 @@ package struct ColumnRefusals {
         return masks.first { cause.contains("\"\(($0.split(separator: ".").last ?? "").lowercased())\"") }
     }
 
-    private func advice(for column: MarkedColumn) -> String {
+    private func advice(for column: MarkedColumn, offersOriginals: Bool) -> String {
         let path = column.path.joined(separator: ".")
         guard let mark = column.mark, let table = tables[column.table] else {
             return "'\(path)' is encrypted, so the query sees only its ciphertext. Decrypt it in a consumer, or write "
@@ -83,8 +100,13 @@ package struct ColumnRefusals {
         let value = shape == nil ? "VALUE" : path
         let declaration = mark.advice(at: path, topic: table.topic)
         guard let kinds = mark.kinds else {
-            return "\(declaration). For a range, use >= and <, which are exact. Otherwise write "
-                + "date_trunc('microseconds', \(value)) to accept that precision"
+            let cause = "In \(column.table), \(declaration)"
+            guard let leaf = LeafColumn.all(in: table.schema.fields).first(where: { $0.path == column.path }) else {
+                return cause
+            }
+            let originals = Self.originals(of: leaf) { "date_trunc('microseconds', \($0))" }
+            return "\(cause). To accept that precision, write \(leaf.truncation)"
+                + (offersOriginals ? ". \(originals)" : "")
         }
         let isDecimal = mark.isDecimalText
         let (number, caveat) = Self.numberType(for: mark)

@@ -23,9 +23,8 @@ struct QuerySource {
     /// DuckDB counts from the start of the text in which it met the error, and that may be a view or a macro of ours.
     /// So the message names a place only if a part of the query has exactly this location.
     func message(of failure: Script.Failure) -> String {
-        let message = "\(failure.kind) Error: \(failure.message.prefix(1_000))"
-        guard let location = failure.location, Self.has(location, tree) else { return message }
-        return self.message(message, at: location.start)
+        guard let location = failure.location, Self.has(location, tree) else { return failure.text }
+        return message(failure.text, at: location.start)
     }
 
     /// Adds `(line 2, column 5)` to the first line of a message. The portal's editor marks that place.

@@ -11,6 +11,9 @@ struct Script: Sendable {
         let kind: String
         let message: String
         var location: QuerySource.Location?
+
+        /// For the author of a query. DuckDB indents with tabs, which a terminal would get as escapes.
+        var text: String { "\(kind) Error: \(String(message.prefix(1_000)).replacing("\n\t", with: "\n  "))" }
     }
 
     /// Unlike `/dev/stdout`, this cannot be removed, as DuckDB removes the target of a COPY that fails.

@@ -36,7 +36,7 @@ struct ExactnessNeeds {
                     need(.infinity, accepting: "cast \(column.ownCast)")
                 }
                 guard isAmong(times) else { continue }
-                let call = "date_trunc('microseconds', \(path.joined(separator: ".")))"
+                let call = column.truncation
                 need(
                     .time, accepting: "select \(call) AS \(column.name), and to use that call within other expressions")
             default: continue

@@ -18,7 +18,10 @@ extension ValuePlaces {
             case .rest? where !field.jsonPath.isEmpty:
                 // A field leaves this place once a schema declares it.
                 let name = field.jsonPath[0].prefix(200)
-                throw .invalid("'\(name)' cannot be read from _rest; add it to the topic's schema first")
+                throw .invalid(
+                    "a derived topic cannot read '\(name)' from _rest. Read the field's own column, which it has once "
+                        + "the topic's schema declares it. Only SQL reads the original of a rounded number or a cut time"
+                )
             default: place = []
             }
             if field.table == query.analysis.stream { formUnion(place) }

@@ -23,7 +23,7 @@ public enum DerivedRefusal: Error, Equatable, CustomStringConvertible {
         switch error {
         case DuckDBFault.refused(let cause): self = .invalid(cause)
         case let fault as DuckDBFault: self = .unavailable(fault)
-        case let failure as Script.Failure: self = .invalid("\(failure.kind) Error: \(failure.message.prefix(1_000))")
+        case let failure as Script.Failure: self = .invalid(failure.text)
         default: self = .unavailable(.failed("\(error)"))
         }
     }

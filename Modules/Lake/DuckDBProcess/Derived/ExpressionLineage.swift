@@ -6,10 +6,21 @@ import Text
 /// An expression is computed from every column that it mentions. Only the few functions that pick a part of a value
 /// have a narrower rule, so an unknown function can never hide a source.
 struct ExpressionLineage {
+    /// What counts as a source of a value.
+    enum Focus {
+        /// Each field about which the value tells anything, as masks need it.
+        case everything
+        /// A field whose times the value has with their last digits.
+        case times
+        /// A field whose digits can change the value. Its presence alone does not count.
+        case numbers
+    }
+
     /// The operator's input, which most expressions refer to by position.
     let columns: [Origin]
     /// The outputs of earlier operators by their `table_index`, which the arguments of a table function refer to.
     let bindings: [Int: [Origin]]
+    let focus: Focus
 
     /// A lambda numbers its own parameters. The columns that it captures are further arguments of its function.
     static let withoutColumns: Set = ["lambda_expr", "function_data", "return_type"]
@@ -27,6 +38,7 @@ struct ExpressionLineage {
         case "BOUND_COLUMN_REF":
             let table = expression["binding"]?.integer("table_index").flatMap { bindings[$0] }
             return try Self.column(expression["binding"]?.integer("column_index"), of: table ?? [])
+        case _ where focus == .times && !TimeDigits.mayBePassed(by: expression): return .computed([])
         case "BOUND_UNNEST":
             let list = try origin(of: expression["child"] ?? .null)
             return list.element ?? .computed(list.sources)
@@ -36,13 +48,20 @@ struct ExpressionLineage {
         default:
             let arguments = try origins(of: expression.list("children"))
             let others = SyntaxTree.parts(of: expression, except: Self.withoutColumns.union(["children"]))
-            return Origin(from: try origins(of: others) + [Self.result(of: expression, from: arguments)])
+            let isBlind = focus == .numbers && Self.asksForPresence(expression) && arguments.first?.copied != nil
+            return Origin(
+                from: try origins(of: others) + (isBlind ? [] : [Self.result(of: expression, from: arguments)]))
         }
     }
 
     static func column(_ index: Int?, of columns: [Origin]) throws(DerivedRefusal) -> Origin {
         guard let index, columns.indices.contains(index) else { throw PlanLineage.notUnderstood("a column") }
         return columns[index]
+    }
+
+    private static func asksForPresence(_ call: JSONValue) -> Bool {
+        call["type"] == "OPERATOR_IS_NULL" || call["type"] == "OPERATOR_IS_NOT_NULL"
+            || SyntaxTree.function(of: call) == "count" && call["aggregate_type"] == "NON_DISTINCT"
     }
 
     private static func result(of call: JSONValue, from arguments: [Origin]) -> Origin {
@@ -59,7 +78,7 @@ struct ExpressionLineage {
         if keepsWhole || function == "__cast" && !SQLType(of: call).mayHoldDocument { return Origin(from: arguments) }
         let result = Origin(
             from: zip(call.list("children"), arguments).map { SQLType(of: $0).mayHoldDocument ? $1.rewritten : $1 })
-        return TimeDigits.truncating.contains(function) ? result.truncated : result
+        return TimeDigits.areDropped(by: call) ? result.truncated : result
     }
 
     private static func part(pickedBy call: JSONValue, from arguments: [Origin]) -> Origin? {

@@ -23,6 +23,7 @@ struct PlanLineage {
 
     let stream: TableName
     let schemas: [TableName: IcebergSchema]
+    let focus: ExpressionLineage.Focus
     private(set) var result = Rows()
     /// The types of the result's columns, which are those of the last projection.
     private(set) var types: [SQLType] = []
@@ -42,7 +43,11 @@ struct PlanLineage {
     /// - Parameters:
     ///   - answer: What `json_serialize_plan` returns.
     ///   - stream: Nil for a query that reads only whole tables.
-    init(_ answer: JSONValue, stream: TableName?, schemas: [TableName: IcebergSchema]) throws(DerivedRefusal) {
+    init(
+        _ answer: JSONValue, stream: TableName?, schemas: [TableName: IcebergSchema],
+        focus: ExpressionLineage.Focus = .everything
+    ) throws(DerivedRefusal) {
+        self.focus = focus
         self.stream = stream ?? TableName(namespace: "", name: "")
         self.schemas = schemas
         guard let plan = answer.list("plans").first else {
@@ -52,6 +57,13 @@ struct PlanLineage {
         result.equalities = result.equalities.filter { !uses.isAmbiguous($0.left) && !uses.isAmbiguous($0.right) }
         guard !uses.all(with: result.columns).contains(where: { $0.id == Self.rowID }) else {
             throw .invalid("there is no column rowid; _partition and _offset identify a record")
+        }
+    }
+
+    /// Whether the result has the table's `_rest`, and with it the originals of rounded numbers and cut times.
+    func showsOriginals(of table: TableName) -> Bool {
+        result.columns.contains { column in
+            column.sources.contains { $0.table == table && $0.path + $0.jsonPath == [QueryOutline.rest] }
         }
     }
 
@@ -71,6 +83,8 @@ struct PlanLineage {
         switch type {
         case "DUMMY_SCAN": rows.columns = [.computed([])]
         case "EMPTY_RESULT": rows.columns = node.list("return_types").map { _ in .computed([]) }
+        case "CHUNK_GET" where focus != .everything: rows.columns = node.list("chunk_types").map { _ in .computed([]) }
+        case "SAMPLE" where focus != .everything: break
         case "GET": rows = SyntaxTree.function(of: node) == "seq_scan" ? try scan(node) : try call(node, on: rows)
         case "CTE_REF":
             guard let common = commonTables[node.integer("cte_index") ?? 0] else { throw Self.notUnderstood("WITH") }
@@ -154,7 +168,8 @@ struct PlanLineage {
         // `RecordTracer` has refused GROUP BY on the stream, so any groups here belong to a subquery for one record.
         if groups.isEmpty, input.tables.contains(stream) { throw .needsState(.aggregate) }
         uses.touch(groups)
-        let counted = Origin(from: input.columns.filter { $0.copied?.id != Self.rowID })
+        if focus == .numbers { uses.addCondition(on: Origin(from: groups).sources) }
+        let counted = Origin(from: input.columns.filter { focus == .everything && $0.copied?.id != Self.rowID })
         let values = try origins(of: node.list("expressions"), on: input).map { $0.sources.isEmpty ? counted : $0 }
         return groups + combining(values, over: input)
             + node.list("grouping_functions").map { _ in Origin(from: groups) }
@@ -163,7 +178,8 @@ struct PlanLineage {
     /// A value that is made of several rows also tells which rows have passed the conditions.
     private mutating func combining(_ values: [Origin], over input: Rows) -> [Origin] {
         mixedTables.formUnion(input.tables.intersection(Origin(from: values).sources.map(\.table)))
-        return values.map { $0.sources.isEmpty ? $0 : .computed($0.sources.union(input.conditions)) }
+        let conditions = focus == .everything ? input.conditions : []
+        return values.map { $0.sources.isEmpty ? $0 : .computed($0.sources.union(conditions)) }
     }
 
     private mutating func join(_ node: JSONValue, of inputs: [Rows]) throws(DerivedRefusal) -> Rows {
@@ -188,7 +204,7 @@ struct PlanLineage {
         }
         if let condition = node["condition"] { try filter(&rows, by: condition) }
         uses.touch(parameters)
-        let match = Origin(from: parameters + [.computed(rows.conditions)])
+        let match = Origin(from: focus == .everything ? parameters + [.computed(rows.conditions)] : [])
         rows.conditions.formUnion(left.conditions)
         let kind = node["join_type"]?.stringValue ?? "INNER"
         let (records, other) = left.tables.contains(stream) ? (left, right) : (right, left)
@@ -276,7 +292,7 @@ struct PlanLineage {
     }
 
     private func origins(of expressions: [JSONValue], on rows: Rows) throws(DerivedRefusal) -> [Origin] {
-        try ExpressionLineage(columns: rows.columns, bindings: bindings).origins(of: expressions)
+        try ExpressionLineage(columns: rows.columns, bindings: bindings, focus: focus).origins(of: expressions)
     }
 
     /// The columns of rows that stand below each other.

@@ -7,6 +7,8 @@ import Text
 enum TimeDigits {
     /// These functions drop the last digits of a time, because the author has asked for that.
     static let truncating: Set = ["date_trunc", "datetrunc", "time_bucket"]
+    /// The result of each has only what its lambda returns.
+    private static let transforming: Set = ["list_transform", "array_transform", "list_apply", "array_apply", "apply"]
     /// The result of each is the same whatever follows a time's microseconds.
     private static let coarse: Set = [
         "millennium", "century", "decade", "era", "year", "isoyear", "quarter", "month", "monthname", "week",
@@ -19,6 +21,26 @@ enum TimeDigits {
     private static let choosing: Set = [
         "strftime", "date_part", "datepart", "date_diff", "datediff", "date_sub", "datesub",
     ]
+
+    /// Whether the call truncates a time, or each time of a list.
+    static func areDropped(by call: JSONValue) -> Bool {
+        let function = SyntaxTree.function(of: call)
+        guard transforming.contains(function), let body = call["function_data"]?["lambda_expr"] else {
+            return truncating.contains(function)
+        }
+        return SQLType(of: call).holdsTime && !arePassed(within: body)
+    }
+
+    /// False if the node is an expression whose result has no time with the last digits of an operand.
+    static func mayBePassed(by node: JSONValue) -> Bool {
+        node["return_type"] == nil || SQLType(of: node).holdsTime && !areDropped(by: node)
+    }
+
+    private static func arePassed(within node: JSONValue) -> Bool {
+        guard mayBePassed(by: node) else { return false }
+        return node["expression_class"]?.stringValue?.hasSuffix("_REF") == true
+            || SyntaxTree.parts(of: node, except: ExpressionLineage.withoutColumns).contains(where: arePassed(within:))
+    }
 
     static func areSpelled(by call: JSONValue) -> Bool {
         if let body = call["function_data"]?["lambda_expr"] { return areSpelled(within: body) }

@@ -29,37 +29,52 @@ package struct ColumnCheck: Sendable {
 
     /// Starts no process unless the query may read a marked column, has a `//`, or has a literal that may be rounded.
     ///
+    /// - Parameter showsResult: Whether a person gets the result, so that a cut time in it needs its original.
     /// - Returns: Nil also for a query that is wrong in another way, whose error running it will tell.
-    package func misuse(of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
-        async throws(DuckDBFault) -> ColumnMisuse?
-    {
+    package func misuse(
+        of marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], showsResult: Bool = false,
+        limits: QueryLimits
+    ) async throws(DuckDBFault) -> ColumnMisuse? {
         guard !schemas.isEmpty else { return nil }
         let text = marked.filter { $0.mark == nil || $0.kinds != nil }
         if let found = try await misuse(ofText: text, on: schemas, limits: limits) { return found }
-        return try await misuse(ofTimes: marked.filter { $0.mark == .cutTimes }, on: schemas, limits: limits)
+        let times = marked.filter { $0.mark == .cutTimes }
+        return try await misuse(ofTimes: times, on: schemas, showsResult: showsResult, limits: limits)
     }
 
     /// DuckDB has no distinct type that still binds as a timestamp, so this follows the lineage of the real columns.
-    private func misuse(ofTimes marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
-        async throws(DuckDBFault) -> ColumnMisuse?
-    {
+    private func misuse(
+        ofTimes marked: [MarkedColumn], on schemas: [TableName: IcebergSchema], showsResult: Bool, limits: QueryLimits
+    ) async throws(DuckDBFault) -> ColumnMisuse? {
         guard !marked.isEmpty else { return nil }
         let outline = QueryOutline(of: source.tree)
         let read = marked.filter { outline.mayReadUntruncated($0.path[0]) }
-        guard let first = read.first else { return nil }
-        let plan = try await plans(marking: [], on: schemas, limits: limits).marked
-        guard plan["error_message"] == nil || Self.serializationErrors.contains(plan["error_type"]) else { return nil }
+        guard let first = read.first, let traced = try await lineage(of: .times, on: schemas, limits: limits) else {
+            return nil
+        }
         do {
-            let queried = schemas.mapValues { IcebergSchema(fields: QueriedTable($0).fields) }
-            let lineage = try PlanLineage(plan, stream: nil, schemas: queried)
-            guard let use = try CutTimeUses(of: read, in: lineage, clockOffsets: outline.clockOffsets).first() else {
-                return nil
+            let uses = CutTimeUses(of: read, in: try traced.get(), clockOffsets: outline.clockOffsets)
+            if let use = try uses.first() {
+                let problem = "its result would depend on the nanoseconds of \(use.column.quotedPath)"
+                return ColumnMisuse(problem: source.message(problem, at: use.offset), column: use.column)
             }
-            let problem = "its result would depend on the nanoseconds of \(use.column.quotedPath)"
-            return ColumnMisuse(problem: source.message(problem, at: use.offset), column: use.column)
+            guard showsResult, let column = uses.firstShown() else { return nil }
+            return ColumnMisuse(
+                problem: "its result would lack the nanoseconds of \(column.quotedPath)", column: column)
         } catch {
             return ColumnMisuse(
                 problem: "its result may depend on the nanoseconds of \(first.quotedPath)", column: first)
+        }
+    }
+
+    /// - Returns: Nil for a query that DuckDB refuses, and a failure for one whose lineage is unknown.
+    func lineage(of focus: ExpressionLineage.Focus, on schemas: [TableName: IcebergSchema], limits: QueryLimits)
+        async throws(DuckDBFault) -> Result<PlanLineage, DerivedRefusal>?
+    {
+        let plan = try await plans(marking: [], on: schemas, limits: limits).marked
+        guard plan["error_message"] == nil || Self.serializationErrors.contains(plan["error_type"]) else { return nil }
+        let queried = schemas.mapValues { IcebergSchema(fields: QueriedTable($0).fields) }
+        return Result { () throws(DerivedRefusal) in try PlanLineage(plan, stream: nil, schemas: queried, focus: focus)
         }
     }
 

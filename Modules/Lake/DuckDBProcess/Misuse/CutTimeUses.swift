@@ -40,6 +40,12 @@ struct CutTimeUses {
         return nil
     }
 
+    /// A column whose cut times the result has, without their originals.
+    func firstShown() -> MarkedColumn? {
+        let hidden = columns.filter { !lineage.showsOriginals(of: $0.table) }
+        return Self.column(among: hidden, in: Origin(from: lineage.result.columns))
+    }
+
     private func use(in step: PlanLineage.Step) throws(DerivedRefusal) -> Use? {
         let (node, all) = (step.node, source(among: step.inputs.flatMap(\.self)))
         if node["type"] == "LOGICAL_EXCEPT" || node["type"] == "LOGICAL_INTERSECT" {
@@ -47,7 +53,7 @@ struct CutTimeUses {
                 let types =
                     child["type"] == "LOGICAL_PROJECTION" ? child.list("expressions").map(SQLType.init(of:)) : []
                 for (index, origin) in origins.enumerated() where index >= types.count || types[index].holdsTime {
-                    if let column = column(in: origin) { return (column, nil) }
+                    if let column = Self.column(among: columns, in: origin) { return (column, nil) }
                 }
             }
         }
@@ -68,14 +74,14 @@ struct CutTimeUses {
     }
 
     private func source(among origins: [Origin]) -> Source {
-        let expressions = ExpressionLineage(columns: origins, bindings: lineage.bindings)
+        let expressions = ExpressionLineage(columns: origins, bindings: lineage.bindings, focus: lineage.focus)
         return { node throws(DerivedRefusal) in
-            SQLType(of: node).holdsTime ? column(in: try expressions.origin(of: node)) : nil
+            SQLType(of: node).holdsTime ? Self.column(among: columns, in: try expressions.origin(of: node)) : nil
         }
     }
 
-    private func column(in origin: Origin) -> MarkedColumn? {
-        let fields = origin.untruncated
+    private static func column(among columns: [MarkedColumn], in origin: Origin) -> MarkedColumn? {
+        let fields = origin.sources
         return columns.first { column in
             fields.contains { $0.table == column.table && column.path.starts(with: $0.path) }
         }

@@ -6,6 +6,8 @@ package struct LeafColumn: Equatable, Sendable {
     /// The names that lead to it, with nil for a list or a map.
     package let steps: [String?]
     package let type: IcebergType
+    /// The positions among `steps` that stand for a map.
+    private let mapPositions: Set<Int>
 
     /// The names that lead to it. A list or a map adds none.
     package var path: [String] { steps.compactMap(\.self) }
@@ -19,13 +21,31 @@ package struct LeafColumn: Equatable, Sendable {
         return containerCount == 0 ? "\(operand)::\(cast)" : "\(operand) to a list or a map of \(cast)"
     }
 
-    package static func all(in fields: [IcebergField]) -> [Self] { all(in: .structure(fields), at: []) }
+    /// The expression that has its times in whole microseconds, as an author would write it.
+    package var truncation: String { truncation(of: "", from: 0) }
 
-    private static func all(in type: IcebergType, at steps: [String?]) -> [Self] {
+    /// The expression for its value in the first element of each list. Nil if it is within a map.
+    package var firstValue: String? {
+        mapPositions.isEmpty ? String(steps.map { $0.map { ".\($0)" } ?? "[1]" }.joined().dropFirst()) : nil
+    }
+
+    private func truncation(of value: String, from position: Int) -> String {
+        guard position < steps.count else { return "date_trunc('microseconds', \(value))" }
+        if let name = steps[position] {
+            return truncation(of: position == 0 ? name : "\(value).\(name)", from: position + 1)
+        }
+        let list = mapPositions.contains(position) ? "map_values(\(value))" : value
+        return "list_transform(\(list), lambda x: \(truncation(of: "x", from: position + 1)))"
+    }
+
+    package static func all(in fields: [IcebergField]) -> [Self] { all(in: .structure(fields), at: [], maps: []) }
+
+    private static func all(in type: IcebergType, at steps: [String?], maps: Set<Int>) -> [Self] {
         switch type {
-        case .structure(let fields): fields.flatMap { all(in: $0.type, at: steps + [$0.name]) }
-        case .list(let inner), .map(_, let inner): all(in: inner.type, at: steps + [nil])
-        default: [Self(steps: steps, type: type)]
+        case .structure(let fields): fields.flatMap { all(in: $0.type, at: steps + [$0.name], maps: maps) }
+        case .list(let inner): all(in: inner.type, at: steps + [nil], maps: maps)
+        case .map(_, let inner): all(in: inner.type, at: steps + [nil], maps: maps.union([steps.count]))
+        default: [Self(steps: steps, type: type, mapPositions: maps)]
         }
     }
 }

@@ -5,7 +5,7 @@ import Text
 /// A number or a time in quotes that some type cannot hold.
 ///
 /// DuckDB casts such text to the type of the other operand, and rounds it without an error. So `amount = '9.001'` would
-/// find 9.00.
+/// find 9.00. It does the same to a literal that has a type, such as `TIMESTAMPTZ '2027-01-05 10:00:00.123456002'`.
 struct QuotedLiteral {
     private enum Content {
         case number(places: Int)
@@ -60,16 +60,18 @@ struct QuotedLiteral {
             }
             guard hasOffset, !name.contains("TZ"), !name.contains("ZONE") else { return nil }
             return
-                "it would drop the offset of \(quoted), because the other time has no zone. Write it without an offset"
+                "it would drop the offset of \(quoted), because its type here has no zone. Write it without an offset"
         default: return nil
         }
     }
 }
 
-/// The `QuotedLiteral`s of a query that have no cast of their own.
+/// The `QuotedLiteral`s of a query.
 struct QuotedLiterals {
     /// Each with the name of the column that it is compared with, in lower case, if the syntax tells that.
     private var uses: [(literal: QuotedLiteral, column: String?)] = []
+    /// Whether one of them has a cast of its own that may change it.
+    private var hasDoubtfulCast = false
     /// The names that may mean something else than a column of a table, in lower case.
     private var aliases: Set<String> = []
     /// Whether any name may.
@@ -80,21 +82,22 @@ struct QuotedLiterals {
 
     /// False if the syntax shows that each of them keeps its value, so that nobody needs the query's plan.
     func mayChange(on schemas: [TableName: IcebergSchema]) -> Bool {
+        guard !hasDoubtfulCast else { return true }
         guard !uses.isEmpty else { return false }
         let fields = Dictionary(grouping: schemas.values.flatMap(\.allFields)) { $0.name.lowercased() }
         return uses.contains { literal, column in
             guard let column, !renamesColumns, !aliases.contains(column), let named = fields[column] else {
                 return true
             }
-            return named.contains { literal.problem(as: Self.type(of: $0)) != nil }
+            return named.contains { literal.problem(as: Self.type(of: $0.type)) != nil }
         }
     }
 
-    private static func type(of field: IcebergField) -> SQLType {
-        switch field.type {
+    private static func type(of type: IcebergType) -> SQLType {
+        switch type {
         case .int, .long: .scalar("BIGINT")
         case .decimal(let precision, let scale): .decimal(precision: precision, scale: scale)
-        default: .scalar(SQL.type(field.type).uppercased())
+        default: .scalar(SQL.type(type).uppercased())
         }
     }
 
@@ -114,7 +117,12 @@ struct QuotedLiterals {
             if let literal = QuotedLiteral(text) { uses.append((literal, column)) }
             return
         }
-        if node["class"] == "CAST", node["child"].flatMap(Self.text(of:)) != nil { return }
+        if node["class"] == "CAST", let text = node["child"].flatMap(Self.text(of:)) {
+            guard let literal = QuotedLiteral(text) else { return }
+            let target = node["type_expr"].flatMap(WrittenCasts.targetType)
+            if target.map({ literal.problem(as: Self.type(of: $0)) != nil }) ?? true { hasDoubtfulCast = true }
+            return
+        }
         guard node["type"]?.stringValue?.hasPrefix("COMPARE_") == true else {
             for part in SyntaxTree.parts(of: node) { add(part, comparedWith: nil) }
             return

@@ -117,27 +117,68 @@ import Text
             ("* EXCLUDE (later) FROM shop.orders", nil), ("line.* FROM shop.orders", "line.prices"),
             ("o.* EXCLUDE (o._rest) FROM shop.orders AS o", "n"),
             ("sum(m) FROM (SELECT * RENAME (n AS m) FROM shop.orders)", "n"),
+            ("later AS n FROM shop.orders ORDER BY n", nil), ("count(n) FROM shop.orders", nil),
+            ("* FROM shop.orders WHERE n IS NOT NULL", nil), ("count(DISTINCT n) FROM shop.orders", "n"),
+            ("count(nullif(n, 1)) FROM shop.orders", "n"), ("count(later) FILTER (n > 1) FROM shop.orders", "n"),
+            ("count(*) FROM shop.orders GROUP BY n", "n"),
+            ("a.n FROM shop.exact a JOIN shop.orders b ON a.later = b.later", nil),
+            ("b.n FROM shop.exact a JOIN shop.orders b ON a.later = b.later", "n"),
         ] as [(String, String?)])
     func sql(text: String, refused: String?) async throws {
-        func field(_ id: Int, _ name: String, _ type: IcebergType, _ mark: ColumnMark? = nil) -> IcebergField {
-            IcebergField(id: id, name: name, type: type, doc: mark?.text)
-        }
-        let prices = field(5, "prices", .list(field(6, "element", .double)), .roundedNumbers)
-        let schema = IcebergSchema(fields: [
-            field(1, "n", .double, .roundedNumbers), field(2, "line", .structure([prices, field(7, "size", .double)])),
-            field(3, "later", .double), field(4, "_rest", .string),
+        let prices = Self.field(5, "prices", .list(Self.field(6, "element", .double)), .roundedNumbers)
+        let cause = try await refusal(
+            of: text,
+            on: [
+                Self.field(1, "n", .double, .roundedNumbers),
+                Self.field(2, "line", .structure([prices, Self.field(7, "size", .double)])),
+                Self.field(3, "later", .double),
+            ])
+        guard let refused else { return #expect(cause == nil) }
+        #expect(cause?.contains("in shop.orders, '\(refused)' has numbers with more digits") == true, "\(cause ?? "")")
+    }
+
+    @Test(
+        "SQL accepts the remedy that it names",
+        arguments: [
+            ("l[2]", "coalesce(_rest->>'l.0', l[1]::VARCHAR)"), ("paid", "date_trunc('microseconds', paid)"),
+            ("paid", "coalesce(_rest->>'paid', date_trunc('microseconds', paid)::VARCHAR)"),
+            ("ts", "list_transform(ts, lambda x: date_trunc('microseconds', x))"),
+            ("ts", "coalesce(_rest->>'ts.0', date_trunc('microseconds', ts[1])::VARCHAR)"),
         ])
+    func remedy(value: String, remedy: String) async throws {
+        let fields = [
+            Self.field(1, "l", .list(Self.field(2, "element", .double)), .roundedNumbers),
+            Self.field(3, "paid", .timestamptz, .cutTimes),
+            Self.field(5, "ts", .list(Self.field(6, "element", .timestamptz)), .cutTimes),
+        ]
+        let cause = try #require(try await refusal(of: "\(value) FROM shop.orders", on: fields))
+        #expect(cause.contains(remedy), "\(cause)")
+        #expect(try await refusal(of: "\(remedy) FROM shop.orders", on: fields) == nil)
+    }
+
+    private static func field(_ id: Int, _ name: String, _ type: IcebergType, _ mark: ColumnMark? = nil) -> IcebergField
+    {
+        IcebergField(id: id, name: name, type: type, doc: mark?.text)
+    }
+
+    /// Why SQL refuses a selection, if `shop.orders` has these fields and `shop.exact` has no marks.
+    private func refusal(of selection: String, on fields: [IcebergField]) async throws -> String? {
         let limits = QueryLimits(
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
-        let query = try await Query(checking: "SELECT \(text)", by: DuckDB(setting: installedDuckDB), limits: limits)
-        let table = ColumnRefusals.Table(topic: "shop.orders", schema: schema)
+        let query = try await Query(
+            checking: "SELECT \(selection)", by: DuckDB(setting: installedDuckDB), limits: limits)
+        let exact = IcebergSchema(fields: [Self.field(1, "n", .double), Self.field(2, "later", .double)])
+        let marked = IcebergSchema(fields: fields + [Self.field(4, "_rest", .string)])
+        let tables: [TableName: ColumnRefusals.Table] = [
+            Shop.orders: .init(topic: "shop.orders", schema: marked),
+            TableName(namespace: "shop", name: "exact"): .init(topic: "shop.exact", schema: exact),
+        ]
         do throws(DuckDBFault) {
-            let refusals = ColumnRefusals(tables: [Shop.orders: table], coversCiphertext: true)
-            try refusals.requireUnroundedNumbers(query.columnCheck)
-            try await refusals.require(query.columnCheck, limits: limits)
-            #expect(refused == nil)
+            try await ColumnRefusals(tables: tables, coversCiphertext: true)
+                .requireExactAnswer(query.columnCheck, limits: limits)
+            return nil
         } catch {
-            #expect("\(error)".contains("'\(refused ?? "")' has numbers with more digits"))
+            return error.description
         }
     }
 }

@@ -35,7 +35,8 @@ struct CutTimeTests {
         "SELECT a.t, lag(b.t) OVER (ORDER BY a.id) FROM s.o a JOIN s.o b ON a.id = b.id AND a.t >= b.other",
         "SELECT list_transform(l, lambda x: date_trunc('microseconds', x)) FROM s.o",
         "SELECT id FROM s.o WHERE t > current_timestamp - INTERVAL 1 DAY - INTERVAL 1 HOUR AND part.seen <= now()",
-        "SELECT date_trunc('day', t) FROM s.o USING SAMPLE 5",
+        "SELECT date_trunc('day', t) FROM s.o USING SAMPLE 5", "DESCRIBE s.o",
+        "SELECT max(other) AS m FROM s.o WHERE t >= '2027-01-05' GROUP BY id ORDER BY m",
         "SELECT coalesce(_rest->>'t', date_trunc('microseconds', t)::VARCHAR)::TIMESTAMPTZ_NS AS n FROM s.o ORDER BY n",
     ]
     private static let inexact: [String] = [
@@ -51,12 +52,28 @@ struct CutTimeTests {
         "SELECT max(x) FROM s.o, unnest(l) u(x)", "SELECT list_filter(l, lambda x: x = other) FROM s.o",
         "SELECT id FROM s.o WHERE t > date_trunc('day', now()) - INTERVAL 1 DAY",
         "SELECT part.seen::TIMESTAMP_NS FROM s.o", "SELECT max(t) FROM s.o USING SAMPLE 5",
+        "SELECT max(coalesce(t, date_trunc('day', t))) FROM s.o",
+        "WITH RECURSIVE r AS (SELECT t FROM s.o UNION ALL SELECT t FROM r WHERE false) SELECT max(t) FROM r",
+    ]
+    private static let shown: [(String, String?)] = [
+        ("SELECT id, t FROM s.o", "t"), ("SELECT * EXCLUDE (_rest) FROM s.o", "t"),
+        ("SELECT part FROM s.o", "part.seen"), ("SELECT unnest(l) FROM s.o", "l"),
+        ("SELECT t + INTERVAL 1 DAY FROM (FROM s.o) ORDER BY id LIMIT 1", "t"),
+        ("SELECT first(t) FROM s.o WHERE date_trunc('day', t) = other", "t"),
+        ("SELECT list_transform(l, lambda x: coalesce(x, date_trunc('day', x))) FROM s.o", "l"),
+        ("FROM s.o", nil), ("FROM s.o UNION ALL FROM s.o", nil), ("FROM s.o USING SAMPLE 5", nil),
+        ("SELECT t, _rest FROM s.o", nil), ("DESCRIBE s.o", nil),
+        ("SELECT date_trunc('microseconds', t), t::DATE, part.due, t IS NULL FROM s.o", nil),
+        ("SELECT max(other), count(t) FROM s.o WHERE t >= '2027-01-05'", nil),
+        ("SELECT CASE WHEN t < other THEN other END FROM s.o", nil),
+        ("SELECT list_transform(l, lambda x: date_trunc('microseconds', x)) FROM s.o", nil),
     ]
 
-    private func misuse(_ text: String) async throws -> ColumnMisuse? {
+    private func misuse(_ text: String, showsResult: Bool = false) async throws -> ColumnMisuse? {
         let query = try await DerivedQuery(parsing: text, by: Fixture().duckDB, limits: Fixture.limits)
         let marked = MarkedColumn.all(in: Self.schemas)
-        return try await query.columnCheck.misuse(of: marked, on: Self.schemas, limits: Fixture.limits)
+        return try await query.columnCheck.misuse(
+            of: marked, on: Self.schemas, showsResult: showsResult, limits: Fixture.limits)
     }
 
     @Test("a query passes if the nanoseconds that a column lacks cannot change its result", arguments: exact)
@@ -68,10 +85,16 @@ struct CutTimeTests {
         #expect(try await !query.run(on: tables, limits: Fixture.limits).columns.isEmpty)
     }
 
+    @Test("an answer has a cut time only beside its original", arguments: shown)
+    func answer(text: String, path: String?) async throws {
+        let problem = try await misuse(text, showsResult: true)?.problem
+        #expect(problem == path.map { "its result would lack the nanoseconds of '\($0)'" })
+    }
+
     @Test("any other query is refused", arguments: inexact)
     func refused(text: String) async throws {
         let found = try #require(try await misuse(text))
-        let verb = text.contains("SAMPLE") ? "may" : "would"
+        let verb = text.contains("RECURSIVE") ? "may" : "would"
         #expect(found.problem.hasPrefix("its result \(verb) depend on the nanoseconds of"), "\(found.problem)")
     }
 }

@@ -303,8 +303,7 @@ package struct SQLService: SubjectService {
             ColumnRefusals.Table(topic: $0.topic.name, schema: query.aliases.hidingColumns(of: $1.metadata.schema))
         }
         let refusals = ColumnRefusals(tables: named(checked), coversCiphertext: true)
-        try refusals.requireUnroundedNumbers(query.columnCheck)
-        try await refusals.require(query.columnCheck, limits: limits())
+        try await refusals.requireExactAnswer(query.columnCheck, limits: limits())
         let hasText = entries.contains { $0.table.infersColumns == true && $0.head.hasRawValues == true }
         for attempt in 0...Self.planCountMax {
             let plan =
