@@ -107,6 +107,7 @@ package struct ColumnRefusals {
             let originals = Self.originals(of: leaf) { "date_trunc('microseconds', \($0))" }
             return "\(cause). To accept that precision, write \(leaf.truncation)"
                 + (offersOriginals ? ". \(originals)" : "")
+                + ". A comparison by >= or < is exact only if its other side has whole microseconds"
         }
         let isDecimal = mark.isDecimalText
         let (number, caveat) = Self.numberType(for: mark)

@@ -22,6 +22,7 @@ import Text
             ("concat(date_trunc('day', paid), paid) AS t FROM shop.orders", true),
             ("list_transform(line.times, lambda t: t::VARCHAR) AS l FROM shop.orders", true),
             ("list_transform(line.times, lambda t: year(t)) AS l FROM shop.orders", false),
+            ("list_transform(line.times, lambda x: date_trunc('microseconds', x)) AS l FROM shop.orders", false),
             ("epoch_ns(date_trunc('microseconds', paid)) AS n, paid::DATE::VARCHAR AS d FROM shop.orders", false),
             (
                 "epoch_ms(paid) AS n, strftime(paid, '%Y') AS y, extract(hour FROM paid) AS h, paid > other AS b, "

@@ -93,6 +93,13 @@ struct QueryTests {
         #expect(message.hasPrefix("Binder Error") && !message.contains("(line "), "\(message)")
     }
 
+    @Test("the further lines of an error are indented with spaces")
+    func indentedError() async throws {
+        let fault = await #expect(throws: DuckDBFault.self) { try await run("SELECT 1 + 'a'::VARCHAR") }
+        let message = try #require(fault?.description)
+        #expect(message.contains("\n  Candidate functions") && !message.contains("\t"), "\(message)")
+    }
+
     @Test("a result is cut off at its rows or bytes, and says so")
     func cutOff() async throws {
         let long = try await run("FROM range(1000000000000)")
