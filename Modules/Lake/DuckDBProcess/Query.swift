@@ -66,6 +66,7 @@ public struct QueryResult: Sendable {
     public var rows: [[JSONValue]] = []
     /// Whether the query has more rows than the limits allow.
     public var isCutOff = false
+    fileprivate var spellings: [CellSpelling] = []
 }
 
 /// A person's text, which DuckDB's parser has found to be one SELECT that only reads tables.
@@ -223,36 +224,12 @@ extension QueryResult {
         guard !columns.isEmpty else {
             let texts = try cells.map { try JSONFields.elements(of: $0).compactMap(\.stringValue) }
             (columns, types) = (texts.first ?? [], texts.last ?? [])
+            spellings = types.map(CellSpelling.init)
             return true
         }
-        for (index, type) in zip(cells.indices, types) {
-            switch cells[index] {
-            // DuckDB writes the float 0.1 as the double 0.10000000149011612.
-            case .number(let text) where type == "FLOAT": cells[index] = .number(Float(text)?.description ?? text)
-            // Inferred amounts and their products have such a type, whose scale says nothing about them.
-            case .number(let text) where type.hasPrefix("DECIMAL(38,") && text.drop(while: { $0 != "." }).count > 4:
-                cells[index] = .number(Self.withoutPadding(text))
-            case .string(let text) where type.hasPrefix("TIMESTAMP"): cells[index] = .string(Self.standardTime(text))
-            default: break
-            }
-        }
+        for (index, spelling) in zip(cells.indices, spellings) { cells[index] = spelling.applied(to: cells[index]) }
         rows.append(cells)
         return true
-    }
-
-    private static func withoutPadding(_ decimal: String) -> String {
-        var digits = decimal
-        while digits.contains("."), digits.last == "0" || digits.last == "." { digits.removeLast() }
-        return digits
-    }
-
-    /// `2027-01-31 18:00:00+00` as RFC 3339 has it. Other years than those of four digits stay as they are.
-    private static func standardTime(_ text: String) -> String {
-        var bytes = Array(text.utf8)
-        guard bytes.count > 11, bytes[10] == UInt8(ascii: " "), bytes[11] != UInt8(ascii: "(") else { return text }
-        bytes[10] = UInt8(ascii: "T")
-        let time = String(decoding: bytes, as: UTF8.self)
-        return time.hasSuffix("+00") ? time.dropLast(3) + "Z" : time
     }
 
     /// The line with quotes around `NaN` and `Infinity`, which DuckDB writes bare and JSON does not have.

@@ -39,6 +39,22 @@ struct QueryTests {
         #expect(!result.isCutOff)
     }
 
+    @Test("a value is spelled alike at any depth")
+    func nestedValues() async throws {
+        let text = """
+            SELECT t, [t], MAP {'k': [t]}, [{'a, (b': t, 'text': t::VARCHAR, 'e': 'x'::ENUM('x', ')'), 'f': 0.1::FLOAT,
+                'in': {'amount': 1.5::DECIMAL(38, 9), 'price': 1.5::DECIMAL(20, 4)}}]
+            FROM (SELECT TIMESTAMPTZ '2027-01-31 18:00:00+00' AS t)
+            """
+        let result = try await Query(checking: text, by: Fixture().duckDB, limits: Fixture.limits)
+            .run(on: [:], limits: Fixture.limits)
+        let time = #""2027-01-31T18:00:00Z""#
+        let members = #""text":"2027-01-31 18:00:00+00","e":"x","f":0.1,"in":{"amount":1.5,"price":1.5000}"#
+        #expect(
+            result.rows.first?.map(\.text)
+                == [time, "[\(time)]", #"{"k":[\#(time)]}"#, #"[{"a, (b":\#(time),\#(members)}]"#])
+    }
+
     @Test("a query reads copies that no folder lists")
     func unnamedFiles() async throws {
         let fixture = try Fixture()
