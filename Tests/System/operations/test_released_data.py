@@ -60,6 +60,7 @@ WITH_TABLE = RELEASED / "0b8326e5"
 TABLE_WRITTEN_AT = datetime(2026, 12, 31, 8, tzinfo=UTC)
 # The release that wrote a sender, a current state and a derived topic, and a time shortly afterwards.
 WITH_QUERY, QUERY_WRITTEN_AT = RELEASED / "c476af8c", datetime(2027, 1, 3, 11, 15, tzinfo=UTC)
+INEXACT_WRITTEN_AT = datetime(2027, 1, 9, 16, 10, tzinfo=UTC)
 # The level of release 0.6.0. Older data is raised to it, and no further.
 LEVEL_MIN = 14
 
@@ -456,3 +457,18 @@ def test_the_sender_current_state_and_derived_topic_of_a_release_are_whole_and_g
     until(lambda: len(shop.records("shop.even")) >= len(results), "the query has read the new order")
     assert sorted(shop.rows("shop.even"), key=lambda row: row["n"]) == results
     assert shop.records("shop.even-dead-letters") == []
+
+
+def test_the_rounded_numbers_and_cut_times_of_a_release_are_found(own_node, tmp_path):
+    unpack(RELEASED / "acf3b4a9/inexact.tar.zst", tmp_path)
+    node = own_node(data=tmp_path / "data", settings=PROMPT, environment=clock_at(INEXACT_WRITTEN_AT, tmp_path))
+    ann = signed_in(node, "ann")
+
+    def answer(query):
+        return ann.post("sql", {"query": query}).json()
+
+    until(lambda: "total::DOUBLE" in answer("select sum(total) from shop.json").get("detail", ""), "the rounding is found")
+    for table in ("shop.json", "shop.protobuf"):
+        until(lambda table=table: "nanoseconds" in answer(f"select epoch(paid) from {table}").get("detail", ""), "the cut is found")
+        assert answer(f"select count(*), max(fine) from {table}")["rows"] == [[3, 0.1]]
+    assert answer("select max(total) from shop.protobuf")["rows"] == [[2**53 + 2]]
