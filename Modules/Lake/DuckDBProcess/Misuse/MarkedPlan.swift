@@ -219,13 +219,14 @@ struct MarkedPlan {
     }
 
     private func cast(_ value: Value?, by call: JSONValue) throws(Finding) -> Value? {
+        let isWritten = call["function_data"]?["try_cast"] == true || casts.contains(QueryOutline.place(of: call))
         if let operand = call.list("children").first, operand["expression_class"] == "BOUND_CONSTANT",
             SQLType(of: operand).isText, let text = operand["value"]?["value"]?.stringValue,
-            let problem = QuotedLiteral(text)?.problem(as: SQLType(of: call))
+            let literal = QuotedLiteral(text), case let type = SQLType(of: call),
+            let problem = isWritten ? literal.problem(asWritten: type) : literal.problem(as: type)
         {
             throw Finding(problem: problem, column: nil, offset: call.integer("query_location"))
         }
-        let isWritten = call["function_data"]?["try_cast"] == true || casts.contains(QueryOutline.place(of: call))
         guard !isWritten, let value else { return nil }
         let converted = Value(index: value.index, isEnum: false, offset: call.integer("query_location"))
         // DuckDB rounds the text 12.4 to compare it with the integer 12.

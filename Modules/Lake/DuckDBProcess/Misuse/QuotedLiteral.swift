@@ -5,7 +5,7 @@ import Text
 /// A number or a time in quotes that some type cannot hold.
 ///
 /// DuckDB casts such text to the type of the other operand, and rounds it without an error. So `amount = '9.001'` would
-/// find 9.00. It does the same to a literal that has a type, such as `TIMESTAMPTZ '2027-01-05 10:00:00.123456002'`.
+/// find 9.00. It also drops the nanoseconds of `TIMESTAMPTZ '2027-01-05 10:00:00.123456002'`.
 struct QuotedLiteral {
     private enum Content {
         case number(places: Int)
@@ -40,6 +40,14 @@ struct QuotedLiteral {
         } else {
             return nil
         }
+    }
+
+    /// What a cast that the author wrote would change unasked. `DATE` or `INT` asks for a cut, but `TIMESTAMP` does not.
+    func problem(asWritten type: SQLType) -> String? {
+        guard case .time(let places, _, _) = content, places > 6, case .scalar(let name) = type,
+            name.hasPrefix("TIME"), Self.secondPlaces[name] == nil
+        else { return nil }
+        return problem(as: type)
     }
 
     /// What a cast to the type would change, with the remedy; nil if it keeps the value.
@@ -118,9 +126,7 @@ struct QuotedLiterals {
             return
         }
         if node["class"] == "CAST", let text = node["child"].flatMap(Self.text(of:)) {
-            guard let literal = QuotedLiteral(text) else { return }
-            let target = node["type_expr"].flatMap(WrittenCasts.targetType)
-            if target.map({ literal.problem(as: Self.type(of: $0)) != nil }) ?? true { hasDoubtfulCast = true }
+            if QuotedLiteral(text)?.problem(asWritten: .scalar("TIMESTAMP")) != nil { hasDoubtfulCast = true }
             return
         }
         guard node["type"]?.stringValue?.hasPrefix("COMPARE_") == true else {

@@ -39,8 +39,7 @@ package struct WrittenCasts: Sendable {
         }
     }
 
-    /// Nil for any other type than those of fractions, dates and timestamps in microseconds.
-    static func targetType(_ expression: JSONValue) -> IcebergType? {
+    private static func targetType(_ expression: JSONValue) -> IcebergType? {
         let parameters = expression.list("children")
         switch QuerySyntax.text(expression["type_name"]) {
         case "list", "map": return parameters.last.flatMap(targetType)

@@ -140,18 +140,16 @@ struct ColumnCheckTests {
             ("paid::DATE = '2026-01-01 12:00'", "to a date"), ("seen < '2026-01-01 12:00:00+02'", "drop the offset"),
             ("paid >= TIMESTAMPTZ '2027-01-05 10:00:00.123456002'", "6 decimal places"),
             ("paid < '2027-01-05 10:00:00.123456002'::TIMESTAMPTZ", "6 decimal places"),
-            ("seen < TRY_CAST('2027-01-05 10:00:00.1234' AS TIMESTAMP_MS)", "3 decimal places"),
-            ("due = DATE '2026-01-01 12:00'", "to a date"), ("id = '1.4'::INT", "to an integer"),
         ])
     func roundedLiteral(condition: String, problem: String) async throws {
         let found = try #require(try await misuse("SELECT id FROM s.o WHERE \(condition)"))
         #expect(found.problem.contains(problem) && found.column == nil, "\(found.problem)")
     }
 
-    @Test("a literal passes if it keeps its value")
+    @Test("a literal passes if it keeps its value, or if the author has asked for the cut")
     func keptLiteral() async throws {
         let query = """
-            SELECT 1.4::INT AS a, a + 1, TIME '12:00:00.5' FROM s.o WHERE amount + 1 = '9.001' AND id / 2 = '0.1'
+            SELECT '1.4'::INT AS a, a + 1, DATE '2026-01-01 12:00' FROM s.o WHERE amount + 1 = '9.001' AND id / 2 = '0.1'
             AND upper(name) = '1.4' AND date_trunc('hour', paid) = '2026-01-01 12:00:00+02'
             AND paid::TIMESTAMP_NS = '2026-01-01 00:00:00.123456789'
             """
