@@ -11,14 +11,13 @@ from Driver.report import Figure, number
 
 # What the manual shows unless the command names other benchmarks.
 NAMES = [
-    "tools", "pairs/memory/burst", "pairs/disk/burst/write-tls", "pairs/defaults/burst/write-tls",
+    "tools", "clients/light-producer", "pairs/memory/burst", "pairs/disk/burst/write-tls", "pairs/defaults/burst/write-tls",
     "pairs/defaults/burst/java-plaintext", "pairs/defaults/burst/small-batches", "pairs/defaults/sustained/write-tls",
     "pairs/defaults/half-load/write-tls", "pairs/defaults/half-load/java-plaintext", "production/rf3/write-tls"]
 # The manual describes these rows only if it has their figures. Each prefix has the sentence for either case.
 DESCRIPTIONS = {
     "tools/threads/": (
-        "In `tools/threads`, Myelin writes through threads, as it does in containers that forbid io_uring. The loads are "
-        "those of `producer/1KiB` and `latency`.",
+        "In `tools/threads`, Myelin writes through threads, as it does in containers that forbid io_uring.",
         "Myelin writes through io_uring here, which most containers forbid."),
     "pairs/defaults/half-load/": (
         "In `half-load`, both servers get a steady load of half the rate that the slower one reached in its burst. `p50` "

@@ -83,7 +83,8 @@ def groups() -> Iterator[tuple[str, dict[str, str]]]:
     """Each heading, with the labels of the benchmarks that can stand below it."""
     yield "Kafka's tools, with the defaults: Myelin from disk, Kafka from memory", TOOLS
     for pair, heading in PAIRS.items():
-        yield heading, {
+        light = {"clients/light-producer": "6 partitions, no login"} if pair == "defaults" else {}
+        yield heading, light | {
             f"pairs/{pair}/{length}/{load}": LOADS[load] + LENGTHS[length] for length, load in product(LENGTHS, LOADS)}
 
 
@@ -101,11 +102,11 @@ def pages() -> Pages:
     shapes = [*legend(y), *(shape for column in COLUMNS for shape in column.title(y))]
     y += LINE_HEIGHT // 2
     for heading, labels in groups():
+        if not (shown := {name: label for name, label in labels.items() if f"{name}/rate" in ratios}):
+            continue
         y += LINE_HEIGHT + 4
         shapes.append(f'<text x="12" y="{y}" font-weight="bold">{heading}</text>')
-        for name, label in labels.items():
-            if f"{name}/rate" not in ratios:
-                continue
+        for name, label in shown.items():
             y += LINE_HEIGHT
             shapes.append(f'<text x="24" y="{y}">{label}</text>')
             for column in COLUMNS:
