@@ -18,7 +18,7 @@ public struct ConnectionID: Hashable, Comparable, Sendable, CustomStringConverti
 /// A connection that carries length-prefixed frames.
 ///
 /// Bytes and files are sent in the order written. Output is buffered until `flush` or the end of the loop's round, then
-/// sent with one `writev` (and one `sendfile` per file). Call methods on `loop` unless they say otherwise.
+/// sent with one system call (and one `sendfile` per file). Call methods on `loop` unless they say otherwise.
 public final class FrameConnection: @unchecked Sendable {
     // Proof of @unchecked: the `let`s are immutable; the rest is touched on the loop only, which writes and closes
     // check.

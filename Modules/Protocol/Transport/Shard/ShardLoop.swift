@@ -12,7 +12,7 @@ import Synchronization
 ///
 /// Work arrives in rounds: frames from a socket, items from the mailbox, a timer, a descriptor that became readable.
 /// When all ready work is done, or after enough bytes or time, the round ends: the `onRoundEnd` hooks run (the disk
-/// hands over what was submitted), then every connection that was written to is flushed, with one `writev` each.
+/// hands over what was submitted), then every connection that was written to is flushed once.
 public final class ShardLoop: @unchecked Sendable {
     // Proof of @unchecked: `mailbox` is a mutex, the `let`s are immutable; every other stored property is touched
     // on the loop only, which each method that is not documented as callable from anywhere checks.
