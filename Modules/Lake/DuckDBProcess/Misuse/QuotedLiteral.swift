@@ -42,7 +42,7 @@ struct QuotedLiteral {
         }
     }
 
-    /// What a cast that the author wrote would change unasked. `DATE` or `INT` asks for a cut, but `TIMESTAMP` does not.
+    /// What a written cast would change unasked. `DATE` or `INT` asks for a cut, but `TIMESTAMP` does not.
     func problem(asWritten type: SQLType) -> String? {
         guard case .time(let places, _, _) = content, places > 6, case .scalar(let name) = type,
             name.hasPrefix("TIME"), Self.secondPlaces[name] == nil
