@@ -3,44 +3,6 @@ public import Iceberg
 import Synchronization
 public import Text
 
-public struct TableName: Hashable, Sendable, CustomStringConvertible {
-    public let namespace: String
-    public let name: String
-
-    public init(namespace: String, name: String) {
-        self.namespace = namespace
-        self.name = name
-    }
-
-    public var description: String { "\(namespace).\(name)" }
-
-    var sql: String { "memory.\(SQL.name(namespace)).\(SQL.name(name))" }
-
-    func creation(of kind: String, from rows: String) -> [String] {
-        ["CREATE SCHEMA IF NOT EXISTS memory.\(SQL.name(namespace))", "CREATE \(kind) \(sql) AS FROM \(rows)"]
-    }
-}
-
-/// A table as files on the local disk.
-public struct LocalTable: Sendable {
-    package let schema: IcebergSchema
-    let files: [String]
-    private var copies: [UnnamedFile] = []
-    /// The table's other files, which the query's plan does not need.
-    let skipped: [DataFile]
-
-    public init(schema: IcebergSchema, files: [String], skipped: [DataFile] = []) {
-        self.schema = schema
-        self.files = files
-        self.skipped = skipped
-    }
-
-    public init(schema: IcebergSchema, copies: [UnnamedFile], skipped: [DataFile] = []) {
-        self.init(schema: schema, files: copies.map(\.path), skipped: skipped)
-        self.copies = copies
-    }
-}
-
 public struct QueryLimits: Sendable {
     public var timeoutMilliseconds: Int
     public var memoryBytes: Int
@@ -153,7 +115,7 @@ public final class Query: Sendable {
         defer { withExtendedLifetime(tables) {} }
         let schemas = tables.mapValues { aliases.hidingColumns(of: $0.schema) }
         var views = tables.flatMap { name, table in
-            name.creation(of: "VIEW", from: QueriedTable(aliases.hidingColumns(of: table.schema)).rows(of: table.files))
+            name.creation(of: "VIEW", from: table.rows(as: aliases.hidingColumns(of: table.schema), withLinesAt: nil))
         }
         if toleratesText { views += QueriedTable.textTolerance }
         // A transaction has one `now()`, so the plan that is made in it holds for the query.

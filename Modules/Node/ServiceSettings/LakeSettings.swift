@@ -114,7 +114,8 @@ extension BrokerSetting {
 }
 
 private let sqlSettings: [BrokerSetting] = [
-    .sqlTimeoutMilliseconds, .sqlMemoryBytes, .sqlRowCountMax, .sqlConcurrency, .sqlCacheBytes,
+    .sqlTimeoutMilliseconds, .sqlMemoryBytes, .sqlRowCountMax, .sqlConcurrency, .sqlSessionCountMax,
+    .sqlTailRecordCountMax, .sqlCacheBytes,
 ]
 
 extension BrokerSetting {
@@ -130,10 +131,17 @@ extension BrokerSetting {
     public static let sqlConcurrency = BrokerKey<Int>(
         "myelin.sql.concurrency", .int, default: "2", .between(0, 256),
         meaning: "SQL queries that a portal runs at the same time. 0: it answers none.")
+    public static let sqlSessionCountMax = BrokerKey<Int>(
+        "myelin.sql.sessions", .int, default: "16", .between(0, 1_024),
+        meaning: "Idle DuckDB processes that a portal keeps for the next queries of their accounts.")
+    public static let sqlTailRecordCountMax = BrokerKey<Int>(
+        "myelin.sql.tail.records", .int, default: "1000000", .atLeast(1),
+        meaning: "Records that an SQL query reads from a topic because no table has them yet. A topic that has more "
+            + "needs a table, or a bound on _timestamp.")
     public static let sqlCacheBytes = BrokerKey<Int>(
         "myelin.sql.cache.bytes", .long, default: "4294967296", .atLeast(1_048_576), .bytes,
-        meaning: "Disk on which a portal keeps tables' files from a bucket, and as much again for exports that are "
-            + "being sent. A query that needs more is refused.")
+        meaning: "Disk on which a portal keeps tables' files from a bucket and the newest records of topics, and as "
+            + "much again for results that are being sent. A query that needs more is refused.")
 }
 
 extension BrokerSettings {

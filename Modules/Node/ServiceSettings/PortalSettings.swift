@@ -3,7 +3,8 @@
 public import Settings
 
 let portalSettings: [BrokerSetting] = [
-    .portalPort, .portalHost, .portalCluster, .portalEnvironment, .portalEnvironments, .portalEnvironmentKeystores,
+    .portalPort, .portalSQLPort, .portalHost, .portalCluster, .portalEnvironment, .portalEnvironments,
+    .portalEnvironmentKeystores,
     .portalClientTimeoutMilliseconds, .portalClientTrust, .portalCertificatePath, .portalAdmins,
     .allowsPortalRegistration, .portalBanner, .portalReviewDays,
     .portalWebhookHosts, .portalPasswordLogRounds,
@@ -17,6 +18,9 @@ extension BrokerSetting {
     public static let portalPort = BrokerKey<Int>(
         "myelin.portal.port", .int, default: "8080", .between(0, 65535),
         meaning: "Port for the portal's pages and API; 0 takes any free one.")
+    public static let portalSQLPort = BrokerKey<Int>(
+        "myelin.portal.sql.port", .int, default: "9432", .between(-1, 65535),
+        meaning: "Port on which the portal answers SQL in PostgreSQL's protocol; 0 takes any free one, and -1 none.")
     public static let portalHost = BrokerKey<String>(
         "myelin.portal.host", .string, default: "127.0.0.1",
         meaning: "Address that the portal listens on; empty: every address of the machine.")

@@ -2,9 +2,7 @@
 
 internal import Derivation
 internal import DuckDBProcess
-internal import Iceberg
 internal import Logging
-internal import ObjectStorage
 package import PortalAPI
 internal import Primitives
 internal import ServiceSettings
@@ -12,11 +10,6 @@ internal import Settings
 package import Tenancy
 internal import Text
 internal import Transport
-
-/// The account may not read a table that its query names.
-package struct TableDenied: Error {
-    package let topic: OwnedTopic
-}
 
 /// Answers questions in SQL from the tables that the account may read.
 ///
@@ -48,7 +41,7 @@ package struct SQLService: SubjectService {
 
     private struct Outcome {
         let answer: QueryAnswer
-        var entries: [LakeEntry] = []
+        var tables: QueryTables?
         /// Has the rows of an export.
         var spool: ResultSpool?
         var mixed = MixedOutputs()
@@ -68,13 +61,6 @@ package struct SQLService: SubjectService {
     package var timeoutMilliseconds: Int { lakeService.access?.settings[.sqlTimeoutMilliseconds] ?? 0 }
     var rowCountMax: Int { lakeService.access?.settings[.sqlRowCountMax] ?? 0 }
 
-    package func columns(of table: String, in environment: String?, for account: Account) async throws
-        -> [TableColumn]
-    {
-        let entry = try await lakeService.served(table, in: environment, to: account) { _ in false }
-        return TableColumn.all(in: try await lakeService.metadata(of: entry).schema, masks: entry.topic.maskedFields)
-    }
-
     /// The first rows of a query, as many as `myelin.sql.max.rows` allows.
     ///
     /// - Parameter host: The address of the client, for the audit log.
@@ -92,7 +78,7 @@ package struct SQLService: SubjectService {
     {
         let outcome = try await runAudited(query, in: environment, as: .export, for: account, from: host)
         return QueryExport(answer: outcome.answer, spool: outcome.spool, mixed: outcome.mixed, clock: clock) {
-            try await requireUnchanged(outcome.entries, for: account)
+            try await outcome.tables?.requireUnchanged()
         }
     }
 
@@ -163,40 +149,18 @@ package struct SQLService: SubjectService {
         guard query.tables.count <= Self.tableCountMax else {
             throw DuckDBFault.refused("a query reads at most \(Self.tableCountMax) tables")
         }
-        var entries: [LakeEntry] = []
-        let mayRead = query.columnCheck.columnFilter
-        for name in query.tables {
-            if let entry = try await store.read({ try $0.lake.entry(named: name.description, in: cluster.name) }) {
-                resources.append("topic:\(entry.topic.name)")
-            }
-            entries.append(try await served(name.description, in: cluster.name, to: account, reading: mayRead))
-        }
-        // The check after the query sees what this finds.
-        if !entries.isEmpty { try await recordService.confirm(entries.map(\.topic.name), in: cluster) }
+        let tables = try await tables(of: query, during: slot, in: cluster, for: account, noting: &resources)
         var spool: ResultSpool?
         if case .export = form { spool = try ResultSpool(in: access.cacheFolder, sharing: state.exports) }
-        let (selections, outcome) = try await execute(
-            query, on: entries, from: state.cache, into: spool, until: slot.end, in: cluster, limits)
-        await meter(selections, for: outcome, by: account)
+        let (lent, outcome) = try await execute(query, on: tables, into: spool, limits)
+        // A query that has run costs the size of the files that it needs, also if it ran away or its caller has left.
+        switch outcome {
+        case .success, .failure(.timedOut), .failure(.outOfMemory), .failure(.cancelled): await tables.meter(lent)
+        case .failure: break
+        }
         // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
-        try await requireUnchanged(entries, for: account)
-        if case .failure(.refused(let cause)) = outcome, cause.hasPrefix("Binder Error"),
-            let empty = entries.first(where: { $0.table.infersColumns == true && $0.head.recordCount == 0 })
-        {
-            throw DuckDBFault.refused(
-                "\(empty.table.fullName) has no rows yet, and gets its columns from the first ones. \(cause)")
-        }
-        let lacking = selections.compactMap { FieldsWithoutColumns(of: $0.entry, $0.schema) }
-        if case .failure(.refused(let cause)) = outcome {
-            for topic in entries.map(\.topic) {
-                guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
-                throw DuckDBFault.refused("'\(mask)' is masked in '\(topic.name)', so its table lacks it. \(cause)")
-            }
-            let advice =
-                (ColumnRefusals.isAboutMissingColumn(cause) ? lacking.map(\.advice) : [])
-                + selections.compactMap { TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.schema) }
-            throw DuckDBFault.refused(([cause] + advice.prefix(1)).joined(separator: " "))
-        }
+        try await tables.requireUnchanged()
+        if case .failure(.refused(let cause)) = outcome { throw DuckDBFault.refused(tables.explain(cause, of: text)) }
         let result = try outcome.get()
         if spool != nil, result.isCutOff {
             let rule =
@@ -204,24 +168,17 @@ package struct SQLService: SubjectService {
                 + "\(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or Spark"
             throw TenancyRefusal.invalid(field: "query", rule, validValue: "")
         }
-        let warnings = try lacking.compactMap { try $0.warning(about: query.columnCheck, giving: result.columns) }
         let answer = QueryAnswer(
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,
-            tables: zip(entries, selections).map {
-                .init(
-                    name: $0.table.fullName, topic: $0.topic.name, completeUntil: $0.completeUntil.map(Moment.init),
-                    records: $0.head.recordCount, sizeBytes: $0.head.byteCount, scannedBytes: $1.byteCount)
-            }, milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
-            warnings: entries.compactMap { entry in entry.head.errorWarning.map { "\(entry.table.fullName): \($0)" } }
-                + warnings)
-        guard spool != nil else { return Outcome(answer: answer, entries: entries) }
-        let schemas = zip(query.tables, selections.map { query.aliases.hidingColumns(of: $0.schema) })
+            tables: tables.summaries(of: lent), milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
+            warnings: try tables.warnings(about: query.columnCheck, giving: result.columns))
+        guard spool != nil else { return Outcome(answer: answer, tables: tables) }
         let mixed = try await MixedOutputs(
-            of: query.columnCheck, on: Dictionary(uniqueKeysWithValues: schemas), limits: limits())
-        return Outcome(answer: answer, entries: entries, spool: spool, mixed: mixed)
+            of: query.columnCheck, on: tables.schemas.mapValues(query.aliases.hidingColumns), limits: limits())
+        return Outcome(answer: answer, tables: tables, spool: spool, mixed: mixed)
     }
 
-    private func requireState() throws -> State {
+    func requireState() throws -> State {
         let settings = try lakeService.requireAccess().settings
         guard let state, settings[.sqlConcurrency] > 0 else {
             throw TenancyRefusal.conflict(
@@ -256,73 +213,23 @@ package struct SQLService: SubjectService {
             clock: clock, release: { state.turns.end(turn) })
     }
 
-    /// All files of tables that are served, until the loan ends. The account pays for them as for a query.
-    func lend(
-        _ entries: [TableName: LakeEntry], for loan: TableCache.Loan, during slot: QuerySlot,
-        in cluster: ClusterEnvironment, to account: Account
-    ) async throws -> [TableName: LocalTable] {
-        let cache = try requireState().cache
-        return try await fetching(until: slot.end, in: cluster) {
-            var selections: [TableCache.Selection] = []
-            for (name, entry) in entries {
-                let table = try await cache.table(of: entry, at: clock.uptime)
-                selections.append(TableCache.Selection(from: table, of: entry, named: name, by: QueryPlan()))
-            }
-            let local = try await cache.lend(selections, for: loan, at: clock.uptime)
-            await lakeService.meter(selections.map { ($0.entry, $0.byteCount) }, by: account)
-            return Dictionary(uniqueKeysWithValues: zip(entries.keys, local))
-        }
-    }
-
-    /// Refuses if a table has had an erasure, a mask or a revocation since it was served.
-    func requireUnchanged(_ entries: some Sequence<LakeEntry>, for account: Account) async throws {
-        for entry in entries {
-            // The flaws of single columns were checked for the version that was read.
-            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account) { _ in false }
-            guard TableCache.Edition(now) == TableCache.Edition(entry) else {
-                throw TenancyRefusal.conflict(
-                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
-            }
-        }
-    }
-
     /// Runs a query on the files that it needs.
-    private func execute(
-        _ query: Query, on entries: [LakeEntry], from cache: TableCache, into spool: ResultSpool?, until end: Duration,
-        in cluster: ClusterEnvironment, _ limits: () -> QueryLimits
-    ) async throws -> ([TableCache.Selection], Result<QueryResult, DuckDBFault>) {
-        func named<Value>(_ values: [Value]) -> [TableName: Value] {
-            Dictionary(uniqueKeysWithValues: zip(query.tables, values))
-        }
-        var tables: [IcebergTable] = []
-        for entry in entries {
-            tables.append(
-                try await fetching(until: end, in: cluster) { try await cache.table(of: entry, at: clock.uptime) })
-        }
-        let checked = zip(entries, tables).map {
-            ColumnRefusals.Table(topic: $0.topic.name, schema: query.aliases.hidingColumns(of: $1.metadata.schema))
-        }
-        let refusals = ColumnRefusals(tables: named(checked), coversCiphertext: true)
-        try await refusals.requireExactAnswer(query.columnCheck, limits: limits())
-        let hasText = entries.contains { $0.table.infersColumns == true && $0.head.hasRawValues == true }
+    private func execute(_ query: Query, on tables: QueryTables, into spool: ResultSpool?, _ limits: () -> QueryLimits)
+        async throws -> (QueryTables.Lent, Result<QueryResult, DuckDBFault>)
+    {
+        try await tables.refusals(for: query).requireExactAnswer(query.columnCheck, limits: limits())
         for attempt in 0...Self.planCountMax {
             let plan =
-                attempt < Self.planCountMax
-                ? try await query.plan(on: named(tables.map(\.metadata.schema)), limits: limits()) : QueryPlan()
-            let selections = entries.indices.map {
-                TableCache.Selection(from: tables[$0], of: entries[$0], named: query.tables[$0], by: plan)
-            }
+                attempt < Self.planCountMax ? try await query.plan(on: tables.schemas, limits: limits()) : QueryPlan()
             let loan = TableCache.Loan()
             defer { loan.end() }
-            let local = try await fetching(until: end, in: cluster) {
-                try await cache.lend(selections, for: loan, at: clock.uptime)
-            }
+            let lent = try await tables.lend(by: plan, for: loan)
             do throws(DuckDBFault) {
                 let result = try await query.run(
-                    on: named(local), toleratesText: hasText, into: spool, limits: limits())
-                return (selections, .success(result))
+                    on: lent.tables, toleratesText: tables.hasText, into: spool, limits: limits())
+                return (lent, .success(result))
             } catch {
-                if error != .planOutdated { return (selections, .failure(error)) }
+                if error != .planOutdated { return (lent, .failure(error)) }
             }
         }
         preconditionFailure("a query with all files has no plan that could be outdated")
@@ -334,52 +241,6 @@ package struct SQLService: SubjectService {
             !$0.isLetter && !$0.isNumber && !"._".contains($0)
         }
         return Set(words.filter { $0.count { $0 == "." } == 1 }.prefix(tableCountMax).map(String.init))
-    }
-
-    private func served(
-        _ name: String, in environment: String, to account: Account,
-        reading mayRead: @escaping @Sendable (String) -> Bool
-    ) async throws -> LakeEntry {
-        do {
-            return try await lakeService.served(name, in: environment, to: account, reading: mayRead)
-        } catch TenancyRefusal.forbidden(let needs) {
-            let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
-            throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
-        } catch TenancyRefusal.notFound(let what, _) {
-            // A client may have created the topic a moment ago.
-            try await provisioner.catalog(name, in: self.environment(environment))
-            let missing = try await store.read { try MissingTable(named: name, in: environment, for: account, $0) }
-            throw missing ?? TenancyRefusal.notFound(what, name: name)
-        } catch TenancyRefusal.conflict(.busy, let message) {
-            let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
-            throw entry.map { UnfilledTable(topic: $0.topic, message: message) }
-                ?? TenancyRefusal.conflict(.busy, message)
-        }
-    }
-
-    private func fetching<Value: Sendable>(
-        until end: Duration, in cluster: ClusterEnvironment, _ fetch: @escaping @Sendable () async throws -> Value
-    ) async throws -> Value {
-        do {
-            return try await firstToEnd(fetch) {
-                try await clock.sleep(for: end - clock.uptime)
-                throw TableCache.Trouble(
-                    "the tables' files were not fetched in time; the next query continues with that")
-            }
-        } catch let error where !(error is TenancyRefusal) && !Task.isCancelled {
-            // A store's fault names paths and servers, which are for operators.
-            if !(error is TableCache.Trouble) { logger.warning("a query did not get its files: \(error)") }
-            let cause = (error as? TableCache.Trouble)?.cause ?? "the lake does not give the tables' files"
-            throw ClusterTrouble.unable(environment: cluster.name, because: cause)
-        }
-    }
-
-    /// A query that has run costs the size of the files that it needs, also if it ran away or its caller has left.
-    private func meter(
-        _ selections: [TableCache.Selection], for outcome: Result<QueryResult, DuckDBFault>, by account: Account
-    ) async {
-        if case .failure(let fault) = outcome, ![.timedOut, .outOfMemory, .cancelled].contains(fault) { return }
-        await Task { await lakeService.meter(selections.map { ($0.entry, $0.byteCount) }, by: account) }.value
     }
 
     func refusal(for fault: DuckDBFault, in cluster: ClusterEnvironment) -> any Error {

@@ -116,7 +116,8 @@ final class TableCache: Sendable {
         if case .folder(let root) = access.location {
             return try tables.map { table in
                 let paths = try table.files.map { "\(root)/\(try access.files.name(of: $0.path))" }
-                return LocalTable(schema: table.schema, files: paths, skipped: table.skipped)
+                return LocalTable(
+                    schema: table.schema, files: paths, in: folder(of: table.entry), skipped: table.skipped)
             }
         }
         let wanted = tables.flatMap { table in
