@@ -15,6 +15,8 @@ package enum ColumnMark: Hashable, Sendable {
     case cutTimes
     /// Numbers of which some have had more digits than the column.
     case roundedNumbers
+    /// Dates or timestamps of which some stand for PostgreSQL's infinities. The column may have `cutTimes` too.
+    case infinities(besideCutTimes: Bool)
 
     // Tables and schemas store these words.
     private static let mixedStart = "Text, because no other type holds all its "
@@ -23,6 +25,7 @@ package enum ColumnMark: Hashable, Sendable {
     private static let scaleStart = " Its scale is "
     private static let cutSentence = "Cut to microseconds, while _rest has the times with nanoseconds."
     private static let roundedSentence = "Rounded, while _rest has the numbers with more digits."
+    private static let infinitySentence = "The years 1 and 9999 stand for the infinities that _rest has."
 
     /// Nil for plain strings.
     package init?(textOf kinds: ValueKinds) {
@@ -42,6 +45,8 @@ package enum ColumnMark: Hashable, Sendable {
             let names = end.prefix { $0 != "." }
             let isFromSchema = end[names.endIndex...].hasPrefix("." + Self.fromSchemaSentence)
             self = .mixed(ValueKinds(describedBy: names), isFromSchema: isFromSchema)
+        } else if let end = rest(of: comment, after: Self.infinitySentence) {
+            self = .infinities(besideCutTimes: rest(of: end, after: " " + Self.cutSentence) != nil)
         } else if rest(of: comment, after: Self.cutSentence) != nil {
             self = .cutTimes
         } else if rest(of: comment, after: Self.roundedSentence) != nil {
@@ -58,6 +63,7 @@ package enum ColumnMark: Hashable, Sendable {
         case .decimalText(let scale): Self.decimalSentence + (scale.map { "\(Self.scaleStart)\($0)." } ?? "")
         case .cutTimes: Self.cutSentence
         case .roundedNumbers: Self.roundedSentence
+        case .infinities(let isCut): Self.infinitySentence + (isCut ? " " + Self.cutSentence : "")
         }
     }
 
@@ -66,16 +72,18 @@ package enum ColumnMark: Hashable, Sendable {
         switch self {
         case .mixed(let kinds, _): kinds
         case .decimalText: .numbers
-        case .cutTimes, .roundedNumbers: nil
+        case .cutTimes, .roundedNumbers, .infinities: nil
         }
     }
 
     package var isDecimalText: Bool { if case .decimalText = self { true } else { false } }
+    package var hasCutTimes: Bool { self == .cutTimes || self == .infinities(besideCutTimes: true) }
+    package var hasInfinities: Bool { if case .infinities = self { true } else { false } }
 
     /// The mark of a column of text that has had `earlier`, once a schema gives it this one.
     package func joined(to earlier: ColumnMark?) -> ColumnMark? {
         switch (self, earlier) {
-        case (.cutTimes, _), (.roundedNumbers, _): earlier
+        case (.cutTimes, _), (.roundedNumbers, _), (.infinities, _): earlier
         case (.decimalText, nil): self
         case (.decimalText(let scale?), .decimalText(let known?)?): .decimalText(scale: max(scale, known))
         case (.decimalText, .decimalText?): .decimalText(scale: nil)
@@ -87,7 +95,9 @@ package enum ColumnMark: Hashable, Sendable {
     package func advice(at path: String, topic: String) -> String {
         switch self {
         case .decimalText: return "'\(path)' is text, because no decimal type holds all its values"
-        case .cutTimes: return "'\(path)' has times with nanoseconds, and its column keeps only their microseconds"
+        case .cutTimes, .infinities(besideCutTimes: true):
+            return "'\(path)' has times with nanoseconds, and its column keeps only their microseconds"
+        case .infinities: return "'\(path)' has infinities, which its column keeps as the years 1 and 9999"
         case .roundedNumbers: return "'\(path)' has numbers with more digits than its column, which has rounded them"
         case .mixed(let kinds, let isFromSchema):
             let cause = "'\(path)' is text, because no other type holds all its \(kinds)"
