@@ -477,6 +477,7 @@ let portal: [Target] = [
             "Primitives", "Tenancy", "Settings", "ServiceSettings", "Transport", "HTTPRouting", "HTTPCalls", "RowStore",
             "PortalService", "PortalWeb", "ConnectPortal", "CommunityPortal", "ObjectStorage", "Telemetry",
             "NodeRuntime", "Logging", "ReviewsPortal", "SSOPortal", "DirectoryPortal", "EncryptionPortal",
+            "PostgresPortal",
         ]),
 
     tests("Markdown", ["Markdown"]),
@@ -597,10 +598,19 @@ let encryption: [Target] = [
         ]),
 ]
 
+let postgres: [Target] = [
+    module("PostgresProtocol", .on, []),
+    module(
+        "PostgresPortal", .off,
+        [
+            "Text", "Tenancy", "PortalService", "PortalWeb", "PostgresProtocol",
+        ]),
+]
+
 /// The portal's features. Each has a folder with its modules, as in `Modules/Portal/Features/Connect`.
 let features: KeyValuePairs<String, [Target]> = [
     "Connect": connect, "Community": community, "Reviews": reviews, "SSO": sso, "Directory": directory,
-    "Encryption": encryption,
+    "Encryption": encryption, "Postgres": postgres,
 ]
 
 let clients: [Target] = [

@@ -5,12 +5,13 @@ internal import ConnectPortal
 internal import DirectoryPortal
 internal import EncryptionPortal
 package import PortalWeb
+internal import PostgresPortal
 internal import ReviewsPortal
 internal import SSOPortal
 
 extension Feature {
     /// The one list of the portal's features.
-    package static let all: [Feature] = [.connect, .community, .reviews, .sso, .directory, .encryption]
+    package static let all: [Feature] = [.connect, .community, .reviews, .sso, .directory, .encryption, .postgres]
 }
 
 extension Subject {

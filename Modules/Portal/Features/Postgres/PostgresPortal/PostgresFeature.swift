@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+package import PortalWeb
+internal import Tenancy
+
+extension Feature {
+    /// SQL through PostgreSQL's protocol.
+    package static let postgres = Feature(rules: PostgresRules(), services: PostgresServices.self, subjects: [])
+}
+
+private struct PostgresRules: FeatureRules {}
