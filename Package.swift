@@ -376,7 +376,8 @@ let lake: [Target] = [
         "LakeRows", .unchecked,
         ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ShapeInference", "Iceberg"]),
     cModule("CSandbox", links: []),
-    module("DuckDBProcess", .off, ["CSandbox", "Primitives", "Text", "Iceberg"]),
+    module("ResultRows", .unchecked, ["Primitives", "Text"]),
+    module("DuckDBProcess", .off, ["CSandbox", "Primitives", "Text", "Iceberg", "ResultRows"]),
     module(
         "Derivation", .on,
         [
@@ -412,7 +413,7 @@ let lake: [Target] = [
             "LakeRows", "Derivation", "TestDuckDB",
         ]),
     tests("DerivedProtection", ["Text", "Settings", "SchemaRegistry", "Tenancy", "Iceberg", "DerivedProtection"]),
-    tests("DuckDBProcess", ["Text", "Iceberg", "DuckDBProcess", "TestDuckDB"]),
+    tests("DuckDBProcess", ["Text", "Iceberg", "ResultRows", "DuckDBProcess", "TestDuckDB"]),
     tests(
         "LakeWorker",
         [
@@ -448,7 +449,7 @@ let portal: [Target] = [
             "Transport", "HTTPCalls", "TokenCheck", "RecordPrivacy", "ObjectStorage", "DuckDBProcess", "Iceberg",
             "LakeFiles", "Telemetry", "AdminClient", "MyelinClient", "MaskedReading", "RegistryClient", "RowStore",
             "UsageStore", "PortalAPI", "LakeRows", "Derivation", "ShapeInference", "Logging", "OrderedCollections",
-            "Yams",
+            "Yams", "ResultRows",
         ]),
     module(
         "PortalWeb", .off,

@@ -68,7 +68,7 @@ public enum DuckDBFault: Error, Equatable, CustomStringConvertible {
         case .outOfMemory: "DuckDB needed more memory than it may use"
         case .cancelled: "DuckDB was stopped"
         case .planOutdated: "the query needs other files than it did a moment ago"
-        case .crowded: "other exports fill the room for results (myelin.sql.cache.bytes)"
+        case .crowded: "results that are still being read fill the room for results (myelin.sql.cache.bytes)"
         case .refused(let cause): cause
         case .failed(let cause): "DuckDB failed: \(cause)"
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Iceberg
 import Synchronization
-public import Text
+import Text
 
 public struct QueryLimits: Sendable {
     public var timeoutMilliseconds: Int
@@ -18,17 +18,6 @@ public struct QueryLimits: Sendable {
         self.rowCountMax = rowCountMax
         self.byteCountMax = byteCountMax
     }
-}
-
-public struct QueryResult: Sendable {
-    public var columns: [String] = []
-    /// DuckDB's names, one for each column.
-    public var types: [String] = []
-    /// Numbers have all their digits. `NaN`, the infinities and times are strings.
-    public var rows: [[JSONValue]] = []
-    /// Whether the query has more rows than the limits allow.
-    public var isCutOff = false
-    fileprivate var spellings: [CellSpelling] = []
 }
 
 /// A person's text, which DuckDB's parser has found to be one SELECT that only reads tables.
@@ -122,13 +111,11 @@ public final class Query: Sendable {
         let skipsFiles = tables.values.contains { !$0.skipped.isEmpty }
         let planning = skipsFiles ? ["BEGIN"] + QueryPlan.statements(for: text, on: schemas) : []
         let awaitsPlan = Atomic(skipsFiles)
-        let query = "query(\(SQL.encoded(text)))"
-        let limit = limits.rowCountMax == .max ? "" : " LIMIT \(limits.rowCountMax + (spool == nil ? 1 : 0))"
-        let header = "SELECT json_array(list(column_name),list(column_type)) FROM (DESCRIBE FROM \(query))"
-        let rows = "SELECT json_array(*COLUMNS(*)) FROM (FROM \(query)\(limit))"
+        let printer = ResultPrinter(of: text, rowCountMax: limits.rowCountMax, into: spool)
         // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
         let script = Script(
-            statements: planning + views + [header] + (spool == nil ? [rows] : []), streamed: spool == nil ? nil : rows,
+            statements: planning + views + [printer.header] + (spool == nil ? [printer.rows] : []),
+            streamed: spool == nil ? nil : printer.rows,
             readable: tables.values.flatMap(\.files), memoryBytes: limits.memoryBytes,
             threadCount: limits.threadCount,
             timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax,
@@ -136,18 +123,9 @@ public final class Query: Sendable {
             singleLineCount: spool == nil ? .max : skipsFiles ? 2 : 1)
         var runner = runner.withLock { $0.take() }
         if !script.readable.allSatisfy({ folders.contains(where: $0.hasPrefix) }) { runner = nil }
-        let result = Mutex(QueryResult())
         do {
             let isWhole = try await script.run(by: duckDB, in: runner) { line in
-                guard awaitsPlan.exchange(false, ordering: .relaxed) else {
-                    return try result.withLock { result in
-                        guard let spool, !result.columns.isEmpty else {
-                            return try result.add(line, rowCountMax: limits.rowCountMax)
-                        }
-                        try spool.add(line, under: result)
-                        return true
-                    }
-                }
+                guard awaitsPlan.exchange(false, ordering: .relaxed) else { return try printer.add(line) }
                 let plan = QueryPlan(line, of: Array(tables.keys))
                 for (name, table) in tables
                 where table.skipped.contains(where: { plan.needs($0, of: name, schema: table.schema) }) {
@@ -156,14 +134,29 @@ public final class Query: Sendable {
                 return true
             }
             if awaitsPlan.load(ordering: .relaxed) { throw DuckDBFault.planOutdated }
-            try spool?.flush()
-            result.withLock { $0.isCutOff = !isWhole }
-        } catch is ParseError {
-            throw .refused("a JSON value of the result is nested too deeply or repeats a name; cast it to VARCHAR")
+            return try printer.finish(isWhole: isWhole)
         } catch {
             throw Self.fault(error, in: source, files: script.readable)
         }
-        return result.withLock { $0 }
+    }
+
+    /// The columns and types of the result, from a process that can read no file of a table.
+    public func describe(on schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault)
+        -> QueryResult
+    {
+        let printer = ResultPrinter(of: text, rowCountMax: 0)
+        let views = schemas.flatMap { name, schema in
+            name.creation(
+                of: "VIEW", from: SQL.rows(of: [], as: QueriedTable(aliases.hidingColumns(of: schema)).fields))
+        }
+        let script = Script(
+            statements: views + [printer.header], memoryBytes: limits.memoryBytes,
+            timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax)
+        do {
+            return try printer.finish(isWhole: await script.run(by: duckDB) { try printer.add($0) })
+        } catch {
+            throw Self.fault(error, in: source, files: [])
+        }
     }
 
     /// The process knows only what the caller may read, so its messages are for the caller, but for the node's paths.
@@ -174,44 +167,5 @@ public final class Query: Sendable {
             return .failed("a file of the table could not be read")
         }
         return .refused(source.message(of: failure))
-    }
-}
-
-extension QueryResult {
-    /// The first line has the names and the types. Returns false if there is no room for the row.
-    mutating func add(_ line: [UInt8], rowCountMax: Int) throws -> Bool {
-        guard rows.count < rowCountMax else { return false }
-        var cells = try JSONFields.elements(
-            of: (try? JSONValue(parsing: line)) ?? JSONValue(parsing: Self.mended(line)))
-        guard !columns.isEmpty else {
-            let texts = try cells.map { try JSONFields.elements(of: $0).compactMap(\.stringValue) }
-            (columns, types) = (texts.first ?? [], texts.last ?? [])
-            spellings = types.map(CellSpelling.init)
-            return true
-        }
-        for (index, spelling) in zip(cells.indices, spellings) { cells[index] = spelling.applied(to: cells[index]) }
-        rows.append(cells)
-        return true
-    }
-
-    /// The line with quotes around `NaN` and `Infinity`, which DuckDB writes bare and JSON does not have.
-    private static func mended(_ line: [UInt8]) -> [UInt8] {
-        var (mended, isInText, isEscaped, isInWord) = ([UInt8](), false, false, false)
-        let quote = UInt8(ascii: "\"")
-        for byte in line {
-            if isInText {
-                (isInText, isEscaped) = (isEscaped || byte != quote, !isEscaped && byte == UInt8(ascii: "\\"))
-            } else if byte == UInt8(ascii: "N") || byte == UInt8(ascii: "I"), !isInWord {
-                mended.insert(quote, at: mended.count - (mended.last == UInt8(ascii: "-") ? 1 : 0))
-                isInWord = true
-            } else if isInWord, ",]}".utf8.contains(byte) {
-                mended.append(quote)
-                isInWord = false
-            } else {
-                isInText = byte == quote
-            }
-            mended.append(byte)
-        }
-        return mended
     }
 }

@@ -1,124 +1,129 @@
 // SPDX-License-Identifier: Apache-2.0
+import Primitives
+package import ResultRows
 import Synchronization
-public import Text
 
 /// The rows of a query in an unnamed file, so that a slow reader holds neither DuckDB nor memory.
 ///
-/// One query fills it, and then one reader empties it.
+/// One query fills it, and then one reader empties it. The last batch stays in memory, so a small result needs neither
+/// a file nor room.
 public final class ResultSpool: Sendable {
-    /// The disk and the descriptors that spools share.
+    /// The disk and the descriptors that spools share. One account can take three quarters of each.
     public final class Room: Sendable {
-        public static let spoolCountMax = 64
+        private struct Use {
+            var fileCount = 0, byteCount = 0
+        }
 
-        public let byteCountMax: Int
-        fileprivate let used = Mutex((spoolCount: 0, byteCount: 0))
+        public static let fileCountMax = 64
+
+        private let byteCountMax: Int
+        private let uses = Mutex<[String: Use]>([:])
 
         public init(byteCountMax: Int) { self.byteCountMax = byteCountMax }
+
+        public var byteCountMaxOfAccount: Int { byteCountMax / 4 * 3 }
+
+        fileprivate func take(fileCount: Int, byteCount: Int, for account: String) throws(DuckDBFault) {
+            let hasRoom = uses.withLock { uses in
+                let own = uses[account] ?? Use()
+                guard own.fileCount + fileCount <= Self.fileCountMax / 4 * 3,
+                    own.byteCount + byteCount <= byteCountMaxOfAccount,
+                    uses.values.reduce(fileCount, { $0 + $1.fileCount }) <= Self.fileCountMax,
+                    uses.values.reduce(byteCount, { $0 + $1.byteCount }) <= byteCountMax
+                else { return false }
+                uses[account] = Use(fileCount: own.fileCount + fileCount, byteCount: own.byteCount + byteCount)
+                return true
+            }
+            guard hasRoom else { throw .crowded }
+        }
+
+        fileprivate func release(fileOf byteCount: Int, for account: String) {
+            uses.withLock { uses in
+                uses[account]?.fileCount -= 1
+                uses[account]?.byteCount -= byteCount
+                if uses[account]?.fileCount == 0 { uses[account] = nil }
+            }
+        }
     }
 
     private struct State {
-        /// Nil once it is closed.
+        var isClosed = false
         var file: UnnamedFile?
-        /// Whole lines that are not written yet, and later the start of the next line to read.
-        var buffer: [UInt8] = []
-        var writtenByteCount = 0, readByteCount = 0, rowCount = 0
-        /// Has no rows.
-        var header = QueryResult()
-        var checksRows = false
+        /// What the spool has taken of its room, which goes with one file. It is 0 if it has taken none.
+        var byteCount = 0
+        /// The batches of the file that are not read yet.
+        var stored: ArraySlice<(place: Range<Int>, rowCount: Int)> = []
+        var last: RowBatch?
+        var rowCount = 0, columnCount = 0
     }
 
     public static let rowByteCountMax = 16 << 20
-    private static let partByteCount = 256 << 10
-    /// Only values of these types can be nested too deeply or repeat a name.
-    private static let nestedTypes = ["JSON", "VARIANT", "STRUCT", "MAP", "UNION", "["]
+    /// A batch ends with the rows that reach this size.
+    static let batchByteCount = 256 << 10
 
+    private let folder: String
     private let room: Room
-    private let state: Mutex<State>
+    private let account: String
+    private let state = Mutex(State())
 
     /// - Parameter folder: Chooses the disk.
-    public init(in folder: String, sharing room: Room) throws {
-        let file = try UnnamedFile(in: folder)
-        try room.used.withLock { used in
-            guard used.spoolCount < Room.spoolCountMax else { throw DuckDBFault.crowded }
-            used.spoolCount += 1
-        }
-        self.room = room
-        state = Mutex(State(file: file))
+    public init(in folder: String, sharing room: Room, for account: String) {
+        (self.folder, self.room, self.account) = (folder, room, account)
     }
 
     deinit { close() }
 
     public var rowCount: Int { state.withLock { $0.rowCount } }
+    /// Whether `read` can block.
+    public var hasFile: Bool { state.withLock { $0.file != nil } }
 
-    /// Frees the file. A later read fails.
+    /// Frees the rows. A later read fails, unless all rows have been read.
     public func close() {
-        let (file, byteCount) = state.withLock { ($0.file.take(), $0.writtenByteCount) }
-        guard file != nil else { return }
-        room.used.withLock { $0 = ($0.spoolCount - 1, $0.byteCount - byteCount) }
-    }
-
-    /// The next rows, as a `QueryResult` has them; nil after the last one.
-    public func read() throws -> [[JSONValue]]? {
-        guard var lines = try nextLines()?[...] else { return nil }
-        var part = state.withLock { $0.header }
-        while let end = lines.indexOfNewline {
-            _ = try part.add(Array(lines[..<end]), rowCountMax: .max)
-            lines = lines[(end + 1)...]
-        }
-        return part.rows
-    }
-
-    /// Empty in the middle of a long line.
-    private func nextLines() throws -> [UInt8]? {
-        try state.withLock { state -> [UInt8]? in
-            guard let file = state.file else { throw DuckDBFault.cancelled }
-            let count = min(Self.partByteCount, state.writtenByteCount - state.readByteCount)
-            guard count > 0 else { return nil }
-            let bytes = try file.read(at: state.readByteCount, count: count)
-            state.readByteCount += count
-            guard let last = bytes.lastIndex(of: UInt8(ascii: "\n")) else {
-                state.buffer += bytes
-                return []
-            }
-            return exchange(&state.buffer, with: Array(bytes[(last + 1)...])) + bytes[...last]
+        state.withLock { state in
+            state.isClosed = state.isClosed || !state.stored.isEmpty || state.last != nil
+            (state.stored, state.last) = ([], nil)
+            releaseFile(&state)
         }
     }
 
-    /// - Parameter lines: Without the last line break.
-    /// - Throws: `ParseError` for a row that `read` would fail on, so that no reader gets a part of such a result.
-    func add(_ lines: [UInt8], under header: QueryResult) throws {
-        let isFull = try state.withLock { state in
-            if state.rowCount == 0 {
-                state.header = header
-                state.checksRows = header.types.contains { type in
-                    Self.nestedTypes.contains { type.firstRange(of: $0) != nil }
-                }
-            }
-            var unchecked = state.checksRows ? lines[...] : []
-            while !unchecked.isEmpty {
-                let end = unchecked.indexOfNewline ?? unchecked.endIndex
-                var trial = state.header
-                _ = try trial.add(Array(unchecked[..<end]), rowCountMax: 1)
-                unchecked = unchecked[end...].dropFirst()
-            }
-            state.buffer += lines
-            state.buffer.append(UInt8(ascii: "\n"))
-            state.rowCount += lines[...].newlines.count + 1
-            return state.buffer.count >= Self.partByteCount
+    /// Nil after the last row.
+    package func read() throws(DuckDBFault) -> RowBatch? {
+        try state.withLock { state throws(DuckDBFault) in
+            guard !state.isClosed else { throw .cancelled }
+            guard let file = state.file, let (place, rowCount) = state.stored.first else { return state.last.take() }
+            let bytes = try file.read(at: place.lowerBound, count: place.count)
+            state.stored.removeFirst()
+            if state.stored.isEmpty { releaseFile(&state) }
+            return RowBatch(bytes: bytes, rowCount: rowCount, columnCount: state.columnCount)
         }
-        if isFull { try flush() }
     }
 
-    func flush() throws {
-        try state.withLock { state in
-            guard let file = state.file else { throw DuckDBFault.cancelled }
-            let (bytes, offset) = (exchange(&state.buffer, with: []), state.writtenByteCount)
-            try room.used.withLock { used in
-                guard used.byteCount + bytes.count <= room.byteCountMax else { throw DuckDBFault.crowded }
-                used.byteCount += bytes.count
-            }
-            state.writtenByteCount += bytes.count
-            try file.write(bytes, at: offset)
+    /// Adds the last rows.
+    package func finish(with batch: RowBatch) {
+        state.withLock { state in
+            state.last = batch.rowCount > 0 ? batch : nil
+            state.rowCount += batch.rowCount
         }
+    }
+
+    /// - Returns: False if the rows would not fit even into an empty room.
+    func add(_ batch: RowBatch) throws(DuckDBFault) -> Bool {
+        try state.withLock { state throws(DuckDBFault) in
+            guard !state.isClosed else { throw .cancelled }
+            let place = state.byteCount..<state.byteCount + batch.bytes.count
+            guard place.upperBound <= room.byteCountMaxOfAccount else { return false }
+            try room.take(fileCount: state.byteCount == 0 ? 1 : 0, byteCount: place.count, for: account)
+            state.byteCount = place.upperBound
+            if state.file == nil { state.file = try UnnamedFile(in: folder) }
+            try state.file?.write(batch.bytes, at: place.lowerBound)
+            state.stored.append((place, batch.rowCount))
+            (state.rowCount, state.columnCount) = (state.rowCount + batch.rowCount, batch.columnCount)
+            return true
+        }
+    }
+
+    private func releaseFile(_ state: inout State) {
+        if state.byteCount > 0 { room.release(fileOf: state.byteCount, for: account) }
+        (state.file, state.byteCount) = (nil, 0)
     }
 }

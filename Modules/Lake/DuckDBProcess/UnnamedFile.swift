@@ -46,19 +46,17 @@ public final class UnnamedFile: Sendable {
     public func read() throws(DuckDBFault) -> SharedBytes {
         let count = lseek(descriptor, 0, SEEK_END)
         guard count >= 0 else { throw fault }
-        var isWhole = false
-        let bytes = unsafe SharedBytes(count: count) { isWhole = unsafe fill($0, from: 0) }
-        guard isWhole else { throw fault }
-        return bytes
+        return try read(at: 0, count: count)
     }
 
-    func write(_ bytes: [UInt8], at offset: Int) throws(DuckDBFault) {
+    func write(_ bytes: SharedBytes, at offset: Int) throws(DuckDBFault) {
         guard unsafe bytes.withUnsafeBytes({ unsafe write($0, at: offset) }) else { throw fault }
     }
 
-    func read(at offset: Int, count: Int) throws(DuckDBFault) -> [UInt8] {
-        var bytes = [UInt8](repeating: 0, count: count)
-        guard unsafe bytes.withUnsafeMutableBytes({ unsafe fill($0, from: offset) }) else { throw fault }
+    func read(at offset: Int, count: Int) throws(DuckDBFault) -> SharedBytes {
+        var isWhole = false
+        let bytes = unsafe SharedBytes(count: count) { isWhole = unsafe fill($0, from: offset) }
+        guard isWhole else { throw fault }
         return bytes
     }
 

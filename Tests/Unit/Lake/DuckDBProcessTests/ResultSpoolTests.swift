@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import DuckDBProcess
+import ResultRows
 import TestDuckDB
 import Testing
 import Text
@@ -7,14 +8,16 @@ import Text
 @Suite(.needsDuckDB)
 struct ResultSpoolTests {
     private let fixture: Fixture
-    private let room = ResultSpool.Room(byteCountMax: 1 << 20)
+    private let room = ResultSpool.Room(byteCountMax: 2 << 20)
 
     init() throws { fixture = try Fixture() }
 
-    private func spool(_ text: String, rowCountMax: Int = .max) async throws -> (rows: ResultSpool, isCutOff: Bool) {
+    private func spool(_ text: String, rowCountMax: Int = .max, for account: String = "ada") async throws -> (
+        rows: ResultSpool, isCutOff: Bool
+    ) {
         var limits = Fixture.limits
-        (limits.rowCountMax, limits.byteCountMax) = (rowCountMax, room.byteCountMax)
-        let spool = try ResultSpool(in: fixture.path("cache"), sharing: room)
+        (limits.rowCountMax, limits.byteCountMax) = (rowCountMax, room.byteCountMaxOfAccount)
+        let spool = ResultSpool(in: fixture.path("cache"), sharing: room, for: account)
         let result = try await Query(checking: text, by: fixture.duckDB, limits: limits)
             .run(on: [:], into: spool, limits: limits)
         #expect(result.rows.isEmpty)
@@ -23,7 +26,7 @@ struct ResultSpoolTests {
 
     private func rows(of spool: ResultSpool) throws -> [[JSONValue]] {
         var rows: [[JSONValue]] = []
-        while let part = try spool.read() { rows += part }
+        while let part = try spool.read() { rows += try part.values() }
         return rows
     }
 
@@ -43,7 +46,7 @@ struct ResultSpoolTests {
     func beyondMemory() async throws {
         var limits = Fixture.limits
         (limits.rowCountMax, limits.byteCountMax, limits.threadCount) = (.max, 1 << 30, 2)
-        let spool = try ResultSpool(in: fixture.path("cache"), sharing: ResultSpool.Room(byteCountMax: 1 << 30))
+        let spool = ResultSpool(in: fixture.path("cache"), sharing: .init(byteCountMax: 1 << 30), for: "ada")
         let text = "SELECT repeat('x', 2000) || range FROM range(80000)"
         let result = try await Query(checking: text, by: fixture.duckDB, limits: limits)
             .run(on: [:], into: spool, limits: limits)
@@ -70,12 +73,25 @@ struct ResultSpoolTests {
 
     @Test("spools share their room until they are closed, and a closed one does not pass for an ended one")
     func sharedRoom() async throws {
-        let text = "SELECT repeat('x', 1000) FROM range(600)"
+        let text = "SELECT repeat('x', 1000) FROM range(1450)"
         let first = try await spool(text).rows
-        await #expect(throws: DuckDBFault.crowded) { try await spool(text) }
+        await #expect(throws: DuckDBFault.crowded) { try await spool(text, for: "bob") }
         first.close()
         #expect(throws: DuckDBFault.cancelled) { try first.read() }
-        #expect(try await rows(of: spool(text).rows).count == 600)
+        #expect(try await rows(of: spool(text).rows).count == 1_450)
+    }
+
+    @Test("an account that has used up its share leaves room for others, and still gets small results without a file")
+    func shareOfAccount() async throws {
+        let large = try await spool("SELECT repeat('x', 1500000)").rows
+        let text = "SELECT repeat('x', 400000)"
+        await #expect(throws: DuckDBFault.crowded) { try await spool(text) }
+        #expect(try await spool(text, for: "bob").rows.hasFile)
+        let small = try await spool("FROM range(2)").rows
+        #expect(try !small.hasFile && rows(of: small) == [[0], [1]])
+        // The room is free as soon as the last row has been read.
+        #expect(try rows(of: large).count == 1 && !large.hasFile)
+        #expect(try await spool(text).rows.rowCount == 1)
     }
 
     @Test("a row that cannot be read refuses the query before any row is read")

@@ -5,6 +5,7 @@ internal import DuckDBProcess
 internal import Logging
 package import PortalAPI
 internal import Primitives
+internal import ResultRows
 internal import ServiceSettings
 internal import Settings
 package import Tenancy
@@ -34,15 +35,18 @@ package struct SQLService: SubjectService {
         }
     }
 
-    private enum Form {
+    enum Form: Equatable {
         case answer(byteCountMax: Int)
-        case export
+        /// All rows in a spool. An export also needs to know its mixed columns.
+        case rows, export
+        /// Only the columns and their types.
+        case description
     }
 
-    private struct Outcome {
+    struct Outcome {
         let answer: QueryAnswer
         var tables: QueryTables?
-        /// Has the rows of an export.
+        /// Has the rows in place of the answer.
         var spool: ResultSpool?
         var mixed = MixedOutputs()
     }
@@ -72,18 +76,8 @@ package struct SQLService: SubjectService {
             .answer
     }
 
-    /// All rows of a query, or a refusal if they exceed a limit.
-    package func export(_ query: NewQuery, in environment: String?, for account: Account, from host: String)
-        async throws -> QueryExport
-    {
-        let outcome = try await runAudited(query, in: environment, as: .export, for: account, from: host)
-        return QueryExport(answer: outcome.answer, spool: outcome.spool, mixed: outcome.mixed, clock: clock) {
-            try await outcome.tables?.requireUnchanged()
-        }
-    }
-
     /// Writes the query to the audit log however it ends.
-    private func runAudited(
+    func runAudited(
         _ query: NewQuery, in environment: String?, as form: Form, for account: Account, from host: String
     ) async throws -> Outcome {
         let cluster = try self.environment(environment)
@@ -99,7 +93,8 @@ package struct SQLService: SubjectService {
         }
         let rowCount = (try? result.get()).map { $0.spool?.rowCount ?? $0.answer.rows.count } ?? 0
         action.detail = "environment=\(cluster.name), rows=\(rowCount), query=\(Self.withoutValues(query.query))"
-        await context.auditLog.write(action)
+        // A client has each statement described before it runs, and only the run reads rows.
+        if form != .description || action.outcome != .done { await context.auditLog.write(action) }
         // This entry takes the place of the one that the portal's frame writes for a request.
         RequestTrail.note { ($0.isDryRun, $0.rows) = (true, []) }
         return try result.get()
@@ -114,11 +109,12 @@ package struct SQLService: SubjectService {
         guard new.limit ?? 1 > 0 else {
             throw TenancyRefusal.invalid(field: "limit", "has to be at least 1", validValue: "100")
         }
-        let (text, access) = (String(new.query.trimmingPrefix("\u{feff}")), try lakeService.requireAccess())
+        let text = String(new.query.trimmingPrefix("\u{feff}"))
+        let spool = form == .rows || form == .export ? try spool(for: account) : nil
         let (rowCountMax, byteCountMax): (Int, Int) =
             switch form {
             case .answer(let byteCountMax): (min(new.limit ?? .max, self.rowCountMax), byteCountMax)
-            case .export: (new.limit ?? .max, state.exports.byteCountMax)
+            case .rows, .export, .description: (new.limit ?? .max, state.exports.byteCountMaxOfAccount)
             }
         // DuckDB is told of no table that a query does not name.
         if text.utf8.count < 100,
@@ -134,7 +130,8 @@ package struct SQLService: SubjectService {
                 columns: ["name"], types: ["VARCHAR"], rows: shown.map { [.string($0)] },
                 isCut: shown.count < names.count,
                 tables: [], milliseconds: 0)
-            return Outcome(answer: answer)
+            spool?.finish(with: RowBatch(answer.rows, columnCount: 1))
+            return Outcome(answer: answer, spool: spool)
         }
         let slot = try await slot(in: cluster, for: account)
         defer { slot.release() }
@@ -150,8 +147,7 @@ package struct SQLService: SubjectService {
             throw DuckDBFault.refused("a query reads at most \(Self.tableCountMax) tables")
         }
         let tables = try await tables(of: query, during: slot, in: cluster, for: account, noting: &resources)
-        var spool: ResultSpool?
-        if case .export = form { spool = try ResultSpool(in: access.cacheFolder, sharing: state.exports) }
+        guard form != .description else { return try await describe(query, written: text, on: tables, limits) }
         let (lent, outcome) = try await execute(query, on: tables, into: spool, limits)
         // A query that has run costs the size of the files that it needs, also if it ran away or its caller has left.
         switch outcome {
@@ -164,18 +160,33 @@ package struct SQLService: SubjectService {
         let result = try outcome.get()
         if spool != nil, result.isCutOff {
             let rule =
-                "has more than \(byteCountMax >> 20) MiB of rows (myelin.sql.cache.bytes), or a row of more than "
-                + "\(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or Spark"
+                "has more than \(byteCountMax >> 20) MiB of rows (three quarters of myelin.sql.cache.bytes), or a row "
+                + "of more than \(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or Spark"
             throw TenancyRefusal.invalid(field: "query", rule, validValue: "")
         }
         let answer = QueryAnswer(
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,
             tables: tables.summaries(of: lent), milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
             warnings: try tables.warnings(about: query.columnCheck, giving: result.columns))
-        guard spool != nil else { return Outcome(answer: answer, tables: tables) }
+        guard form == .export else { return Outcome(answer: answer, tables: tables, spool: spool) }
         let mixed = try await MixedOutputs(
             of: query.columnCheck, on: tables.schemas.mapValues(query.aliases.hidingColumns), limits: limits())
         return Outcome(answer: answer, tables: tables, spool: spool, mixed: mixed)
+    }
+
+    private func describe(_ query: Query, written text: String, on tables: QueryTables, _ limits: () -> QueryLimits)
+        async throws -> Outcome
+    {
+        try await tables.refusals(for: query).requireExactAnswer(query.columnCheck, limits: limits())
+        do {
+            let result = try await query.describe(on: tables.schemas, limits: limits())
+            try await tables.requireUnchanged()
+            return Outcome(
+                answer: QueryAnswer(
+                    columns: result.columns, types: result.types, rows: [], isCut: false, tables: [], milliseconds: 0))
+        } catch DuckDBFault.refused(let cause) {
+            throw DuckDBFault.refused(tables.explain(cause, of: text))
+        }
     }
 
     func requireState() throws -> State {
