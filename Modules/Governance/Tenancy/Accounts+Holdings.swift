@@ -20,7 +20,7 @@ public struct Holdings: Sendable {
     public var tokens: [AccessToken]
     /// Sorted by environment and application.
     public let keys: [SeenKey]
-    /// The tokens of teams that the holder has created, and so was shown. They stop when the holder leaves.
+    /// The tokens of teams that the holder has created, and so was shown. Only those for SQL outlive the account.
     public let teamTokens: [TeamToken]
 
     /// The tenants that would be without an administrator.

@@ -47,6 +47,8 @@ public struct Account: Row {
     public var lastSeenAt: Timestamp?
     /// For `TeamToken.account`, the address of the token's creator; nil in every stored account.
     var teamTokenCreator: String?
+    /// For the account of a `TeamToken` that `isForSQL`, its tenant; nil in every stored account.
+    var sqlTokenTenant: String?
     public var id: String { email }
 
     public var seesAllCosts: Bool { isPlatformAdmin || isCostViewer == true }

@@ -20,8 +20,7 @@ package struct ProblemDetails: APIBody {
     package var product, change: String?
     /// The kind of thing that is missing or exists already, such as `tenant`.
     package var resource: String?
-    /// The topic whose table a query needs first. With status 404 the caller may create it, and with 409 it is being
-    /// filled.
+    /// The topic that is too long for a query, unless it gets a table.
     package var topic: String?
 
     package var code: ProblemCode { ProblemCode(type: type, status: status) }

@@ -77,7 +77,7 @@ extension Lake<Draft> {
     /// Meters what a query has read of a table. The team through which the account reads it pays, or else the owner.
     public mutating func meter(queried byteCount: Int64, of entry: LakeEntry, by account: Account) throws {
         let topic = entry.topic
-        let isOwn = try find(Member.self, Member.id(topic.tenant, account.email)) != nil
+        let isOwn = try draft.membership(of: account, in: topic.tenant) != nil
         let grant = try isOwn ? nil : readGrants(for: topic, heldBy: account).first { $0.person == nil }
         var use = try use(of: entry.head, paidBy: grant.map { String($0.application.prefix { $0 != "." }) } ?? "")
         use.add(byteCount, to: \.queriedBytes, at: now)

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// A token that belongs to a tenant, so that a pipeline needs no person's account.
+/// A token that belongs to a tenant, so that a pipeline or a dashboard needs no person's account.
 ///
 /// It has no `Account`, `Member` or `AccessToken` row. Therefore nothing counts it as a person.
 /// - SeeAlso: docs/guides/automation.md
@@ -15,11 +15,14 @@ public struct TeamToken: Row {
     public static let standardLifeDays = 90
     /// The expiry of a token with an `identity`, which has no secret that could leak: the last day of the year 9999.
     static let never = Timestamp(253_402_214_400_000)
-    /// A token of another version is refused, because it may have a restriction that this release would ignore.
-    static let currentVersion = 1
+    /// A token of an unknown version is refused, because it may have a restriction that this release would ignore.
+    ///
+    /// The version alone marks a token for SQL. Release 0.6.0 refuses such a token, and keeps the version when it
+    /// rewrites the row, while it would drop a member that it does not know.
+    static let pipelineVersion = 1, sqlVersion = 2
     static let principalPrefix = "token:"
 
-    var version = TeamToken.currentVersion
+    var version = TeamToken.pipelineVersion
     public var tenant: String
     /// Tells its tenant from a later one of the same name.
     var tenantCreatedAt: Timestamp
@@ -30,7 +33,8 @@ public struct TeamToken: Row {
     var secretHash: String
     /// The issuer and `sub` of the JWTs that stand in for a secret, with a space between them.
     public var identity: String?
-    /// The email address of the administrator who was shown the secret. The token needs that person to have its role.
+    /// The email address of the administrator who was shown the secret. A pipeline's token needs that person to have
+    /// its role.
     public var createdBy: String
     public var createdAt: Timestamp
     public var expiresAt: Timestamp
@@ -38,6 +42,9 @@ public struct TeamToken: Row {
     var warnsAt: Timestamp?
     /// See `AccessToken.lastUsedAt`.
     public var lastUsedAt: Timestamp?
+
+    /// Whether it can only query, and so reads what a viewer of its tenant reads. No other token reads records.
+    public var isForSQL: Bool { version == Self.sqlVersion }
 
     /// The public part of the token. The id of a person's token has no dot.
     public var id: String { Self.id(tenant, name) }
@@ -53,11 +60,15 @@ public struct TeamToken: Row {
 
     /// The caller that decisions see. It is never stored.
     public var account: Account {
-        Account(email: principal, name: principal, createdAt: createdAt, teamTokenCreator: createdBy)
+        Account(
+            email: principal, name: principal, createdAt: createdAt, teamTokenCreator: createdBy,
+            sqlTokenTenant: isForSQL ? tenant : nil)
     }
 
     /// Whether it needs a rotation. A stored row says so only for a permanent stop, so decisions ask `TeamTokens`.
     public var isStopped: Bool { credential.hasEnded }
+
+    var noticeKey: String { "token/\(id)" }
 
     var stopCause: String {
         "\(createdBy), who was shown its secret, has lost the role \(role.rawValue) in \(tenant). An administrator of "
@@ -69,6 +80,9 @@ public struct TeamToken: Row {
 
 extension Account {
     public var isTeamToken: Bool { teamTokenCreator != nil }
+    public var isSQLToken: Bool { sqlTokenTenant != nil }
+    /// The user name that a SQL tool sends with the token.
+    public var sqlUser: String { sqlTokenTenant ?? email }
 
     /// The address that a two-person rule counts: a team's token and its creator are one person.
     package var responsiblePerson: String { teamTokenCreator ?? email }

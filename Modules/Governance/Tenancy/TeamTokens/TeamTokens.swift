@@ -22,10 +22,15 @@ extension TeamTokens {
 
     /// Whether a token is refused, because the person who knows its secret could not do the same without it.
     ///
-    /// Each use asks, so the answer also holds for a role that has expired.
+    /// Each use asks, so the answer also holds for a role that has expired. A token for SQL outlives its creator, as
+    /// an application's key does.
     func isStopped(_ token: TeamToken) throws -> Bool {
-        guard token.identity == nil else { return false }
-        guard !token.isStopped, let creator = try find(Account.self, token.createdBy), !creator.isDisabled,
+        try token.identity == nil && (token.isStopped || !token.isForSQL && isOrphan(token))
+    }
+
+    /// Whether its creator has left, or has a lower role than the token.
+    private func isOrphan(_ token: TeamToken) throws -> Bool {
+        guard let creator = try find(Account.self, token.createdBy), !creator.isDisabled,
             creator.isMeant(by: token.createdBy, at: token.createdAt),
             let role = try rows.role(of: creator, in: token.tenant)
         else { return true }
@@ -39,9 +44,9 @@ extension TeamTokens {
         return token
     }
 
-    /// Nil if the token is unknown, has another version or has lost its tenant. The caller checks the expiry.
+    /// Nil if the token is unknown, has an unknown version or has lost its tenant. The caller checks the expiry.
     func usable(_ id: String) throws -> TeamToken? {
-        guard let token = try find(TeamToken.self, id), token.version == TeamToken.currentVersion,
+        guard let token = try find(TeamToken.self, id), token.version == TeamToken.pipelineVersion || token.isForSQL,
             try find(Tenant.self, token.tenant)?.createdAt == token.tenantCreatedAt
         else { return nil }
         return token
@@ -76,8 +81,10 @@ extension TeamTokens<Draft> {
     private static var warningDays: Int { 14 }
 
     /// Creates a token that works for `days` days, and tells the tenant's administrators.
+    ///
+    /// - Parameter role: Nil for a token for SQL. Its creator reads all that it reads, by the role that this needs.
     public mutating func create(
-        _ name: String, of tenant: String, as role: TenantRole, days: Int,
+        _ name: String, of tenant: String, as role: TenantRole?, days: Int,
         daysMax: Int = TeamToken.lifeDays.upperBound, secretHash: String, by account: Account
     ) throws -> TeamToken {
         let owner = try administered(tenant, by: account)
@@ -85,9 +92,8 @@ extension TeamTokens<Draft> {
         try checkHasRoom(for: name, in: tenant)
         let token = try issue(
             name, of: owner, as: role, days: days, daysMax: daysMax, secretHash: secretHash, by: account)
-        try tell(
-            .tokenChanged, of: token,
-            "\(account.email) has created the token \(token.id) with the role \(role.rawValue).")
+        let right = role.map { "with the role \($0.rawValue)" } ?? "for SQL"
+        try tell(.tokenChanged, of: token, "\(account.email) has created the token \(token.id) \(right).")
         return token
     }
 
@@ -104,7 +110,8 @@ extension TeamTokens<Draft> {
             throw TenancyRefusal.conflict(.wrongState, "the token \(old.id) is bound to JWTs, and has no secret")
         }
         let token = try issue(
-            name, of: owner, as: old.role, days: days, daysMax: daysMax, secretHash: secretHash, by: account)
+            name, of: owner, as: old.isForSQL ? nil : old.role, days: days, daysMax: daysMax, secretHash: secretHash,
+            by: account)
         try tell(.tokenChanged, of: token, "\(account.email) has rotated the token \(token.id).")
         return token
     }
@@ -112,11 +119,13 @@ extension TeamTokens<Draft> {
     /// Permanently stops the tokens for which their creator has lost the role, and tells the tenants' administrators.
     ///
     /// The caller knows that the role has ended. A role that merely cannot be confirmed stops a token only meanwhile.
+    /// A token for SQL keeps working, and the administrators are asked to rotate it.
     /// - Parameter tenant: Nil for all tenants.
     package mutating func stopOrphans(of email: String, in tenant: String? = nil) throws {
         for listed in try all(TeamToken.self, where: "createdBy", is: email)
         where tenant ?? listed.tenant == listed.tenant {
             guard let stored = try usable(listed.id), !stored.isStopped else { continue }
+            if stored.isForSQL, try isOrphan(stored) { try askToRotate(stored) }
             let token = try withPresentState(stored)
             guard token.isStopped else { continue }
             put(token)
@@ -124,8 +133,17 @@ extension TeamTokens<Draft> {
         }
     }
 
+    /// Asks once for as long as the notice is news, although each confirmation of the creator's groups leads here.
+    private mutating func askToRotate(_ token: TeamToken) throws {
+        let text =
+            "\(token.createdBy) has left \(token.tenant), and was shown the secret of the token \(token.id), which still "
+            + "reads the team's data. Get a new secret with 'myelin tenant token rotate \(token.tenant) \(token.name)'."
+        guard try !draft.notices.notices(of: token.noticeKey).contains(where: { $0.text == text }) else { return }
+        try tell(.tokenChanged, of: token, text)
+    }
+
     private mutating func issue(
-        _ name: String, of owner: Tenant, as role: TenantRole, days: Int, daysMax: Int, secretHash: String,
+        _ name: String, of owner: Tenant, as role: TenantRole?, days: Int, daysMax: Int, secretHash: String,
         by account: Account
     ) throws -> TeamToken {
         guard TeamToken.lifeDays.contains(days), days <= daysMax else {
@@ -133,9 +151,10 @@ extension TeamTokens<Draft> {
                 field: "days", "has to be from \(TeamToken.lifeDays.lowerBound) to \(daysMax)",
                 validValue: "\(min(TeamToken.standardLifeDays, daysMax))")
         }
-        try checkKeeps(role, in: owner.name, account)
+        if let role { try checkKeeps(role, in: owner.name, account) }
         let token = TeamToken(
-            tenant: owner.name, tenantCreatedAt: owner.createdAt, name: name, role: role, secretHash: secretHash,
+            version: role == nil ? TeamToken.sqlVersion : TeamToken.pipelineVersion, tenant: owner.name,
+            tenantCreatedAt: owner.createdAt, name: name, role: role ?? .viewer, secretHash: secretHash,
             createdBy: account.email, createdAt: now, expiresAt: now.advanced(byDays: days),
             warnsAt: days > Self.warningDays ? now.advanced(byDays: days - Self.warningDays) : nil)
         put(token)
@@ -195,9 +214,10 @@ extension TeamTokens<Draft> {
         guard var token = try find(TeamToken.self, id), let time = token.warnsAt, time <= now else { return }
         token.warnsAt = nil
         put(token)
+        let user = token.isForSQL ? "dashboard" : "pipeline"
         try tell(
             .tokenExpiring, of: token,
-            "The token \(token.id) expires on \(token.expiresAt.minuteText). Give its pipeline a new one before then.")
+            "The token \(token.id) expires on \(token.expiresAt.minuteText). Give its \(user) a new one before then.")
     }
 
     mutating func noteUse(of id: String, at time: Timestamp) throws {
@@ -223,7 +243,7 @@ extension TeamTokens<Draft> {
     private mutating func tell(_ type: NoticeType, of token: TeamToken, _ text: String) throws {
         try draft.notices.announce(
             Notice(
-                type, key: "token/\(token.id)", to: .admins(of: token.tenant), about: token.id, text: text,
+                type, key: token.noticeKey, to: .admins(of: token.tenant), about: token.id, text: text,
                 path: "/teams/\(token.tenant)/tokens"))
     }
 }

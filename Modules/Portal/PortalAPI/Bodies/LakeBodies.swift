@@ -29,9 +29,6 @@ package struct TableWish: APIBody {
         self.retentionDays = retentionDays
     }
 
-    /// For a table that a query has asked for. Its author waits for new records, so the lag is short.
-    package static let forQuery = TableWish(lagSeconds: 10, infer: true)
-
     package static let example = TableWish(
         lagSeconds: 60, name: "orders", current: true, retentionDays: 0, infer: true,
         columnTypes: ["total": "decimal(18, 2)"])
@@ -175,29 +172,6 @@ package struct LakeTableView: APIBody {
         return view
     }()
     package static let schemaName = "Table"
-}
-
-// What a page or a command shows while a query waits for a new table.
-extension LakeTableView {
-    /// Whether it can be read, and has all records that its topic had when the table was created.
-    package var isFilled: Bool {
-        state != .withheld && completeUntil != nil && currentTable.map { $0.completeUntil != nil } ?? true
-    }
-
-    /// Why it is not being filled; nil if it is.
-    package var obstacle: String? {
-        !isFilled && (state == .stopped || state == .withheld) ? reason ?? "It is \(state.rawValue)." : nil
-    }
-
-    /// From 0 to 1; nil until a worker has measured the topic.
-    package var filledShare: Double? {
-        let total = Double(records) + Double(lagRecords)
-        return total > 0 ? Double(records) / total : nil
-    }
-
-    package var fillingText: String {
-        filledShare == nil ? "it has no records yet" : "it has \(records) records, with \(lagRecords) to go"
-    }
 }
 
 package struct ProductTablesView: APIBody {

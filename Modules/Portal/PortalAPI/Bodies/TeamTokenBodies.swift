@@ -9,14 +9,18 @@ package struct NewTeamToken: APIBody {
     package var role: TenantRole?
     /// After how many days it expires.
     package var days: Int?
+    /// Whether it can only query what the tenant may read, as for a dashboard. Such a token takes no `role`.
+    package var sql: Bool?
 
-    package init(name: String, role: TenantRole?, days: Int?) {
+    package init(name: String, role: TenantRole?, days: Int?, sql: Bool? = nil) {
+        self.sql = sql
         self.name = name
         self.role = role
         self.days = days
     }
 
-    package static let example = NewTeamToken(name: "ci", role: .developer, days: TeamToken.standardLifeDays)
+    package static let example = NewTeamToken(
+        name: "ci", role: .developer, days: TeamToken.standardLifeDays, sql: false)
     package static let rules: [String: JSONValue] = [
         "name": .name, "days": ["minimum": 1, "maximum": .number("\(TeamToken.lifeDays.upperBound)")],
     ]
@@ -62,12 +66,14 @@ package struct TeamTokenView: APIBody {
     package var identity: String?
     /// Whether it is refused until a rotation, because its creator has lost its role.
     package var isStopped: Bool?
+    /// Whether it can only query. It then has the role `viewer`, and outlives its creator.
+    package var sql: Bool?
 
     package static let example = TeamTokenView(
         tenant: "payments", name: "ci", principal: "token:payments.ci", role: .developer, createdBy: "ann@example.com",
         createdAt: .example, expires: .example, lastUsedAt: .example,
         identity: "https://token.actions.githubusercontent.com repo:acme@65/payments@74:ref:refs/heads/main",
-        isStopped: false
+        isStopped: false, sql: false
     )
     package static let schemaName = "TeamToken"
 }
@@ -77,6 +83,7 @@ extension TeamTokenView {
         self.init(
             tenant: token.tenant, name: token.name, principal: token.principal, role: token.role,
             createdBy: token.createdBy, createdAt: Moment(token.createdAt), expires: Moment(token.expiresAt),
-            lastUsedAt: token.lastUsedAt.map(Moment.init), identity: token.identity, isStopped: token.isStopped)
+            lastUsedAt: token.lastUsedAt.map(Moment.init), identity: token.identity, isStopped: token.isStopped,
+            sql: token.isForSQL)
     }
 }

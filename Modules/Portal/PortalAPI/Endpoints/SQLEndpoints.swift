@@ -2,7 +2,7 @@
 
 package enum SQLEndpoints {
     package static let run = Endpoint<NewQuery, QueryAnswer>(
-        .post(retry: .safe), "sql", "Run one SELECT on the tables that I may read", .account,
+        .post(retry: .safe), "sql", "Run one SELECT on the topics that I may read", .account,
         query: [.environment, .answerFormat, .maxBytes])
 }
 

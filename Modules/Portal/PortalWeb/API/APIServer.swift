@@ -63,7 +63,7 @@ struct APIServer: Sendable {
         _ route: Route, _ request: Request, _ context: PortalContext, for caller: Caller?
     ) async throws -> any Reply {
         try uses.use(caller?.account.email ?? context.host, at: .now)
-        if !route.admitsTeamToken { try caller?.account.checkIsPerson() }
+        if let caller { try route.admit(caller.account) }
         guard caller?.isReadOnly != true || route.changesNothing && !route.isDisclosure else {
             throw TenancyRefusal.forbidden(needs: "a token that is not limited to reading")
         }
@@ -108,12 +108,22 @@ struct APIServer: Sendable {
 
     private func holder(of token: String) async throws -> Holder? {
         do {
-            guard !token.hasPrefix("myelin_"), let verifier = service.tokenVerifier else {
-                return try await service.accounts.authenticate(token, .api)
-            }
-            return try await verifier.holder(of: token)
+            return try await service.holder(ofToken: token)
         } catch let refusal as CredentialRefusal {
             throw Problem(refusal) ?? refusal as any Error
+        }
+    }
+}
+
+extension Route {
+    /// Refuses a team's token that is not meant for this route.
+    func admit(_ account: Account) throws(TenancyRefusal) {
+        if operation.line == SQLEndpoints.run.operation.line {
+            guard account.mayQuery else { throw .forbidden(needs: Account.queryRequirement) }
+        } else if account.isSQLToken {
+            throw .forbidden(needs: "a token that is not limited to SQL")
+        } else if !admitsTeamToken {
+            try account.checkIsPerson()
         }
     }
 }

@@ -85,10 +85,6 @@ extension Problem {
         case let missing as MissingTable:
             self.init(.notFound, "\(missing)")
             details.resource = "table"
-            if case .create = missing.remedy { details.topic = missing.topic.name }
-        case let unfilled as UnfilledTable:
-            self.init(.conflict, code: ProblemCode(.busy), unfilled.message)
-            details.topic = unfilled.topic.name
         case let refusal as TooManyUses:
             self.init(
                 .tooManyRequests, "too many requests: the next one is answered in \(refusal.seconds) s",

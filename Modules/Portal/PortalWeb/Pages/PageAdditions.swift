@@ -12,6 +12,8 @@ package enum CorePage: Sendable {
     /// The schema of a topic's values, if it has one.
     case schema(OwnedTopic)
     case product(String)
+    /// The SQL page of this environment. It shows the buttons in its header.
+    case sql(environment: String)
     case pattern(String)
     /// The recent activity on the home page, which shows these notices already.
     case homeNews([Notice])

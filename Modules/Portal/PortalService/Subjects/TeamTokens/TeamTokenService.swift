@@ -22,12 +22,15 @@ package struct TeamTokenService: SubjectService {
 
     /// - Returns: The row, and the text that a pipeline presents. Only the hash of its secret is stored.
     package func create(
-        _ name: String, of tenant: String, as role: TenantRole?, days: Int?, by account: Account
+        _ name: String, of tenant: String, as role: TenantRole?, forSQL: Bool = false, days: Int?, by account: Account
     ) async throws -> (row: TeamToken, text: String) {
+        guard !forSQL || role == nil else {
+            throw TenancyRefusal.invalid(field: "role", "has to be left out for a token for SQL", validValue: "")
+        }
         let secret = Secret.random(count: 32)
         let row = try await store.change {
             try $0.teamTokens.create(
-                name, of: tenant, as: role ?? .developer, days: days ?? standardDays, daysMax: daysMax,
+                name, of: tenant, as: forSQL ? nil : role ?? .developer, days: days ?? standardDays, daysMax: daysMax,
                 secretHash: Secret.hash(secret), by: account)
         }
         return (row, Secret.token(id: row.id, secret: secret))

@@ -58,13 +58,14 @@ extension Holdings {
         guard !teamTokens.isEmpty else { return nil }
         let rows: [[TableView.Cell]] = teamTokens.map {
             [
-                .init($0.id, href: TeamTokenPath.list(of: $0.tenant), tags: $0.tags), .init($0.role.name),
+                .init($0.id, href: TeamTokenPath.list(of: $0.tenant), tags: $0.tags), .init($0.roleName),
                 .init(Words.date($0.expiresAt)),
             ]
         }
         return Panel(
             "Team tokens that this person was shown",
-            text: "They stop when the person leaves, until another administrator of the team rotates them.",
+            text: "They stop when the person leaves, until another administrator of the team rotates them. "
+                + "A token for SQL only keeps working, so rotate it then.",
             [TableView(["Token", "Role", "Expires"], rows: rows)])
     }
 

@@ -163,7 +163,7 @@ struct MCPServer: Sendable {
             return [:]
         case "tools/list":
             let usable = tools.value.filter { $0.route.changesNothing || !caller.isReadOnly }
-                .filter { $0.route.admitsTeamToken || !caller.account.isTeamToken }
+                .filter { (try? $0.route.admit(caller.account)) != nil }
             return Self.caching.adding(["tools": .array(usable.map(\.document))])
         case "tools/call":
             guard let tool = tools.value.first(where: { $0.name == message.params["name"]?.stringValue }) else {

@@ -28,7 +28,7 @@ struct LakeAPI: SubjectAPI {
         }
         .offered(
             on: LakePath.table(of: ":topic"), LakePath.table(of: ":topic", "current"),
-            LakePath.table(of: ":topic", "retention"), SQLPath.table, by: "table create", "apply")
+            LakePath.table(of: ":topic", "retention"), by: "table create", "apply")
         Route(LakeEndpoints.table, use: table)
             .offered(on: LakePath.table(of: ":topic"), by: "table describe")
         Route(LakeEndpoints.rebuild) { call in

@@ -10,7 +10,6 @@ internal import Text
 struct SQLPages: SubjectPages {
     /// The page includes the columns of at most this many of the tables that the query names.
     private static let openTableCountMax = 4
-    private static let candidateCountMax = 200
     /// Keep the page of a wide result small.
     static let cellCountMax = 4_000, cellLengthMax = 300
 
@@ -18,10 +17,7 @@ struct SQLPages: SubjectPages {
 
     /// A link only fills the form, because a query is audited and billed under the name of the person who runs it.
     var routes: [PageRoute] {
-        [
-            .get(SQLPath.page) { try await page($0) }, .post(SQLPath.page, run), .get(SQLPath.columns, columns),
-            .post(SQLPath.table, createTable), .get(SQLPath.table, showProgress),
-        ]
+        [.get(SQLPath.page) { try await page($0) }, .post(SQLPath.page, run), .get(SQLPath.columns, columns)]
     }
 
     private func run(_ visit: Visit) async throws -> PageAnswer {
@@ -42,10 +38,6 @@ struct SQLPages: SubjectPages {
                 "Ask for access", href(TopicPath.access(to: denial.topic.name), in: denial.topic.environment))
             let sentence = "You may not read \(denial.topic.name) yet. You need no application to ask its owners."
             return try await page(visit, [Callout(sentence, .warning, link: link)])
-        } catch let missing as MissingTable {
-            return try await page(visit, [advice(on: missing, visit)])
-        } catch let unfilled as UnfilledTable {
-            return try await page(visit, [progress(ofTable: unfilled.topic.name, keepsWatching: true, visit)])
         } catch TenancyRefusal.invalid("query", let rule, _) {
             return try await page(visit, problem: "The query \(rule)")
         } catch {
@@ -54,66 +46,7 @@ struct SQLPages: SubjectPages {
         }
     }
 
-    private func advice(on missing: MissingTable, _ visit: Visit) -> any PageContent {
-        let topic = missing.topic
-        guard case .create = missing.remedy else {
-            return Callout(Words.sentence("\(missing)"), .warning, link: PageLink("See the topic", href(topic)))
-        }
-        return TableOffer(
-            topic: topic.name, action: href(SQLPath.table, in: topic.environment), csrf: visit.session.csrfToken,
-            query: visit.values["query"])
-    }
-
-    private func createTable(_ visit: Visit) async throws -> PageAnswer {
-        let topic = visit.values["topic"]
-        do {
-            // A colleague may have created it meanwhile, with another lag.
-            if try await service.topics.entry(of: topic, in: visit.environment, for: visit.account).table == nil {
-                let wish = TableWish.forQuery
-                try await service.lake.switchOn(
-                    topic, in: visit.environment, lagSeconds: wish.lagSeconds,
-                    options: LakeOptions(infersColumns: wish.infer), by: visit.account)
-            }
-        } catch let refusal as TenancyRefusal {
-            RequestTrail.note { $0.refusal = refusal }
-            let problem = Problem(refusal as any Error).map { Words.sentence($0.details.detail) }
-            guard visit.values.filled("query") == nil else { return try await page(visit, problem: problem) }
-            return try await showTableForm(visit, problem: problem)
-        }
-        let table = try await service.lake.table(of: topic, in: visit.environment, for: visit.account)
-        return try await page(
-            visit, standardQuery: Self.sample(of: table.fullName),
-            [progress(ofTable: topic, keepsWatching: true, visit)])
-    }
-
-    private func showProgress(_ visit: Visit) async throws -> PageAnswer {
-        guard let topic = visit.values.filled("topic") else { return try await showTableForm(visit) }
-        return .part(try await progress(ofTable: topic, keepsWatching: false, visit))
-    }
-
-    private func showTableForm(_ visit: Visit, problem: String? = nil) async throws -> PageAnswer {
-        var own = TopicQuery()
-        own.environment = try service.environment(visit.environment).name
-        own.isMine = true
-        let topics = try await service.topics.catalogue(own, atMost: Self.candidateCountMax, for: visit.account)
-        let tables = Set(try await service.lake.names(in: visit.environment, for: visit.account))
-        let candidates = topics.page.items.map(\.topic).filter { !tables.contains(LakeName.standardFullName(for: $0)) }
-        let offer = TableOffer(
-            topic: nil, action: SQLPath.table.with("environment", visit.environment), csrf: visit.session.csrfToken,
-            query: "", candidates: candidates.map(\.name))
-        return try await page(visit, [Stack([problem.map { Callout($0, .bad) }, offer])])
-    }
-
-    /// - Parameter keepsWatching: Whether the script asks again even if the table is filled, and so runs the query.
-    private func progress(ofTable topic: String, keepsWatching: Bool, _ visit: Visit) async throws -> Refreshing {
-        let table = try await service.lake.table(of: topic, in: visit.environment, for: visit.account)
-        let progress = TableProgress(table, href: href(LakePath.table(of: topic), in: table.environment))
-        let source = href(SQLPath.table, in: table.environment).with("topic", topic)
-        return Refreshing(
-            id: "table-progress", from: keepsWatching || progress.isWaiting ? source : nil, everySeconds: 1, progress)
-    }
-
-    /// The address that fills the editor with a query on a topic, whether or not that has a table yet.
+    /// The address that fills the editor with a query on a topic.
     ///
     /// - Parameter query: Makes the query from the table's name.
     func href(querying view: TopicView, _ query: (String) -> String = { "SELECT * FROM \($0) LIMIT 20" }) -> PagePath {
@@ -123,10 +56,8 @@ struct SQLPages: SubjectPages {
 
     static func sample(of table: String) -> String { "SELECT * FROM \(table.sqlName) LIMIT 20" }
 
-    /// - Parameter standardQuery: Fills the editor if the request has no query.
     private func page(
-        _ visit: Visit, standardQuery: String? = nil, problem: String? = nil, _ notes: [any PageContent] = [],
-        result: QueryResultView? = nil
+        _ visit: Visit, problem: String? = nil, _ notes: [any PageContent] = [], result: QueryResultView? = nil
     ) async throws -> PageAnswer {
         var head = PageHead(heading: "SQL")
         guard service.lake.access != nil else {
@@ -143,7 +74,7 @@ struct SQLPages: SubjectPages {
             head.choice = Switch("Environment", links)
         }
         let names = try await service.lake.names(in: environment, for: visit.account)
-        let query = visit.values.filled("query") ?? standardQuery ?? names.first.map(Self.sample) ?? ""
+        let query = visit.values.filled("query") ?? names.first.map(Self.sample) ?? ""
         // The editor's script asks only for the names.
         let open = visit.refreshedPart == nil ? await columns(ofTablesIn: query, among: names, visit) : [:]
         let content = QueryPage(
@@ -153,13 +84,13 @@ struct SQLPages: SubjectPages {
         var page = PageView(head, at: .sql, [content])
         page.isEdgeToEdge = true
         page.ancestors = []
-        if visit.path == SQLPath.table { page.tab = "Create table" }
         return .page(page)
     }
 
     /// A table whose columns do not come in time stays closed. Opening it then shows them, or the cause.
     private func columns(ofTablesIn query: String, among names: [String], _ visit: Visit) async -> [String: String] {
-        let named = SQLService.likelyTables(in: query)
+        let words = query.prefix(4_000).lowercased().filter { $0 != "\"" }
+        let named = Set(words.split { !$0.isLetter && !$0.isNumber && !"._".contains($0) }.map(String.init))
         let tables = Array(names.filter(named.contains).prefix(Self.openTableCountMax))
         let lists = await unlessSlow {
             var lists: [String: String] = [:]

@@ -2,14 +2,11 @@
 
 internal import PortalService
 
-/// Questions in SQL about the tables of topics.
+/// Questions in SQL about topics.
 enum SQLSubject {
     static let definition = Subject(
         api: SQLAPI.self, pages: SQLPages.self,
-        contents: [
-            QueryPage.self, QueryControls.self, TableTree.self, ColumnList.self, QueryResultView.self, TableOffer.self,
-            TableProgress.self,
-        ],
+        contents: [QueryPage.self, QueryControls.self, TableTree.self, ColumnList.self, QueryResultView.self],
         templates: [Template("query-actions", PackageResources.query_actions_mustache)],
         styles: [PackageResources.sql_css], scripts: [PackageResources.sql_editor_js, PackageResources.sql_js],
         jobs: [.tableCache])
@@ -18,6 +15,4 @@ enum SQLSubject {
 package enum SQLPath {
     package static let page = PagePath("sql")
     package static let columns = PagePath("sql", "columns")
-    /// Creates a table, and shows how far it is.
-    static let table = PagePath("sql", "table")
 }

@@ -25,7 +25,6 @@ package struct TableTree: PageContent {
     private(set) var omitted: String?
     let environment: String?
     let searchHref = SQLPath.page
-    let createHref: PagePath
     let productsHref = ProductPath.list
 
     /// - Parameters:
@@ -49,7 +48,6 @@ package struct TableTree: PageContent {
         }
         total = Wording.grouped(names.count)
         omitted = found.count > shown.count ? Wording.grouped(Int64(found.count - shown.count)) : nil
-        createHref = SQLPath.table.with("environment", environment)
         self.search = search
         self.environment = environment
     }

@@ -15,7 +15,8 @@ struct TeamTokenAPI: SubjectAPI {
         .offered(on: TeamTokenPath.list(of: ":team"), by: "tenant token list")
         Route(TeamTokenEndpoints.create) { call, new in
             let (row, text) = try await service.teamTokens.create(
-                new.name, of: call.path("tenant"), as: new.role, days: new.days, by: call.account)
+                new.name, of: call.path("tenant"), as: new.role, forSQL: new.sql == true, days: new.days,
+                by: call.account)
             return Created(CreatedTeamToken(row, text: text))
         }
         .offered(on: TeamTokenPath.list(of: ":team"), by: "tenant token create")

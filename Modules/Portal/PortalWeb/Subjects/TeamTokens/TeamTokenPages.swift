@@ -4,6 +4,9 @@ internal import PortalService
 internal import Tenancy
 
 struct TeamTokenPages: SubjectPages {
+    /// A choice among the roles, which a portal of 0.6.0 refuses. It would ignore a checkbox, and create a full token.
+    private static let sqlChoice = "sql"
+
     let frame: PageFrame
 
     var routes: [PageRoute] {
@@ -25,14 +28,16 @@ struct TeamTokenPages: SubjectPages {
     }
 
     @Sendable private func createToken(_ visit: Visit) async throws -> PageAnswer {
-        guard let role = TenantRole(rawValue: visit.values["role"]) else {
+        let role = TenantRole(rawValue: visit.values["role"])
+        guard role != nil || visit.values["role"] == Self.sqlChoice else {
             throw TenancyRefusal.invalid(field: "role", "has to be one of the list", validValue: "")
         }
         guard let days = Int(visit.values["days"]) else {
             throw TenancyRefusal.invalid(field: "days", "has to be one of the list", validValue: "")
         }
         let (row, text) = try await service.teamTokens.create(
-            visit.values["name"], of: try visit.part("team"), as: role, days: days, by: visit.account)
+            visit.values["name"], of: try visit.part("team"), as: role, forSQL: role == nil, days: days,
+            by: visit.account)
         return try await showTokens(visit, fresh: SecretView(lead: "The new token \(row.name)", secret: text))
     }
 
@@ -46,16 +51,19 @@ struct TeamTokenPages: SubjectPages {
                 .figure("Action"),
             ],
             rows: tokens.map { row(of: $0, csrf: csrf) })
+        let roles = TenantRole.allCases.map { ($0.rawValue, $0.name) } + [(Self.sqlChoice, TeamToken.sqlRoleName)]
         let fields: [FormField] = [
             .name("name", "Name", FormValues(""), help: "For example ci."),
-            .choice("role", "Role", TenantRole.developer.rawValue, TenantRole.allCases.map { ($0.rawValue, $0.name) }),
+            .choice("role", "Role", TenantRole.developer.rawValue, roles),
             .tokenLife(daysMax: service.teamTokens.daysMax),
         ]
         let form = LineForm(csrf: csrf, href: TeamTokenPath.list(of: team), fields: fields, button: "Create token")
         let panel = Panel(
             "Team tokens",
             text: "A pipeline sets MYELIN_TOKEN to one of these, and acts for this team without a person’s account. "
-                + "A token changes no members and decides no requests. It stops when its creator leaves.",
+                + "A token changes no members and decides no requests. It stops when its creator leaves. "
+                + "A token for SQL only is a dashboard’s password: it can only query what this team may read, "
+                + "and outlives its creator.",
             [fresh, table, form])
         let added = try await frame.additions(to: .teamTokens(team), visit).panels
         return .page(PageView(try await TenantPages(self).teamHead(team, visit), at: .teams, [panel] + added))
@@ -67,7 +75,7 @@ struct TeamTokenPages: SubjectPages {
         }
         return [
             .init(token.name, note: token.identity ?? "expires on \(Words.date(token.expiresAt))", tags: token.tags),
-            .init(token.role.name), .init(token.createdBy), .init(token.credential.lastUse),
+            .init(token.roleName), .init(token.createdBy), .init(token.credential.lastUse),
             token.identity == nil ? cell("Rotate", TeamTokenPath.rotate(token.name, of: token.tenant)) : .init("none"),
             cell("Revoke", TeamTokenPath.revoke(token.name, of: token.tenant)),
         ]
@@ -75,5 +83,8 @@ struct TeamTokenPages: SubjectPages {
 }
 
 extension TeamToken {
+    fileprivate static let sqlRoleName = "SQL only"
+
+    var roleName: String { isForSQL ? Self.sqlRoleName : role.name }
     var tags: [Tag] { isStopped ? [Tag("stopped", .bad)] : [] }
 }

@@ -13,10 +13,10 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     enum Format: String, CaseIterable, ExpressibleByArgument { case csv }
 
     static let configuration = CommandConfiguration(
-        commandName: "sql", abstract: "Runs one SELECT on the tables that you may read.",
+        commandName: "sql", abstract: "Runs one SELECT on the topics that you may read.",
         discussion: """
-            The dialect is DuckDB's. SHOW TABLES lists the tables. If the query names a topic without a table, the \
-            command offers to create one, and waits until it is filled.
+            The dialect is DuckDB's. SHOW TABLES lists what you can query. A query sees every record that was \
+            committed before it began. Only a long topic needs a table.
 
             EXAMPLES:
               myelin sql 'SELECT store, sum(cents) FROM shop.orders GROUP BY store'
@@ -35,7 +35,9 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     @Option(help: "Prints all rows as CSV for a spreadsheet.")
     var format: Format?
 
-    @OptionGroup var preparation: TablePreparation
+    @Flag(help: "Also creates the table of each topic of the query that has none.")
+    var createTable = false
+
     @OptionGroup var environment: EnvironmentOptions
     @OptionGroup var common: CommonPortalOptions
 
@@ -47,8 +49,13 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        guard format != .csv else { return try await export(from: portal, in: context) }
-        let report = try QueryReport(try await answer(at: portal, in: context).body)
+        let query = NewQuery(query: try source.text(in: context), limit: max)
+        guard format != .csv else {
+            // A CSV file does not name the topics of its query.
+            if createTable { _ = try await report(on: NewQuery(query: query.query, limit: 1), at: portal, in: context) }
+            return try await export(query, from: portal, in: context)
+        }
+        let report = try await report(on: query, at: portal, in: context)
         try context.show(report, as: common.output)
         for line in (report.answer.warnings ?? []).asWarnings { context.console.tell(line) }
         guard report.answer.isCut else { return }
@@ -60,11 +67,33 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         context.console.tell(Self.cutOff)
     }
 
-    private func export(from portal: PortalSession, in context: CommandEnvironment) async throws {
+    private func report(on query: NewQuery, at portal: PortalSession, in context: CommandEnvironment) async throws
+        -> QueryReport
+    {
+        let report = try QueryReport(try await answer(query, at: portal, in: context).body)
+        for table in report.answer.tables { try await maybeCreateTable(of: table.topic, at: portal, in: context) }
+        return report
+    }
+
+    /// Returns whether `--create-table` has created one.
+    @discardableResult
+    private func maybeCreateTable(of topic: String, at portal: PortalSession, in context: CommandEnvironment)
+        async throws -> Bool
+    {
+        guard createTable else { return false }
+        let existing = try await portal.answer(to: PortalCall(LakeEndpoints.table, topic, query: environment.query))
+        guard existing.problem?.code == .notFound else { return false }
+        let wish = TableWish(lagSeconds: nil, infer: true)
+        try await portal.perform(PortalCall(LakeEndpoints.switchOn, topic, query: environment.query, body: wish))
+        context.console.tell("created the table of \(topic)")
+        return true
+    }
+
+    private func export(_ query: NewQuery, from portal: PortalSession, in context: CommandEnvironment) async throws {
         let hasBegun = Atomic(false)
         let response: HTTPResponse
         do {
-            response = try await answer(at: portal, in: context) { [console = context.console] bytes in
+            response = try await answer(query, at: portal, in: context) { [console = context.console] bytes in
                 hasBegun.store(true, ordering: .relaxed)
                 try console.write(bytes)
             }
@@ -78,30 +107,31 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         }
     }
 
-    /// - Parameter sink: Gets the body of a successful answer.
+    /// - Parameter sink: Gets all rows as CSV; nil for an answer in JSON.
     private func answer(
-        at portal: PortalSession, in context: CommandEnvironment, sink: (@Sendable ([UInt8]) throws -> Void)? = nil
+        _ query: NewQuery, at portal: PortalSession, in context: CommandEnvironment,
+        sink: (@Sendable ([UInt8]) throws -> Void)? = nil
     ) async throws -> HTTPResponse {
         let call = PortalCall(
-            SQLEndpoints.run, query: ["environment": environment.environment, "format": format?.rawValue],
-            body: NewQuery(query: try source.text(in: context), limit: max))
+            SQLEndpoints.run, query: ["environment": environment.environment, "format": sink == nil ? nil : "csv"],
+            body: query)
         var patient = portal
         // The portal ends the query itself, after an hour at the latest, and likewise the transfer of an export.
         patient.client.milliseconds = 2 * 3_660_000
         patient.client.sink = sink
         patient.client.retries = false
-        var prepared: Set<String> = []
-        while true {
-            let response = try await patient.answer(to: call)
-            // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
-            if let lines = response.problem?.detail.split(separator: "\n").map(String.init), lines.count > 1 {
-                throw Failure(lines[0], advice: Array(lines.dropFirst()))
-            }
-            guard let problem = response.problem, let topic = problem.topic, prepared.insert(topic).inserted else {
-                return try patient.checked(response, to: call)
-            }
-            try await preparation.prepareTable(of: topic, in: environment, after: problem, at: portal, in: context)
+        let response = try await patient.answer(to: call)
+        // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
+        if let lines = response.problem?.detail.split(separator: "\n").map(String.init), lines.count > 1 {
+            throw Failure(lines[0], advice: Array(lines.dropFirst()))
         }
+        // The portal names a topic that is too long to be read without a table.
+        if let topic = response.problem?.topic, try await maybeCreateTable(of: topic, at: portal, in: context) {
+            throw Failure(
+                "\(topic) is too long to be queried before its table is filled",
+                advice: ["Watch the table, and run the query again: myelin table describe \(topic)"])
+        }
+        return try patient.checked(response, to: call)
     }
 }
 

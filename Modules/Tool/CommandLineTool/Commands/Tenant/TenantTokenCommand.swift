@@ -8,7 +8,7 @@ import Text
 
 struct TenantTokenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "token", abstract: "Manages the tokens with which pipelines act for a tenant.",
+        commandName: "token", abstract: "Manages the tokens with which pipelines and dashboards act for a tenant.",
         discussion: """
             EXAMPLES:
               myelin tenant token create payments ci
@@ -52,14 +52,17 @@ struct TokenRoleOption: ParsableArguments {
 
 struct TenantTokenCreate: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Creates a token for a pipeline, and prints it this once.",
+        commandName: "create", abstract: "Creates a token for a pipeline or a dashboard, and prints it this once.",
         discussion: """
             The pipeline keeps it as a secret, and sets MYELIN_TOKEN. Whatever its role is, the token changes no \
             members, creates no tokens and decides no requests.
 
+            A token for SQL is the password of a SQL tool, whose user is the tenant. It outlives its creator.
+
             EXAMPLES:
               myelin tenant token create payments ci
               myelin tenant token create payments monitor --role viewer --days 365
+              myelin tenant token create payments grafana --sql
             """)
 
     @Argument(help: "Name of the tenant.", completion: .tenants)
@@ -70,14 +73,21 @@ struct TenantTokenCreate: ParsableCommand, PortalCommand {
 
     @OptionGroup var role: TokenRoleOption
 
+    @Flag(help: "It can only query, and reads the tenant's topics and those that are granted to the tenant.")
+    var sql = false
+
     @Option(help: ArgumentHelp("After how many days it expires, up to \(TeamToken.lifeDays.upperBound)."))
     var days = TeamToken.standardLifeDays
 
     @OptionGroup var common: CommonPortalOptions
 
+    func validate() throws {
+        guard !sql || role.role == nil else { throw ValidationError("give --sql or --role, not both") }
+    }
+
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let created = try await portal.call(
-            PortalCall(TeamTokenEndpoints.create, tenant, body: NewTeamToken(name: name, role: role.role, days: days)))
+        let new = NewTeamToken(name: name, role: role.role, days: days, sql: sql ? true : nil)
+        let created = try await portal.call(PortalCall(TeamTokenEndpoints.create, tenant, body: new))
         try context.show(Sentence(created.token, try JSONValue(parsing: created.json())), as: common.output)
     }
 }
@@ -167,7 +177,7 @@ struct TenantTokenRevoke: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let change = PortalChange(
             verb: ("revoke", "revoked"), object: "token \(name) of \(tenant)",
-            consequences: ["Pipelines with the token \(name) stop working. The keys that it has issued stay valid."],
+            consequences: ["Whatever uses the token \(name) stops working. The keys that it has issued stay valid."],
             call: PortalCall(TeamTokenEndpoints.revoke, tenant, name),
             fields: ["tenant": .string(tenant), "name": .string(name)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
@@ -182,7 +192,8 @@ extension BodyList {
         ) { token in
             let expiry = token.isStopped == true ? "stopped: rotate it" : token.expires.text
             let end = token.identity.map { "never: bound to \($0)" } ?? expiry
-            return [token.tenant, token.name, token.role.rawValue, token.createdBy, token.lastUsedAt?.text ?? "", end]
+            let role = token.sql == true ? "sql" : token.role.rawValue
+            return [token.tenant, token.name, role, token.createdBy, token.lastUsedAt?.text ?? "", end]
         }
     }
 }

@@ -16,7 +16,7 @@ struct TeamTokenRowTests {
         "tenant":"pay","tenantCreatedAt":1000,"version":1,"warnsAt":4101235200000}
         """
 
-    @Test("a row of version 1 works for programs alone, and one of a later version does not work")
+    @Test("a row of version 1 works for programs alone, one of version 2 is for SQL, and a later one does not work")
     func versions() async throws {
         try await TestPortal.with { portal, root in
             try await portal.store.change {
@@ -26,14 +26,46 @@ struct TeamTokenRowTests {
                 $0.put(tenant)
                 $0.put(creator)
             }
-            for version in [1, 2] {
+            for version in [1, 2, 3] {
                 let text = Self.vector.replacing("\"version\":1", with: "\"version\":\(version)")
                 let row = try JSONDecoder().decode(TeamToken.self, from: Data(text.utf8))
                 try await portal.store.change { $0.put(row) }
                 let holder = try await portal.service.accounts.holder(of: "myelin_pay.ci_x7Kq", .api)
-                #expect(holder?.account.email == (version == 1 ? "token:pay.ci" : nil))
+                #expect(holder?.account.email == (version < 3 ? "token:pay.ci" : nil))
+                #expect((holder?.account.isSQLToken == true) == (version == 2))
                 #expect(try await portal.service.accounts.holder(of: "myelin_pay.ci_x7Kq", .session) == nil)
             }
+        }
+    }
+
+    @Test("a SQL tool logs in as a person or with a team's token for SQL, under the token's own user")
+    func sqlLogin() async throws {
+        try await TestPortal.with { portal, root in
+            try await portal.store.change { _ = try $0.tenants.create("pay", by: root) }
+            let (service, tokens) = (portal.service, portal.service.teamTokens)
+            let pipeline = try await tokens.create("ci", of: "pay", as: .admin, days: nil, by: root).text
+            let sql = try await tokens.create("grafana", of: "pay", as: nil, forSQL: true, days: 1, by: root).text
+            try await portal.store.change {
+                _ = try $0.accounts.addToken(
+                    id: "own", secretHash: "6a5f8d80c6762d88e45d05e7c867b5c9c427a22894b1a3b648bb9d742cb322de",
+                    for: root, label: "", use: .api, expiresAt: nil, isReadOnly: true)
+            }
+            let own = "myelin_own_x7Kq"
+            #expect(try await service.sqlHolder(user: root.email.uppercased(), token: own).account.email == root.email)
+            let holder = try await service.sqlHolder(user: "pay", token: sql)
+            #expect(holder.account.email == "token:pay.grafana")
+            for (user, token) in [
+                ("pay", pipeline), ("token:pay.ci", pipeline), ("pay", own), (root.email, sql), ("web", sql),
+                ("pay", sql + "x"), ("pay", ""),
+            ] {
+                await #expect(throws: CredentialRefusal.self) { try await service.sqlHolder(user: user, token: token) }
+            }
+
+            let rotated = try await tokens.rotate("grafana", of: "pay", days: 1, by: root).text
+            await #expect(throws: CredentialRefusal.self) { try await service.accounts.recheck(holder) }
+            #expect(try await service.sqlHolder(user: "pay", token: rotated).account.isSQLToken)
+            portal.pass(seconds: Self.day)
+            await #expect(throws: CredentialRefusal.self) { try await service.sqlHolder(user: "pay", token: rotated) }
         }
     }
 

@@ -214,7 +214,7 @@ package struct AccessInventory<Base: Rows> {
         guard token.expiresAt > now else { return nil }
         return HeldAccess(
             .teamToken(tenant: token.tenant, name: token.name), .teamToken, of: token.tenant, holder: token.principal,
-            right: token.role.rawValue, target: token.tenant, since: token.createdAt,
+            right: token.isForSQL ? "SQL reader" : token.role.rawValue, target: token.tenant, since: token.createdAt,
             serial: "\(token.createdAt.rawValue)",
             use: .noted(token.lastUsedAt, never: "No use since \(token.createdAt.dayText).", now: now)
         ).described(

@@ -1,4 +1,4 @@
-// The SQL page around its editor: the tables, the recent queries, and a query that waits for its table.
+// The SQL page around its editor: the tables and the recent queries.
 
 const field = document.querySelector("#query-form textarea")
 const recentCountMax = 20
@@ -91,8 +91,3 @@ if (field) {
   enhanceTables()
   keepCaret()
 }
-
-// A query that waits for its table runs once that is filled, unless the user has begun another query meanwhile.
-document.getElementById("table-progress")?.addEventListener("refreshed", ({ currentTarget }) => {
-  if (currentTarget.querySelector("[data-filled]") && field.value === field.defaultValue) field.form.requestSubmit()
-})
