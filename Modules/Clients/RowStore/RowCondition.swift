@@ -8,6 +8,8 @@ internal import GRDB
 public indirect enum RowCondition: Sendable {
     case id(among: [String])
     case idBegins(with: String)
+    /// As SQL's `LIKE`, which ignores letter case: `%` is any text, and `_` any character.
+    case idIsLike(String)
     /// The member has one of these texts.
     case member(String, among: [String])
     /// The member has a number from this one on.
@@ -35,6 +37,7 @@ public indirect enum RowCondition: Sendable {
         switch self {
         case .id(let ids): return "+id IN \(ids)"
         case .idBegins(let prefix): return "instr(id, \(prefix)) = 1"
+        case .idIsLike(let pattern): return "id LIKE \(pattern)"
         case .member(_, among: []): return "0"
         case .member(let member, let values): return Self.test(member, "IN \(values)", of: kind)
         case .number(let member, let least): return Self.test(member, ">= \(least)", of: kind)

@@ -74,14 +74,23 @@ public struct LakeName: Row {
 
     /// `standard(for:)` as a query writes it.
     public static func standardFullName(for topic: OwnedTopic) -> String {
-        let standard = standard(for: topic)
+        standardFullName(ofTopic: topic.name, ownedBy: topic.tenant)
+    }
+
+    /// - Parameter tenant: Counts only if the topic's name has no dot between two other characters.
+    public static func standardFullName(ofTopic topic: String, ownedBy tenant: String) -> String {
+        let standard = standard(ofTopic: topic, ownedBy: tenant)
         return "\(standard.namespace).\(standard.name)"
     }
 
     /// The namespace and the name that a topic's table gets unless somebody chooses another name.
     public static func standard(for topic: OwnedTopic) -> (namespace: String, name: String) {
-        var parts = topic.name.split(separator: ".", maxSplits: 1).map(String.init)
-        if parts.count < 2 { parts = [topic.tenant.isEmpty ? "unowned" : topic.tenant, topic.name] }
+        standard(ofTopic: topic.name, ownedBy: topic.tenant)
+    }
+
+    private static func standard(ofTopic topic: String, ownedBy tenant: String) -> (namespace: String, name: String) {
+        var parts = topic.split(separator: ".", maxSplits: 1).map(String.init)
+        if parts.count < 2 { parts = [tenant.isEmpty ? "unowned" : tenant, topic] }
         let namespace = identifier(parts[0])
         // DuckDB and Trino have schemas and catalogs of these names themselves.
         let isTaken = ["main", "memory", "system", "temp", "information_schema", "pg_catalog"].contains(namespace)

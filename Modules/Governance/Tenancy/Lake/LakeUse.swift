@@ -64,7 +64,7 @@ extension Lake<Draft> {
         try tellOwner(ofFollowedForkIn: head, after: before)
         let splits = head.splitColumns?.filter { before?.splitColumns?.contains($0) != true }
         try tellOwner(ofSplits: splits ?? [], in: head)
-        var use = try use(of: head, paidBy: "")
+        var use = try use(of: head.topic, in: head.environment, paidBy: "")
         let byteCount = head.state == .dropped ? 0 : head.storedByteCount
         guard readByteCount > 0 || byteCount != use.byteCount else { return head }
         use = use.accrued(until: now)
@@ -74,12 +74,13 @@ extension Lake<Draft> {
         return head
     }
 
-    /// Meters what a query has read of a table. The team through which the account reads it pays, or else the owner.
-    public mutating func meter(queried byteCount: Int64, of entry: LakeEntry, by account: Account) throws {
-        let topic = entry.topic
+    /// Meters what a query has read of a topic and its table. The team through which the account reads it pays, or else
+    /// the owner.
+    public mutating func meter(queried byteCount: Int64, of topic: OwnedTopic, by account: Account) throws {
         let isOwn = try draft.membership(of: account, in: topic.tenant) != nil
         let grant = try isOwn ? nil : readGrants(for: topic, heldBy: account).first { $0.person == nil }
-        var use = try use(of: entry.head, paidBy: grant.map { String($0.application.prefix { $0 != "." }) } ?? "")
+        let payer = grant.map { String($0.application.prefix { $0 != "." }) } ?? ""
+        var use = try use(of: topic.name, in: topic.environment, paidBy: payer)
         use.add(byteCount, to: \.queriedBytes, at: now)
         if byteCount > 0 { put(use) }
     }
@@ -95,9 +96,8 @@ extension Lake<Draft> {
         if use.byteCount == 0, days.allSatisfy({ use[keyPath: $0].isEmpty }) { delete(use) } else { put(use) }
     }
 
-    private func use(of head: LakeHead, paidBy tenant: String) throws -> LakeUse {
-        let new = LakeUse(
-            environment: head.environment, topic: head.topic, tenant: tenant, createdAt: now, measuredAt: now)
+    private func use(of topic: String, in environment: String, paidBy tenant: String) throws -> LakeUse {
+        let new = LakeUse(environment: environment, topic: topic, tenant: tenant, createdAt: now, measuredAt: now)
         return try find(LakeUse.self, new.id) ?? new
     }
 }

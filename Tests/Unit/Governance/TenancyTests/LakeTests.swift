@@ -486,7 +486,7 @@ struct LakeTests {
         portal.now += TermsWorld.day + 2 * 3_600_000
         let (entry, reader) = (try entry, try portal.world.account(.stranger))
         #expect(try reads(reader))
-        try portal.act(as: .stranger) { try $0.lake.meter(queried: 50, of: entry, by: $1) }
+        try portal.act(as: .stranger) { try $0.lake.meter(queried: 50, of: entry.topic, by: $1) }
         try portal.act(as: .admin) { try $0.lake.switchOff("pay.orders", in: "production", by: $1) }
         let uses = try portal.rows.all(LakeUse.self, where: "topic", is: "pay.orders")
             .map { $0.accrued(until: Timestamp(9 * TermsWorld.day)) }

@@ -148,7 +148,7 @@ package struct LakeService: SubjectService {
         guard scans.contains(where: { $0.1 > 0 }) else { return }
         do {
             try await provisioner.store.change { draft in
-                for (entry, byteCount) in scans { try draft.lake.meter(queried: byteCount, of: entry, by: account) }
+                for (entry, count) in scans { try draft.lake.meter(queried: count, of: entry.topic, by: account) }
             }
         } catch {
             logger.info("a query is not metered: \(error)")
