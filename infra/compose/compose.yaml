@@ -28,6 +28,7 @@ services:
       - 127.0.0.1:9092:9092 # Kafka
       - 127.0.0.1:9093:9093 # Kafka, for the portal's applications
       - 127.0.0.1:9190:9190 # the myelin tool
+      - 127.0.0.1:9432:9432 # SQL tools, once the portal has a certificate (docs/start/docker.md)
     volumes:
       - data:/var/lib/myelin
     read_only: true

@@ -48,7 +48,7 @@ ENV MYELIN_IMAGE_LOG_DIRS=/var/lib/myelin \
     MYELIN_IMAGE_PORTAL_HOST=:: \
     MYELIN_IMAGE_LOG_FORMAT=json
 VOLUME /var/lib/myelin
-EXPOSE 8080 8081 9092 9093 9190 9191 9644
+EXPOSE 8080 8081 9092 9093 9190 9191 9432 9644
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s --retries=3 CMD ["/usr/lib/myelin/healthcheck"]
 # Applications of the portal log in at 9093.

@@ -19,6 +19,7 @@ controllers:
   priorityClassName: high
 portal:
   host: portal.example.org
+  sql: {host: sql.example.org, annotations: {owner: platform}, sourceRanges: [192.0.2.0/24]}
   settings: {myelin.portal.environment: live, myelin.lake.vending.role.arn: "arn:aws:iam::123456789012:role/readers"}
   ingress: {enabled: true, className: inside, tlsSecret: portal-web}
 settings: {myelin.region: eu-central-1}

@@ -23,14 +23,19 @@ def holders(secret: str) -> set[str]:
     return {name for name, pod in PODS.items() for volume in pod["spec"].get("volumes", []) if repr(secret) in str(volume)}
 
 
+def issue_command(secret: str) -> str:
+    script = container("myelin-prepare")["command"][-1].replace("\\\n", "")
+    [issue] = [line for line in script.splitlines() if f"--secret {secret} " in line]
+    return issue
+
+
 def keys() -> None:
     for secret in ("myelin-admin-tls", "myelin-portal-admin"):
         assert "myelin-finish" in holders(secret) and holders(secret) <= JOBS.keys(), holders(secret)
     assert holders("myelin-admin-ann-tls") == {"myelin-admin-ann"}
     assert "--set=super.users=User:CN=admin;User:CN=admin-ann;User:CN=admin-bob" in container("myelin-broker")["args"]
     [shown] = OBJECTS["Ingress", "myelin-portal"]["spec"]["tls"]
-    script = container("myelin-prepare")["command"][-1].replace("\\\n", "")
-    [issue] = [line for line in script.splitlines() if f"--secret {shown['secretName']} " in line]
+    issue = issue_command(shown["secretName"])
     assert "portal.example.org" in issue and "--uri" not in issue, issue
 
 
@@ -62,5 +67,17 @@ def node_ports() -> None:
     assert said.endswith(",EXTERNAL://myelin-broker-2.kafka.example.org:30103\n"), said
 
 
-for check in (keys, metadata, affinity, node_ports):
+def sql_port() -> None:
+    """Beside an Ingress, SQL has a load balancer of its own, whose name is in the portals' certificate."""
+    service = OBJECTS["Service", "myelin-sql"]["spec"]
+    assert (service["type"], service["ports"]) == ("LoadBalancer", [{"name": "sql", "port": 9432, "targetPort": "sql"}]), service
+    assert service["selector"].items() <= PODS["myelin-portal"]["metadata"]["labels"].items(), service
+    assert {"ports": [{"port": "sql"}]} in OBJECTS["NetworkPolicy", "myelin-portal"]["spec"]["ingress"]
+    flags = container("myelin-portal")["args"]
+    assert "--set=myelin.portal.sql.advertised.host=sql.example.org" in flags, flags
+    assert any(flag.startswith("--set=myelin.portal.ssl.keystore.location=/") for flag in flags), flags
+    assert "--host 'sql.example.org'" in issue_command("myelin-portal-tls")
+
+
+for check in (keys, metadata, affinity, node_ports, sql_port):
     check()

@@ -13,7 +13,7 @@ controllers:
     podAntiAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:
         - {topologyKey: rack, labelSelector: {matchLabels: {app.kubernetes.io/component: controller}}}
-portal: {podLabels: {team: streams}, host: portal.example.org, ingress: {enabled: true}}
+portal: {podLabels: {team: streams}, host: portal.example.org, ingress: {enabled: true}, sql: {host: sql.example.org}}
 lake: {enabled: true, url: "s3://example-lake", podLabels: {team: streams}, serviceAccountAnnotations: {owner: platform}}
 jobs:
   annotations: {owner: platform}

@@ -5,6 +5,9 @@ myelin.portal.cluster: b1.example.org:9190,b2.example.org:9190,b3.example.org:91
 myelin.portal.host: "::"
 myelin.portal.port: 8080
 myelin.portal.address: https://portal.example.org:8080
+# For SQL tools, with TLS. Behind a proxy that passes only HTTP, also name the host that they reach.
+myelin.portal.sql.port: 9432
+# myelin.portal.sql.advertised.host: sql.example.org
 # A broker on the same machine has 9644.
 myelin.admin.port: 9646
 
@@ -16,5 +19,5 @@ myelin.admin.port: 9646
 ssl.keystore.location: /etc/myelin/portal.pem
 ssl.truststore.location: /etc/myelin/ca.pem
 myelin.ssl.crl.location: /etc/myelin/ca.crl
-# Who it is to browsers. Not needed behind a proxy that speaks TLS.
+# Who it is to browsers and SQL tools. Not needed behind a proxy that speaks TLS: SQL tools then get the certificate above.
 myelin.portal.ssl.keystore.location: /etc/myelin/portal-web.pem

@@ -3,7 +3,7 @@
 public import Settings
 
 let portalSettings: [BrokerSetting] = [
-    .portalPort, .portalSQLPort, .portalHost, .portalCluster, .portalEnvironment, .portalEnvironments,
+    .portalPort, .portalSQLPort, .portalSQLHost, .portalHost, .portalCluster, .portalEnvironment, .portalEnvironments,
     .portalEnvironmentKeystores,
     .portalClientTimeoutMilliseconds, .portalClientTrust, .portalCertificatePath, .portalAdmins,
     .allowsPortalRegistration, .portalBanner, .portalReviewDays,
@@ -21,6 +21,10 @@ extension BrokerSetting {
     public static let portalSQLPort = BrokerKey<Int>(
         "myelin.portal.sql.port", .int, default: "9432", .between(-1, 65535),
         meaning: "Port on which the portal answers SQL in PostgreSQL's protocol; 0 takes any free one, and -1 none.")
+    public static let portalSQLHost = BrokerKey<String?>(
+        "myelin.portal.sql.advertised.host", .string, default: nil, .nonEmpty,
+        meaning: "Host name that the SQL page gives to SQL tools, for a portal behind a proxy that passes only HTTP. "
+            + "Not set: the host at which the browser reaches the portal.")
     public static let portalHost = BrokerKey<String>(
         "myelin.portal.host", .string, default: "127.0.0.1",
         meaning: "Address that the portal listens on; empty: every address of the machine.")

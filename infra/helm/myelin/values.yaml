@@ -69,6 +69,13 @@ portal:
   # The Ingress must speak HTTPS to the portal. Most ingress controllers need an annotation for that.
   # Without a tlsSecret it gets a certificate of its own from the cluster's CA.
   ingress: {enabled: false, className: "", tlsSecret: "", annotations: {}}
+  # SQL tools inside Kubernetes connect to port 9432 of the portal's Service, with TLS.
+  sql:
+    # The name of a load balancer for SQL tools outside Kubernetes. Empty: there is none.
+    host: ""
+    annotations: {}
+    # Address ranges that may connect to the load balancer. Empty: all.
+    sourceRanges: []
 
 # The chart's Jobs. They run on the nodes that controllers may use.
 jobs:
@@ -108,7 +115,7 @@ networkPolicy:
   enabled: true
   # NetworkPolicy peers that may reach the brokers. Empty: all, because every client has to log in.
   clients: []
-  # Peers that may reach the portal. Empty: none, or all if it has an Ingress.
+  # Peers that may reach the portal and its SQL port. Empty: none, or all if it has an Ingress.
   portalClients: []
 
 clusterDomain: cluster.local

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Unlike the chart's, these portals take their settings from ConfigMaps, and leave HTTPS to an Ingress.
+# They end the TLS of SQL themselves, with the certificate of myelin-portal-tls.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: myelin-portal}
@@ -29,4 +30,4 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: myelin-portal}
 spec:
-  ingress: [{ports: [{port: http}, {port: metrics}]}]
+  ingress: [{ports: [{port: http}, {port: sql}, {port: metrics}]}]

@@ -21,4 +21,6 @@ configMapGenerator:
   - name: myelin-portal-settings
     literals:
       - MYELIN_PORTAL_ADDRESS=https://portal.example.org
+      # Where SQL tools connect to port 9432. The certificate has to have this name.
+      - MYELIN_PORTAL_SQL_ADVERTISED_HOST=myelin-portal.myelin.svc
       - MYELIN_PORTAL_CLUSTER=myelin-broker-0.myelin-broker:9190,myelin-broker-1.myelin-broker:9190,myelin-broker-2.myelin-broker:9190

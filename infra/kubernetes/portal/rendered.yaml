@@ -19,6 +19,7 @@ spec:
     - port: metrics
   - ports:
     - port: https
+    - port: sql
     from:
     - podSelector:
         matchLabels:
@@ -55,6 +56,9 @@ spec:
     port: 8080
     targetPort: https
     appProtocol: https
+  - name: sql
+    port: 9432
+    targetPort: sql
   - name: metrics
     port: 9644
     targetPort: metrics
@@ -140,6 +144,8 @@ spec:
         ports:
         - name: https
           containerPort: 8080
+        - name: sql
+          containerPort: 9432
         - name: metrics
           containerPort: 9644
         volumeMounts:

@@ -27,6 +27,8 @@ LIKE_PORTALS = ("portal", "lake")
 LOGIN_PORT = 50
 # From the Kafka port of a broker to its schema registry.
 REGISTRY_PORT = 150
+# From the port of a portal's pages to that for SQL tools.
+SQL_PORT = -10
 # With one of these, clients are somebody already, and may have rules.
 ACCESS_SETTINGS = {"listeners", "authorizer.class.name", "super.users", "ssl.client.auth", "myelin.rpc.tls", "myelin.admin.tls"}
 # The administrator of a secure cluster: the owner of a certificate, and the user with a password.
@@ -73,6 +75,10 @@ class Node:
     @property
     def rpc(self):
         return f"{self.host}:{self.rpc_port}"
+
+    @property
+    def sql_port(self) -> int | None:
+        return self.portal_port and self.portal_port + SQL_PORT
 
     @property
     def kafka(self):
@@ -294,6 +300,8 @@ class Cluster:
 
     def node_variables(self, node: Node) -> dict[str, str]:
         """Settings that an older release must not find in its file: it refuses those, but only warns of a variable."""
+        if node.sql_port and "myelin.portal.sql.port" not in self.settings:
+            return {"MYELIN_PORTAL_SQL_PORT": str(node.sql_port)}
         if node.role != "broker" or "myelin.store.url" in self.settings:
             return {}
         variables = {"MYELIN_STORE_URL": (self.directory / "store").as_uri()}

@@ -13,6 +13,7 @@ def document(cluster: Cluster, processes: Processes) -> dict[str, Any]:
             "role": one.role, "id": one.id, "state": processes.state(one), "pid": processes.pid(one), "host": one.host,
             "kafka": one.kafka if one.kafka_port else None, "rpc": one.rpc if one.rpc_port else None,
             "admin": f"{one.host}:{one.admin_port}", "portal": cluster.portal_of(one) if one.portal_port else None,
+            "sql": f"{one.host}:{one.sql_port}" if one.sql_port else None,
             "rack": one.rack, "namespace": processes.world.namespace(one), "interface": processes.world.interface(one),
             "disk": str(processes.world.disk(one)) if cluster.disk_size else None,
             "data": str(cluster.data(one)), "config": str(cluster.config(one)), "log": str(cluster.log(one)),

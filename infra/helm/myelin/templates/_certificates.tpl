@@ -46,7 +46,7 @@ portal:
     - {{ $portal }}.{{ .Values.clusterDomain }}
     # For kubectl port-forward.
     - localhost
-    {{- with .Values.portal.host }}
+    {{- range list .Values.portal.host (.Values.portal.sql).host | compact | uniq }}
     - {{ quote . }}
     {{- end }}
 {{- if (.Values.lake).enabled }}

@@ -103,6 +103,8 @@ myelin.lake.url: {{ quote .Values.lake.url }}
 {{- define "myelin.settings.portal" -}}
 {{ include "myelin.settings.lake" . }}
 myelin.portal.port: 8080
+myelin.portal.sql.port: 9432
+myelin.portal.sql.advertised.host: {{ (.Values.portal.sql).host | default (include "myelin.domain" (list . "portal")) | quote }}
 myelin.bootstrap.name: {{ .Values.bootstrapName | default "" | quote }}
 myelin.portal.ssl.keystore.location: /etc/myelin/tls/tls-combined.pem
 {{- with .Values.portal.host }}

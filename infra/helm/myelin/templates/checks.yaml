@@ -11,6 +11,9 @@
   {{- end }}
 {{- end }}
 
+{{- if and .Values.portal.ingress.enabled (eq .Values.portal.host ((.Values.portal.sql).host | default "")) }}
+  {{- fail "portal.sql.host needs a name of its own, because portal.host leads to the Ingress" }}
+{{- end }}
 {{- with .Values.portal.ingress }}
   {{- if and .enabled (regexMatch (printf "^%s-(broker|controller|portal|lake|admin(-.+)?)-tls$" $.Release.Name) (toString .tlsSecret)) }}
     {{- fail (printf "portal.ingress.tlsSecret: the key in %s opens the cluster; leave the value empty, or name a Secret of yours" .tlsSecret) }}

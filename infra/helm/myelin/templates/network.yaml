@@ -32,10 +32,13 @@ spec:
     - ports: [{port: external}]
     {{- end }}
     {{- else if eq $role "portal" }}
-    - ports: [{port: https}]
+    - ports: [{port: https}, {port: sql}]
       {{- if or $policy.portalClients (not $.Values.portal.ingress.enabled) }}
       from: {{ concat $own $policy.portalClients | toJson }}
       {{- end }}
+    {{- if ($.Values.portal.sql).host }}
+    - ports: [{port: sql}]
+    {{- end }}
     {{- end }}
 {{- end }}
 {{- end }}

@@ -38,6 +38,7 @@ spec:
             {{- include "myelin.more" $own.env | nindent 12 }}
           ports:
             - {name: https, containerPort: 8080}
+            - {name: sql, containerPort: 9432}
             - {name: metrics, containerPort: 9644}
           volumeMounts:
             - {name: data, mountPath: /var/lib/myelin}
@@ -57,7 +58,28 @@ spec:
   selector: {{- include "myelin.selector" $role | nindent 4 }}
   ports:
     - {name: https, port: 8080, targetPort: https, appProtocol: https}
+    - {name: sql, port: 9432, targetPort: sql}
     - {name: metrics, port: 9644, targetPort: metrics}
+{{- with $own.sql }}
+{{- if .host }}
+---
+# An Ingress passes only HTTP. The portals end the TLS of these connections themselves.
+apiVersion: v1
+kind: Service
+metadata: {{- include "myelin.metadata" (list $ "sql") | nindent 2 }}
+  annotations: {{ merge (dict "external-dns.alpha.kubernetes.io/hostname" .host) (.annotations | default dict) | toJson }}
+spec:
+  type: LoadBalancer
+  # Keeps the clients' addresses, for the audit log.
+  externalTrafficPolicy: Local
+  {{- with .sourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  selector: {{- include "myelin.selector" $role | nindent 4 }}
+  ports:
+    - {name: sql, port: 9432, targetPort: sql}
+{{- end }}
+{{- end }}
 {{- if $own.ingress.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

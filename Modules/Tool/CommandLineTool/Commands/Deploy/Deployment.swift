@@ -68,9 +68,10 @@ struct Deployment {
 
     func holder(_ node: Node) -> CertificateHolder {
         let portal = node.entry.role == .portal ? node.entry.settings["myelin.portal.address"] : nil
+        let sql = node.entry.role == .portal ? node.entry.settings["myelin.portal.sql.advertised.host"] : nil
         let bootstrap = node.entry.role == .broker ? identity.bootstrap : nil
         let others =
-            node.entry.aliases + [portal.flatMap { HTTPLocation($0)?.server.host }, bootstrap].compactMap(\.self)
+            node.entry.aliases + [portal.flatMap { HTTPLocation($0)?.server.host }, sql, bootstrap].compactMap(\.self)
         return CertificateHolder(
             name: node.member.name, hosts: [node.member.host] + Set(others).subtracting([node.member.host]).sorted(),
             node: NodeName(cluster: identity.name, role: node.entry.role.certified))
