@@ -427,7 +427,7 @@ let portal: [Target] = [
     cModule("CPatterns", links: []),
     module("Markdown", .on, ["CMarkdown"]),
     module("GraphLayout", .on, []),
-    module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
+    module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ResultRows"]),
     module(
         "UsageStore", .off,
         [
@@ -483,7 +483,9 @@ let portal: [Target] = [
 
     tests("Markdown", ["Markdown"]),
     tests("GraphLayout", ["Primitives", "GraphLayout"]),
-    tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "RecordSearch"]),
+    tests(
+        "RecordSearch",
+        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ResultRows", "RecordSearch"]),
     tests(
         "Portal",
         [

@@ -130,8 +130,10 @@ private struct Pass {
     @inline(__always)
     private mutating func readNonFinite() -> Range<Int>? {
         let start = cursor.position
-        guard start + 1 < lines.count else { return nil }
-        let letter = lines[lines[start] == UInt8(ascii: "-") ? start + 1 : start]
-        return letter == UInt8(ascii: "N") || letter == UInt8(ascii: "I") ? cursor.skipValue() : nil
+        guard start + 2 < lines.count else { return nil }
+        // A value of the type JSON keeps its own spelling of them, such as `-inf` or `nan`.
+        let first = lines[start] == UInt8(ascii: "-") ? start + 1 : start
+        let letter = Unicode.Scalar(lines[first] | 0x20)
+        return letter == "i" || letter == "n" && lines[first + 1] != UInt8(ascii: "u") ? cursor.skipValue() : nil
     }
 }

@@ -19,7 +19,7 @@ from harness.producer import Producer
 from harness.waiting import until
 
 PORTAL_SETTINGS = {
-    "myelin.audit.enable": "true", "myelin.sql.max.rows": 50, "myelin.sql.timeout.ms": 120_000, "myelin.sql.cache.bytes": 32 << 20}
+    "myelin.audit.enable": "true", "myelin.sql.max.rows": 50, "myelin.sql.timeout.ms": 120_000, "myelin.sql.cache.bytes": 40 << 20}
 SECRET = "ann.lee@example.org"
 ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000000)"
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Text
+internal import Primitives
+internal import Text
 
 /// Records as CSV (RFC 4180) that a spreadsheet opens without running or changing a cell.
 ///
@@ -11,9 +12,9 @@ package struct RecordCSV: Sendable {
     /// Spreadsheets show a longer integer with an exponent, and save it so.
     private static let digitCountMax = 11
     /// With these, digits still make a number, a date or a time.
-    private static let numberWords = Set(
+    private static let numberWords =
         ("e am pm jan january feb february mar march apr april may jun june jul july aug august sep sept september "
-            + "oct october nov november dec december").split(separator: " "))
+        + "oct october nov november dec december").split(separator: " ").map { $0.utf8.reduce(0, word(_:and:)) }
 
     private let columns: RecordColumns
 
@@ -46,37 +47,19 @@ package struct RecordCSV: Sendable {
     /// Begins any table, such as the result of a query. Excel reads UTF-8 only after a byte order mark.
     package static func header(_ columns: [String]) -> String { "\u{feff}" + CSVWriter.row(columns.map { cell($0) }) }
 
-    /// The rows after a `header`.
-    ///
-    /// - Parameter mixedColumns: The positions in which all text gets quotation marks, which tell it from numbers.
-    package static func lines(_ rows: [[JSONValue]], mixedColumns: Set<Int> = []) -> String {
-        rows.reduce(into: "") { text, row in
-            text += CSVWriter.row(
-                row.enumerated().map { position, value in
-                    switch value {
-                    case .null: ""
-                    case .boolean: value.text
-                    case .number(let text): figure(text)
-                    case .string(let text): mixedColumns.contains(position) ? quoted(cell(text)) : cell(text)
-                    case .array, .object: cell(json: value.text)
-                    }
-                })
-        }
-    }
-
-    private static func quoted(_ cell: String) -> String {
-        cell.utf8.first == UInt8(ascii: "\"") ? cell : "\"\(cell)\""
-    }
-
     private static func cell(of field: RecordFields.Field?) -> String {
         guard let field, field.kind != .null else { return "" }
         if field.kind == .json, field.text == "true" || field.text == "false" { return field.text }
         return field.kind == .number ? figure(field.text) : cell(field.text, marksJSON: field.kind != .json)
     }
 
-    /// A marked text always has quotation marks, so their absence tells a long number from one.
-    private static func figure(_ number: String) -> String {
-        number.utf8.drop { $0 == 0x2d }.prefix { $0 &- 0x30 < 10 }.count > digitCountMax ? "'\(number)" : number
+    private static func figure(_ number: String) -> String { isLong(number: number.utf8) ? "'\(number)" : number }
+
+    /// Whether a number gets an apostrophe. A marked text always has quotation marks, so their absence tells a long
+    /// number from one.
+    @inline(__always)
+    static func isLong(number: some Collection<UInt8>) -> Bool {
+        number.count > digitCountMax && number.drop { $0 == 0x2d }.prefix { $0 &- 0x30 < 10 }.count > digitCountMax
     }
 
     /// Also marks a text that a spreadsheet would take for a number or a date, or a program for JSON.
@@ -86,18 +69,38 @@ package struct RecordCSV: Sendable {
     private static func cell(json: String?) -> String { cell(json, marksJSON: false) }
 
     private static func cell(_ text: String?, marksJSON: Bool) -> String {
-        guard let text else { return "" }
-        let isLikeJSON = marksJSON && "[{".utf8.contains(text.utf8.first ?? 0) && (try? JSONValue(parsing: text)) != nil
-        return CSVWriter.cell(text, marksAsText: isLikeJSON || isConverted(text))
+        text.map { CSVWriter.cell($0, marksAsText: isMisread(SharedBytes($0), alsoAsJSON: marksJSON)) } ?? ""
+    }
+
+    /// Whether a reader would take a text for something else, unless it is marked.
+    static func isMisread(_ text: SharedBytes, alsoAsJSON: Bool) -> Bool {
+        guard !text.isEmpty else { return false }
+        guard text[0] == UInt8(ascii: "[") || text[0] == UInt8(ascii: "{") else { return isConverted(text) }
+        guard alsoAsJSON else { return false }
+        var (cursor, names) = (JSONCursor(text), JSONNames())
+        return (try? cursor.checkValue(&names)) != nil && cursor.isAtEnd
     }
 
     /// Whether a spreadsheet would make a number, a date or a truth value of a text. An ISO date keeps its meaning.
-    private static func isConverted(_ text: String) -> Bool {
-        guard text.utf8.count <= 400, !"[{".utf8.contains(text.utf8.first ?? 0) else { return false }
-        guard text.utf8.contains(where: { $0 &- 0x30 < 10 }) else {
-            return text.utf8.count <= 5 && ["true", "false"].contains(text.lowercased())
+    private static func isConverted(_ text: SharedBytes) -> Bool {
+        let all = 0..<text.count
+        guard text.count <= 400 else { return false }
+        guard all.contains(where: { text[$0] &- 0x30 < 10 }) else {
+            return (4...5).contains(text.count) && [0x74, 0x66].contains(text[0] | 0x20)
+                && ["true", "false"].contains(text.text(in: all).lowercased())
         }
-        if text.utf8.count == 10, TimeText.parts(of: text)?.date != nil { return false }
-        return text.lowercased().split { !$0.isLetter }.allSatisfy(numberWords.contains)
+        var letters: UInt64 = 0
+        for index in 0...text.count {
+            if index < text.count, (text[index] | 0x20) &- UInt8(ascii: "a") < 26 {
+                letters = word(letters, and: text[index])
+            } else if letters != 0, !numberWords.contains(exchange(&letters, with: 0)) {
+                return false
+            }
+        }
+        if text.count == 10, TimeText.parts(of: text)?.date != nil { return false }
+        return text.isASCII(in: all) || !text.text(in: all).contains { $0.isLetter && !$0.isASCII }
     }
+
+    /// The last twelve letters of a word in ASCII, in five bits each and without their case.
+    private static func word(_ letters: UInt64, and letter: UInt8) -> UInt64 { letters &<< 5 | UInt64(letter & 31) }
 }

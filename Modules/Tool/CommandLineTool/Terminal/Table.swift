@@ -15,14 +15,25 @@ package struct Column: Sendable {
     }
 }
 
+extension TextWidth {
+    /// `text` with spaces up to `width` columns.
+    package static func pad(_ text: String, to width: Int, on alignment: Column.Alignment) -> String {
+        let spaces = spaces(width - columns(of: text))
+        return alignment == .left ? text + spaces : spaces + text
+    }
+}
+
 /// One cell of a table.
 package struct Cell: Sendable, ExpressibleByStringInterpolation {
     package let text: String
     package let style: TextStyle
+    /// In columns of a terminal.
+    fileprivate let width: Int
 
     package init(_ text: String, _ style: TextStyle = .plain) {
         self.text = text.printable
         self.style = style
+        width = TextWidth.columns(of: self.text)
     }
 
     package init(stringLiteral text: String) { self.init(text) }
@@ -58,10 +69,10 @@ package struct Table: Sendable {
         let last = row.lastIndex { !$0.text.isEmpty } ?? 0
         return row.indices.prefix(last + 1).map { index in
             let cell = row[index]
-            let text = TextWidth.cut(cell.text, to: widths[index])
-            let styled = cell.style.applied(to: text, on: terminal)
+            let shown = cell.width > widths[index] ? Cell(TextWidth.cut(cell.text, to: widths[index])) : cell
+            let styled = cell.style.applied(to: shown.text, on: terminal)
             // Spaces are counted on the text, not on its escape sequences.
-            let spaces = String(repeating: " ", count: widths[index] - TextWidth.columns(of: text))
+            let spaces = TextWidth.spaces(widths[index] - shown.width)
             if columns[index].alignment == .right { return spaces + styled }
             return index == last ? styled : styled + spaces
         }.joined(separator: Self.gap)
@@ -70,9 +81,7 @@ package struct Table: Sendable {
     /// A width for each column; nil when the table cannot be made to fit.
     private func widths(within available: Int?) -> [Int]? {
         var widths = columns.indices.map { index in
-            rows.reduce(TextWidth.columns(of: columns[index].title)) {
-                max($0, TextWidth.columns(of: $1[index].text))
-            }
+            rows.reduce(TextWidth.columns(of: columns[index].title)) { max($0, $1[index].width) }
         }
         guard let available else { return widths }
         var excess = widths.reduce(0, +) + Self.gap.count * (widths.count - 1) - available

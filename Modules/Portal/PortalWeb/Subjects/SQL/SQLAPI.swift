@@ -39,7 +39,7 @@ extension CSVFile {
     /// After a failure, the body lacks its last chunk, so no client takes it for the whole file.
     init(_ export: QueryExport) {
         let body = ResponseBody { writer in
-            try await export.write { try await writer.write(ByteBuffer(string: $0)) }
+            try await export.write { try await writer.write(ByteBuffer(bytes: $0)) }
             try await writer.finish(nil)
         }
         self.init(name: "query.csv", body: body)

@@ -14,6 +14,7 @@ package enum TextWidth {
 
     private static func columns(of character: Character) -> Int {
         guard let scalar = character.unicodeScalars.first else { return 0 }
+        guard scalar.value >= wide[0].lowerBound else { return 1 }
         return wide.contains { $0.contains(scalar.value) } ? 2 : 1
     }
 
@@ -48,9 +49,10 @@ package enum TextWidth {
         return lines
     }
 
-    /// `text` with spaces up to `width` columns.
-    package static func pad(_ text: String, to width: Int, on alignment: Column.Alignment) -> String {
-        let spaces = String(repeating: " ", count: max(width - columns(of: text), 0))
-        return alignment == .left ? text + spaces : spaces + text
+    package static func spaces(_ count: Int) -> String {
+        String(unsafeUninitializedCapacity: max(count, 0)) { buffer in
+            buffer.initialize(repeating: UInt8(ascii: " "))
+            return max(count, 0)
+        }
     }
 }
