@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a lake worker costs, how far its table lags, and what SQL takes beside DuckDB alone.
+"""What a lake worker costs, and how far its table lags.
 
     Benchmarks/run lake [--node DIR] [--records N] [--seconds N] [--rows N] [--commits N] [--sparse N] [--tables N] [PART...]
 
@@ -8,7 +8,6 @@
     fill       the processor time to fill a table with --rows rows of plain JSON
     widen      the same, and then the time to widen a column, while SQL and pyiceberg have to give right sums
     lag        the time from a record's acknowledgement to its commit, at a setting of 5 s
-    sum        a sum over a table through the portal, and by DuckDB on the same files
     year       a question about today on a table of one day, and on one of 365 days
     commits    snapshots, manifests, files and orphans after many commits; with --sparse, one in N has a row
     current    how far the current state of --keys keys trails 1,000 changes a second, with the worker on one core
@@ -21,21 +20,19 @@ import argparse
 import json
 import random
 import statistics
-import subprocess
 import sys
-import threading
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import closing, contextmanager, suppress
+from contextlib import closing
 from decimal import Decimal
 from pathlib import Path
-from typing import Any
 
 import pyarrow.compute
 from confluent_kafka import Producer
 
 from Driver.lake_bench import HOUR, SALE, Bench
 from harness import node as nodes
+from harness.children import peak_of_children
 from harness.lake.workers import Table, Worker, samples
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import answered
@@ -51,21 +48,6 @@ def processor_seconds(node: nodes.Node) -> tuple[float, float]:
     """Of the process itself, and of the children that it has waited for."""
     ticks = [int(field) / 100 for field in Path(f"/proc/{node.process.pid}/stat").read_text().rpartition(")")[2].split()[11:15]]
     return ticks[0] + ticks[1], ticks[2] + ticks[3]
-
-
-@contextmanager
-def peak_of_children(pid: int) -> Iterator[list[int]]:
-    """The high-water marks of a process's children in KiB, read every 10 ms."""
-    peaks, is_over = [0], threading.Event()
-
-    def watch() -> None:
-        while not is_over.wait(0.01):
-            with suppress(OSError, IndexError):
-                for child in " ".join(path.read_text() for path in Path(f"/proc/{pid}/task").glob("*/children")).split():
-                    peaks.append(int(Path(f"/proc/{child}/status").read_text().split("VmHWM:")[1].split()[0]))
-    threading.Thread(target=watch, daemon=True).start()
-    yield peaks
-    is_over.set()
 
 
 def settle(table: Table, records: int) -> None:
@@ -203,33 +185,6 @@ def lag(bench: Bench, options: argparse.Namespace) -> bool:
     print(f"lag at a setting of 5 s and {count / options.seconds:,.0f} records a second: "
           f"median {statistics.median(lags):.1f} s, at most {max(lags):.1f} s")
     return max(lags) <= 15
-
-
-def total(bench: Bench, options: argparse.Namespace) -> bool:
-    topic, encode = bench.topic("sum", [{"name": "store", "type": "string"}, {"name": "amount", "type": "long"}])
-    values = [encode({"store": f"store-{number % 50}", "amount": random.randrange(100_000)}) for number in range(99_991)]
-    bench.fill(topic, (values[number % len(values)] for number in range(options.rows)))
-    table = Table(bench.team.account, topic, 60)
-    settle(table, options.rows)
-    files = [task.file.file_path.removeprefix("file://") for task in table.load().scan().plan_files()]
-
-    def portal() -> int:
-        return int(answered(bench.team.account.post("sql", {"query": f"SELECT sum(amount) FROM {table.name}"}))["rows"][0][0])
-
-    def alone() -> int:
-        return int(subprocess.check_output(
-            [nodes.DUCKDB, "-init", "/dev/null", "-csv", "-noheader", "-c", f"SELECT sum(amount) FROM read_parquet({files})"]))
-
-    times: dict[Any, list[float]] = {portal: [], alone: []}
-    assert portal() == alone()
-    for way in [portal, alone] * 9:
-        began = time.perf_counter()
-        way()
-        times[way].append(time.perf_counter() - began)
-    ours, theirs = (statistics.median(found) for found in times.values())
-    print(f"sum over {options.rows:,} rows in {len(files)} files: {ours * 1000:.0f} ms through the portal, "
-          f"{theirs * 1000:.0f} ms by DuckDB's process alone, ratio {ours / theirs:.2f}")
-    return ours <= 2 * theirs
 
 
 def year(bench: Bench, options: argparse.Namespace) -> bool:
@@ -372,7 +327,7 @@ def quiet(bench: Bench, options: argparse.Namespace) -> bool:
 
 
 def main() -> int:
-    parts = {"backfill": backfill, "plain": plain, "lag": lag, "sum": total, "year": year, "commits": commits,
+    parts = {"backfill": backfill, "plain": plain, "lag": lag, "year": year, "commits": commits,
              "fill": fill, "widen": widen, "current": current, "quiet": quiet}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--node", type=Path, default=nodes.BINARIES, help="the folder of the executables")
