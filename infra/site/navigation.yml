@@ -30,6 +30,7 @@
   - guides/lineage.md
   - guides/tables.md
   - guides/sql.md
+  - guides/sql-tools.md
   - guides/derived-topics.md
   - guides/costs.md
   - guides/automation.md

@@ -78,9 +78,6 @@ def send_two_events(ann: Person, portal: Portal) -> None:
 def ask_for_the_sum(ann: Person) -> None:
     ann.click("=Query it with SQL")
     ann.click("=Run")
-    ann.examine("first-hour-offer")
-    ann.click("=Create the table and run the query")
-    ann.wait_for_next_page()
     cells = ann.run("[...document.querySelector('.result tbody').querySelectorAll('td')].map(one => one.innerText)")
     # Each of the two samples has written 12.5.
     assert (cells[0], float(cells[1]), len(cells)) == ("Rome", 25, 2), ann.text()

@@ -83,7 +83,7 @@ struct LakePages: SubjectPages {
                 "name", "Name", visit.values, help: "Empty: \(LakeName.standardFullName(for: topic))", isOptional: true)
             let fields = [name, currentField(isOn: visit.values["current"] == "true"), .hidden("infer", "true")]
             let offer = offer(
-                "An Iceberg table gets all records of this topic, for SQL here and in the lakehouse.",
+                "An Iceberg table gets all records of this topic, for large queries here and for the lakehouse.",
                 submit: "Create table", fields, to: path,
                 isAllowed: view.mayEdit, of: topic.tenant, visit)
             return TopicPages(self).topicPage(.table, of: view, visit, offer)
@@ -151,7 +151,7 @@ struct LakePages: SubjectPages {
         } else {
             parts.append(
                 offer(
-                    "Each topic gets an Iceberg table, later ones too, for SQL here and in the lakehouse.",
+                    "Each topic gets an Iceberg table, later ones too, for large queries here and for the lakehouse.",
                     submit: "Create tables", [], to: LakePath.tables(of: product.name), isAllowed: details.mayEdit,
                     of: product.tenant, visit))
         }

@@ -62,11 +62,12 @@ struct SQLPages: SubjectPages {
         var head = PageHead(heading: "SQL")
         guard service.lake.access != nil else {
             let sentence = "An operator has to set myelin.lake.url, and run myelin-lake."
-            return .page(PageView(head, at: .sql, [EmptyState(.sql, "This platform has no tables", text: sentence)]))
+            return .page(PageView(head, at: .sql, [EmptyState(.sql, "This platform has no SQL", text: sentence)]))
         }
         let environment = try service.environment(visit.environment).name
         head.note = "DuckDB dialect · times in UTC · queries may be audited"
         head.controls = QueryControls().html
+        head.buttons = try await frame.additions(to: .sql(environment: environment), visit).buttons
         if service.environments.count > 1 {
             let links = service.environments.map {
                 PageLink($0.name, href(SQLPath.page, in: $0.name), isCurrent: $0.name == environment)
