@@ -121,20 +121,23 @@ def test_a_derived_topic_shows_strangers_only_the_names_in_its_query(portal: Por
 
 
 @pytest.mark.long
-def test_a_query_gets_its_table_or_says_whom_to_ask(portal: Portal, tmp_path: Path) -> None:
+def test_a_query_creates_a_table_only_on_request(portal: Portal, tmp_path: Path) -> None:
     team, other = Team(portal, "shop"), Team(portal, "reports")
     topic = topic_of_orders(team, "paid-orders")
     table = f"{team.name}.paid_orders"
     query = f"SELECT sum(cents) AS cents FROM {table}"
-    refusal = sql(other.account, query, 404)
-    assert f"ask a developer of team '{team.name}' (#{team.name})" in refusal["detail"] and "topic" not in refusal
     assert f"is called {table}" in sql(team.account, f'FROM {team.name}."paid-orders"', 404)["detail"]
-    assert "ask a developer" in Tool(portal, other.account, tmp_path)("sql", "--create-table", query, status=1)
+    assert "myelin request access" in Tool(portal, other.account, tmp_path)("sql", "--create-table", query, status=1)
 
     myelin = Tool(portal, team.account, tmp_path)
-    assert "--create-table" in myelin("sql", query, status=1)
+    assert myelin.json("sql", query)["rows"] == [[350]]
     assert team.account.get(f"topics/{topic}/table").status_code == 404
+    assert myelin("sql", "--create-table", "--format", "csv", query).split() == ["cents", "350"]
+    assert team.get(f"topics/{topic}/table")["name"] == "paid_orders"
+    myelin("table", "create", topic, "--lag", "1s")
     assert myelin.json("sql", "--create-table", query)["rows"] == [[350]]
+    assert team.get(f"topics/{topic}/table")["lagSeconds"] == 1
+    until(lambda: team.get(f"topics/{topic}/table")["records"])
 
     pages = Pages(portal.address, team.account)
     form = f"/topics/{topic}/schemas/value/change"

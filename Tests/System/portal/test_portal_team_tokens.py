@@ -6,9 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from harness.lake.workers import sql
 from harness.portal.api import Account, Pages, Portal
 from harness.portal.api_world import ISSUER, World, body_of, logs_in, problem, tenant_of
 from harness.portal.command_line import run_tool
+from harness.portal.tenant_clients import Team, answered
 from harness.waiting import until
 
 PORTAL_SETTINGS = {"myelin.audit.enable": "true"} | ISSUER
@@ -71,11 +73,43 @@ def test_a_token_is_refused_wherever_a_person_is_needed(portal: Portal) -> None:
                 assert not re.search(r"tokens|\{account\}|/me/|records|letters|^/sql|preview|approve|erasures", path)
             elif role != "anybody":
                 answer = pipeline.call(method.upper(), re.sub(r"\{\w+\}", "x", path[1:]))
-                assert "not a team's token" in problem(answer, 403)["detail"]
+                assert ("a team's token for SQL" if path == "/sql" else "not a team's token") in problem(answer, 403)["detail"]
     assert pipeline.session.get(f"{portal.address}/iceberg/v1/config").status_code == 403
     tools = pipeline.session.post(pipeline.mcp_url, json={"jsonrpc": "2.0", "id": 1, "method": "tools/list"}).json()
     routes = {one["_meta"]["myelin/route"] for one in tools["result"]["tools"]}
     assert "GET /topics/{topic}" in routes and "GET /topics/{topic}/records" not in routes
+
+
+def test_a_token_for_sql_only_queries_what_its_team_may_read(portal: Portal) -> None:
+    shop, places = Team(portal, "shop"), Team(portal, "places")
+    orders, stores, plans = shop.topic("orders"), places.topic("stores"), places.topic("plans")
+    for team, topic in ((shop, orders), (places, stores), (places, plans)):
+        answered(team.account.post(f"topics/{topic}/records", {"value": '{"store": "Rome"}'}), 201)
+    places.grant(shop.application("reports"), stores)
+
+    # A platform administrator reads every topic.
+    root, tokens = portal.administrator, f"tenants/{shop.name}/tokens"
+    assert problem(root.post(tokens, {"name": "both", "sql": True, "role": "admin"}), 422)["field"] == "role"
+    grafana = root.with_token(run_tool(portal, root, "tenant", "token", "create", shop.name, "grafana", "--sql").stdout.strip())
+    assert [one["sql"] for one in shop.get(tokens)["items"]] == [True]
+    assert "Rome" in run_tool(portal, grafana, "sql", f"SELECT store FROM {orders} JOIN {stores} USING (store)").stdout
+    assert sql(grafana, "SHOW TABLES")["rows"] == [[stores], [orders]]
+    sql(grafana, f"FROM {plans}", 403)
+    entries = until(lambda: root.get("audit", params={"user": f"token:{shop.name}.grafana"}).json()["items"])
+    assert {one["action"] for one in entries} == {"Query"}
+
+    for path, operations in root.get("openapi.json").json()["paths"].items():
+        for method, operation in operations.items():
+            if operation["x-myelin-role"] != "anybody" and path != "/sql":
+                answer = grafana.call(method.upper(), re.sub(r"\{\w+\}", "x", path[1:]))
+                assert "not limited to SQL" in problem(answer, 403)["detail"]
+    assert grafana.session.get(f"{portal.address}/iceberg/v1/config").status_code == 403
+
+    page = f"/teams/{shop.name}/tokens"
+    shown = Pages(portal.address, shop.account).submit(page, page, name="superset", role="sql", days="7")
+    superset = root.with_token(re.search(rf"myelin_{shop.name}\.\w+", shown)[0])
+    assert sql(superset, f"SELECT count(*) FROM {orders}")["rows"] == [[1]]
+    problem(superset.get("me"), 403)
 
 
 def test_a_token_and_its_creator_are_one_person(portal: Portal) -> None:

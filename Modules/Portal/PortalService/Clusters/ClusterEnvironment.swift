@@ -102,9 +102,12 @@ extension ClusterEnvironment {
         let endpoint = try await clientEndpoint(forCertificates: login.isCertificate)
         var config = login.settings
         (config["bootstrap.servers"], config["security.protocol"]) = (endpoint.servers, endpoint.securityProtocol)
-        if endpoint.securityProtocol.hasSuffix("SSL") { config["ssl.ca.pem"] = try clientTrust?.certificates() }
+        if endpoint.securityProtocol.hasSuffix("SSL") { config["ssl.ca.pem"] = try clientAuthorities() }
         return config
     }
+
+    /// The CAs that clients have to trust, as PEM.
+    package func clientAuthorities() throws -> String? { try clientTrust?.certificates() }
 
     /// What a client of the HTTP port needs, without the password. That port takes a key whatever the SASL mechanisms.
     package func httpConfig(of user: String?) async throws -> [String: String] {

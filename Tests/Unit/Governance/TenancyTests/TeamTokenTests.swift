@@ -146,6 +146,48 @@ struct TeamTokenTests {
         #expect(try world.rows.role(of: token, in: "pay") == nil)
     }
 
+    private mutating func createForSQL(of tenant: String, by person: TenancyWorld.Person) throws -> TeamToken {
+        try world.act(as: person) {
+            try $0.teamTokens.create("grafana", of: tenant, as: nil, days: 90, secretHash: "00", by: $1)
+        }
+    }
+
+    @Test("a token for SQL reads its team's topics and grants, and nothing else that its creator reads")
+    mutating func sqlRights() throws {
+        #expect(throws: TenancyRefusal.self) { try createForSQL(of: "pay", by: .developer) }
+        let token = try createForSQL(of: "web", by: .platformAdmin).account
+        try world.rows.decide { draft in
+            for var grant in try draft.all(TopicAccess.self, where: "application", is: "web.shop") {
+                grant.state = .ready
+                draft.put(grant)
+            }
+        }
+        let readable = try ["web.clicks", "pay.refunds", "pay.orders"].filter { name in
+            let topic = try #require(try world.rows.find(OwnedTopic.self, OwnedTopic.id("production", name)))
+            return try world.rows.lake.mayRead(topic, token, at: Timestamp(2_000))
+        }
+        #expect(readable == ["web.clicks", "pay.refunds"])
+        #expect(try world.rows.role(of: token, in: "web") == .viewer && token.sqlUser == "web")
+    }
+
+    @Test("a token for SQL outlives its creator, and its team is asked to rotate it", arguments: Departure.allCases)
+    mutating func outliving(departure: Departure) throws {
+        let token = try createForSQL(of: "pay", by: .admin)
+        try depart(departure)
+        try world.rows.accounts.checkMayAct(
+            token.account, with: world.rows.accounts.token(token.id), by: SignInRules(), at: Timestamp(2_000))
+        #expect(try world.rows.role(of: token.account, in: "pay") == .viewer)
+
+        // A developer may still read what the token reads.
+        for time: Int64 in [2_000, 3_000] {
+            try world.rows.decide(at: time) { try $0.teamTokens.stopOrphans(of: token.createdBy) }
+        }
+        let notices = try world.rows.all(Notice.self, where: "key", is: "token/pay.grafana")
+        let requests = notices.filter { $0.text.contains("myelin tenant token rotate pay grafana") }
+        #expect(requests.count == (departure == .demoted ? 0 : 1))
+        #expect(requests.allSatisfy { $0.raisedAt < Timestamp(3_000) })
+    }
+
     @Test("a token does not return with its creator", arguments: [Departure.removed, .demoted, .disabled])
     mutating func returning(departure: Departure) throws {
         let (token, email) = (try create(), TenancyWorld.Person.admin.email)
