@@ -89,9 +89,12 @@ static int restrict_calls(int may_write) {
         ALLOW_IF(SYS_clone, 0, CLONE_THREAD, CLONE_THREAD), ALLOW_IF(SYS_prlimit64, 0, ~0u, 0),
         // The C library answers this error of a newer call, such as clone3, with the older one.
         REFUSE(ENOSYS)};
-    struct sock_filter code[4 + 2 * (COUNT(reading) + COUNT(writing)) + COUNT(last)] = {
-        LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0), REFUSE(ENOSYS), LOAD(nr)};
-    unsigned short length = 4;
+    struct sock_filter code[9 + 2 * (COUNT(reading) + COUNT(writing)) + COUNT(last)] = {
+        LOAD(arch), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0), REFUSE(ENOSYS), LOAD(nr),
+        // COPY closes the descriptor 0 that it gets below, and the next COPY needs it again.
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_close, 0, 4), LOAD(args[0]),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 0, 1), REFUSE(0), LOAD(nr)};
+    unsigned short length = 9;
     for (size_t index = 0; index < COUNT(reading) + (may_write ? COUNT(writing) : 0); index++) {
         unsigned call = index < COUNT(reading) ? reading[index] : writing[index - COUNT(reading)];
         code[length++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1);

@@ -78,6 +78,7 @@ final class Child: Sendable {
     }
 
     private let order: Order
+    private let wasInterrupted = Atomic(false)
 
     /// - Parameters:
     ///   - readable: Files and folders.
@@ -118,12 +119,13 @@ final class Child: Sendable {
 
     deinit { order.arrival.signal() }
 
+    /// Whether the present work and all later work have to end the process.
+    var isInterrupted: Bool { wasInterrupted.load(ordering: .relaxed) }
+
+    func interrupt() { wasInterrupted.store(true, ordering: .relaxed) }
+
     /// Runs `work` on the child's thread. Calls must not overlap.
-    ///
-    /// - Parameter keepsProcess: Whether more work may follow. Otherwise the call returns when the process is gone.
-    func perform<Value: Sendable>(
-        keepsProcess: Bool = false, _ work: @escaping @Sendable (inout Process) throws -> Value
-    ) async throws -> Value {
+    func perform<Value: Sendable>(_ work: @escaping @Sendable (inout Process) throws -> Value) async throws -> Value {
         try await withCheckedThrowingContinuation { continuation in
             order.work.withLock { slot in
                 precondition(slot == nil, "a child does one piece of work at a time")
@@ -131,9 +133,7 @@ final class Child: Sendable {
                     guard process.id > 0 else {
                         return continuation.resume(throwing: DuckDBFault.couldNotStart(errorText(-process.id)))
                     }
-                    let result = Result { try work(&process) }
-                    if !keepsProcess { process.end() }
-                    continuation.resume(with: result)
+                    continuation.resume(with: Result { try work(&process) })
                 }
             }
             order.arrival.signal()

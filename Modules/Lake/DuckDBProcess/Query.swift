@@ -21,68 +21,42 @@ public struct QueryLimits: Sendable {
 }
 
 /// A person's text, which DuckDB's parser has found to be one SELECT that only reads tables.
+///
+/// All its steps run in one session, so calls must not overlap.
 public final class Query: Sendable {
     public static let byteCountMax = 64 << 10
 
     /// In lower case, and in order.
     public let tables: [TableName]
-    private let source: QuerySource
-    private var text: String { source.text }
-    private let maySkipFiles: Bool
     package let aliases: ValueAliases
-    private let duckDB: DuckDB
-    /// Starts while the parser's process does, since a start takes about as long as a sum over millions of rows.
-    private let runner: Mutex<Child?>
-    private let folders: [String]
+    private let source: QuerySource
+    private let syntax: QuerySyntax
+    private let session: QuerySession
+    private var text: String { source.text }
 
-    /// - Parameter folders: Those of the tables that the text seems to name, if its author may read them. Each ends
-    ///   with a slash. A wrong guess costs only time.
-    public init(checking text: String, by duckDB: DuckDB, limits: QueryLimits, expecting folders: [String] = [])
-        async throws(DuckDBFault)
-    {
-        guard text.utf8.count <= Self.byteCountMax else {
-            throw .refused("a query has at most \(Self.byteCountMax) bytes")
-        }
-        guard !text.utf8.contains(0) else { throw .refused("the query has a zero byte; save it as UTF-8") }
-        let runner = try Child(duckDB, readable: folders, memoryBytes: limits.memoryBytes, isQuery: true)
-        let script = Script(
-            statements: ["SELECT json_serialize_sql(\(SQL.encoded(text)),skip_null:=true,skip_empty:=true)"],
-            memoryBytes: limits.memoryBytes, timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true,
-            outputBytesMax: 16 << 20)
-        let answer: JSONValue
-        do {
-            answer = try await script.values(by: duckDB).first ?? .null
-        } catch is ParseError {
-            throw .refused("the query is nested too deeply")
-        } catch {
-            throw Self.fault(error, in: QuerySource(text: text, tree: .null), files: [])
-        }
-        source = QuerySource(text: text, tree: answer)
-        let syntax = try QuerySyntax(source)
-        self.maySkipFiles = syntax.maySkipFiles
-        self.tables = syntax.tables.sorted { $0.description < $1.description }
-        self.aliases = ValueAliases(in: answer)
-        self.duckDB = duckDB
-        self.runner = Mutex(runner)
-        self.folders = folders
+    public init(checking text: String, in session: QuerySession, limits: QueryLimits) async throws(DuckDBFault) {
+        source = try await session.parse(text, limits: limits)
+        syntax = try QuerySyntax(source)
+        tables = syntax.tables.sorted { $0.description < $1.description }
+        aliases = ValueAliases(in: source.tree)
+        self.session = session
     }
 
-    package var columnCheck: ColumnCheck { ColumnCheck(source: source, duckDB: duckDB) }
+    package var columnCheck: ColumnCheck { ColumnCheck(source: source, session: session) }
 
-    /// Asks a process that can read no file of a table. In doubt, the plan needs all files.
+    /// Plans the query on empty tables. In doubt, the plan needs all files.
     public func plan(on schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault) -> QueryPlan
     {
-        guard maySkipFiles, !tables.isEmpty else { return QueryPlan() }
-        let script = Script(
-            statements: QueryPlan.statements(for: text, on: schemas.mapValues(aliases.hidingColumns)),
-            memoryBytes: limits.memoryBytes,
-            timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, printsPlan: true)
+        guard syntax.maySkipFiles, !tables.isEmpty else { return QueryPlan() }
         let plan = Mutex(QueryPlan())
+        let reader = LineReader(byteCountMax: 0, beginsWithPlan: true) { [tables] line in
+            plan.withLock { $0 = QueryPlan(line, of: tables) }
+            return true
+        }
         do {
-            try await script.run(by: duckDB) { [tables] line in
-                plan.withLock { $0 = QueryPlan(line, of: tables) }
-                return false
-            }
+            try await session.run(
+                QueryPlan.statements(for: text, on: schemas.mapValues(aliases.hidingColumns)),
+                restoring: [QueryPlan.restoration], limits: limits, into: reader)
         } catch let failure as Script.Failure where !["Binder", "Catalog"].contains(failure.kind) {
             return QueryPlan()
         } catch {
@@ -91,7 +65,7 @@ public final class Query: Sendable {
         return plan.withLock { $0 }
     }
 
-    /// Runs the query in a process that is told only of `tables`, and can write no file.
+    /// Runs the query where only `tables` have names, and no file can be written.
     ///
     /// - Parameters:
     ///   - toleratesText: Whether `->>` gives null for text that is not JSON.
@@ -100,47 +74,59 @@ public final class Query: Sendable {
         on tables: [TableName: LocalTable], toleratesText: Bool = false, into spool: ResultSpool? = nil,
         limits: QueryLimits
     ) async throws(DuckDBFault) -> QueryResult {
-        // The path of an unnamed file must not pass to another file before the child has it.
+        // The path of an unnamed file must not pass to another file while the query reads it.
         defer { withExtendedLifetime(tables) {} }
-        let schemas = tables.mapValues { aliases.hidingColumns(of: $0.schema) }
-        var views = tables.flatMap { name, table in
-            name.creation(of: "VIEW", from: table.rows(as: aliases.hidingColumns(of: table.schema), withLinesAt: nil))
+        let linesPaths = try session.open(tables)
+        defer {
+            session.eraseLines()
+            if syntax.outlastsTransaction { session.endProcess() }
         }
-        if toleratesText { views += QueriedTable.textTolerance }
+        var statements: [String] = []
+        var restoration: [String] = []
         // A transaction has one `now()`, so the plan that is made in it holds for the query.
         let skipsFiles = tables.values.contains { !$0.skipped.isEmpty }
-        let planning = skipsFiles ? ["BEGIN"] + QueryPlan.statements(for: text, on: schemas) : []
-        let awaitsPlan = Atomic(skipsFiles)
+        if skipsFiles {
+            statements += QueryPlan.statements(for: text, on: tables.mapValues { aliases.hidingColumns(of: $0.schema) })
+            statements += [QueryPlan.restoration] + tables.keys.map { "DROP TABLE \($0.sql)" }
+            restoration.append(QueryPlan.restoration)
+        }
+        for (name, table) in tables {
+            let rows = table.rows(as: aliases.hidingColumns(of: table.schema), withLinesAt: linesPaths[name])
+            statements += name.creation(of: "VIEW", from: rows)
+        }
+        if toleratesText { statements += QueriedTable.textTolerance }
+        // Several threads would print the parts of a UNION side by side.
+        if spool != nil, syntax.hasSetOperation {
+            statements.append("SET threads=1")
+            restoration.append("SET threads=\(limits.threadCount)")
+        }
         let printer = ResultPrinter(of: text, rowCountMax: limits.rowCountMax, into: spool)
         // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
-        let script = Script(
-            statements: planning + views + [printer.header] + (spool == nil ? [printer.rows] : []),
-            streamed: spool == nil ? nil : printer.rows,
-            readable: tables.values.flatMap(\.files), memoryBytes: limits.memoryBytes,
-            threadCount: limits.threadCount,
-            timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax,
-            printsPlan: skipsFiles, lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax,
-            singleLineCount: spool == nil ? .max : skipsFiles ? 2 : 1)
-        var runner = runner.withLock { $0.take() }
-        if !script.readable.allSatisfy({ folders.contains(where: $0.hasPrefix) }) { runner = nil }
-        do {
-            let isWhole = try await script.run(by: duckDB, in: runner) { line in
-                guard awaitsPlan.exchange(false, ordering: .relaxed) else { return try printer.add(line) }
-                let plan = QueryPlan(line, of: Array(tables.keys))
-                for (name, table) in tables
-                where table.skipped.contains(where: { plan.needs($0, of: name, schema: table.schema) }) {
-                    throw DuckDBFault.planOutdated
-                }
-                return true
+        statements += [printer.header, spool == nil ? printer.rows : ShellInput.streaming(printer.rows)]
+        let awaitsPlan = Atomic(skipsFiles)
+        let reader = LineReader(
+            byteCountMax: limits.byteCountMax, beginsWithPlan: skipsFiles,
+            lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax,
+            singleLineCount: spool == nil ? .max : skipsFiles ? 2 : 1
+        ) { line in
+            guard awaitsPlan.exchange(false, ordering: .relaxed) else { return try printer.add(line) }
+            let plan = QueryPlan(line, of: Array(tables.keys))
+            for (name, table) in tables
+            where table.skipped.contains(where: { plan.needs($0, of: name, schema: table.schema) }) {
+                throw DuckDBFault.planOutdated
             }
+            return true
+        }
+        do {
+            try await session.run(statements, restoring: restoration, limits: limits, into: reader)
             if awaitsPlan.load(ordering: .relaxed) { throw DuckDBFault.planOutdated }
-            return try printer.finish(isWhole: isWhole)
+            return try printer.finish(isWhole: reader.isWhole)
         } catch {
-            throw Self.fault(error, in: source, files: script.readable)
+            throw Self.fault(error, in: source, files: tables.values.flatMap(\.files) + linesPaths.values)
         }
     }
 
-    /// The columns and types of the result, from a process that can read no file of a table.
+    /// The columns and types of the result, for which no file of a table is read.
     public func describe(on schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault)
         -> QueryResult
     {
@@ -149,14 +135,7 @@ public final class Query: Sendable {
             name.creation(
                 of: "VIEW", from: SQL.rows(of: [], as: QueriedTable(aliases.hidingColumns(of: schema)).fields))
         }
-        let script = Script(
-            statements: views + [printer.header], memoryBytes: limits.memoryBytes,
-            timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true, outputBytesMax: limits.byteCountMax)
-        do {
-            return try printer.finish(isWhole: await script.run(by: duckDB) { try printer.add($0) })
-        } catch {
-            throw Self.fault(error, in: source, files: [])
-        }
+        return try await session.result(of: views + [printer.header], readBy: printer, about: source, limits: limits)
     }
 
     /// The process knows only what the caller may read, so its messages are for the caller, but for the node's paths.

@@ -16,6 +16,7 @@ public struct QueryPlan: Sendable {
     }
 
     static let byteCountMax = 4 << 20
+    static let restoration = "RESET disabled_optimizers"
     /// The others would conclude too much from an empty table.
     private static let optimizers = "'expression_rewriter','filter_pushdown','cte_inlining','cte_filter_pusher'"
     private static let leavesWithoutTable: Set = [
@@ -41,17 +42,14 @@ public struct QueryPlan: Sendable {
         return conditions.contains { $0.admits(times) }
     }
 
-    /// They print one line, fail if the query is wrong, and leave no table behind.
+    /// They create the tables, print one line, and fail if the query is wrong. `restoration` has to follow.
     static func statements(for text: String, on schemas: [TableName: IcebergSchema]) -> [String] {
-        let tables = schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: QueriedTable($1).fields)) }
-        let planning = [
+        schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: QueriedTable($1).fields)) } + [
             "FROM (DESCRIBE FROM query(\(SQL.encoded(text)))) LIMIT 0",
             "SET VARIABLE unused=(SELECT string_agg(name) FROM duckdb_optimizers() WHERE name NOT IN (\(optimizers)))",
-            "SET disabled_optimizers=getvariable('unused')",
+            "SET disabled_optimizers=getvariable('unused')", "RESET VARIABLE unused",
             "SELECT json_serialize_plan(\(SQL.encoded(text)),optimize:=true,skip_null:=true,skip_empty:=true)",
-            "RESET disabled_optimizers", "RESET VARIABLE unused",
         ]
-        return tables + planning + schemas.keys.map { "DROP TABLE \($0.sql)" }
     }
 
     private mutating func collect(_ node: JSONValue) {

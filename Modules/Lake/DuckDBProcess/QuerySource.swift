@@ -18,6 +18,17 @@ struct QuerySource {
     /// What `json_serialize_sql` returns.
     let tree: JSONValue
 
+    /// The tree of the text's only statement, which is a SELECT.
+    func statement() throws(DuckDBFault) -> JSONValue {
+        if tree["error_type"] == "parser", let cause = tree["error_message"]?.stringValue {
+            throw .refused(message(String(cause.prefix(1_000)), at: Location(tree)?.start))
+        }
+        guard case .array(let statements)? = tree["statements"], statements.count == 1 else {
+            throw .refused("a query must be one SELECT statement; a PIVOT must list its values with IN")
+        }
+        return statements[0]
+    }
+
     /// What a statement that contains the query has failed with.
     ///
     /// DuckDB counts from the start of the text in which it met the error, and that may be a view or a macro of ours.

@@ -11,6 +11,7 @@ struct QuerySyntax {
     /// `WITH x AS (COPY …) SELECT 1` parses as a SELECT, so the parts of a query are checked too.
     private static let queries: Set = ["SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE"]
     private static let sources: Set = ["JOIN", "SUBQUERY", "EMPTY", "EXPRESSION_LIST", "PIVOT"]
+    private static let filters: Set = ["where_clause", "having", "qualify"]
     /// These make rows of their arguments alone.
     static let tableFunctions: Set = ["range", "generate_series", "unnest", "json_each", "json_tree"]
     /// These show the process, its settings or the paths of its files, or plan a query that was not checked.
@@ -20,21 +21,19 @@ struct QuerySyntax {
     ]
 
     private(set) var tables: Set<TableName> = []
-    /// Whether it has a DESCRIBE, or names `_timestamp`. No other query is worth the time of a plan.
-    private(set) var maySkipFiles = false
+    private(set) var hasSetOperation = false
+    /// Whether it changes its process in a way that no ROLLBACK undoes.
+    private(set) var outlastsTransaction = false
+    private var describes = false, namesTime = false, hasFilter = false
+
+    /// Whether it has a DESCRIBE, or both `_timestamp` and a filter. No other query is worth the time of a plan.
+    var maySkipFiles: Bool { describes || namesTime && hasFilter }
 
     private let source: QuerySource
 
     init(_ source: QuerySource) throws(DuckDBFault) {
         self.source = source
-        let answer = source.tree
-        if answer["error_type"] == "parser", let message = answer["error_message"]?.stringValue {
-            throw .refused(source.message(String(message.prefix(1_000)), at: QuerySource.Location(answer)?.start))
-        }
-        guard case .array(let statements)? = answer["statements"], statements.count == 1 else {
-            throw .refused("a query must be one SELECT statement; a PIVOT must list its values with IN")
-        }
-        try check(statements[0], isSource: false, with: [])
+        try check(source.statement(), isSource: false, with: [])
     }
 
     private func refusal(_ message: String, at node: JSONValue) -> DuckDBFault {
@@ -56,11 +55,16 @@ struct QuerySyntax {
         let type = node["type"]?.stringValue ?? ""
         if type.hasSuffix("_NODE"), !Self.queries.contains(type) { throw .refused("a query may only read") }
         if isSource { try checkSource(node, type, with: visible) }
-        if case let function = Self.text(node["function_name"]), Self.hiddenFunctions.contains(function) {
+        let function = node["function_name"].map { Self.text($0) } ?? ""
+        if Self.hiddenFunctions.contains(function) {
             throw refusal("the function \(function) is not available", at: node)
         }
-        if node["show_type"] == "DESCRIBE" || Self.text(node.list("column_names").last) == TableMetadata.timeColumn {
-            maySkipFiles = true
+        if function == "setseed" { outlastsTransaction = true }
+        if type == "SET_OPERATION_NODE" { hasSetOperation = true }
+        if node["show_type"] == "DESCRIBE" { describes = true }
+        if let name = node.list("column_names").last, Self.text(name) == TableMetadata.timeColumn { namesTime = true }
+        if type == "JOIN" || type == "SELECT_NODE" && members.contains(where: { Self.filters.contains($0.name) }) {
+            hasFilter = true
         }
         var visible = visible
         if case .array(let entries)? = node["cte_map"]?["map"] {

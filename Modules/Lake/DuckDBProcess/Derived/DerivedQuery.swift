@@ -36,7 +36,9 @@ public struct DerivedQuery: Sendable {
 
     package var valueAliases: ValueAliases { ValueAliases(in: syntax) }
 
-    package var columnCheck: ColumnCheck { ColumnCheck(source: QuerySource(text: text, tree: syntax), duckDB: duckDB) }
+    package var columnCheck: ColumnCheck {
+        ColumnCheck(source: QuerySource(text: text, tree: syntax), session: QuerySession(duckDB))
+    }
 
     /// The one table that is not a lookup. Also refuses all that the syntax alone rules out.
     public func stream(

@@ -10,7 +10,7 @@ import Text
 /// - SeeAlso: docs/guides/sql.md
 package struct ColumnCheck: Sendable {
     let source: QuerySource
-    let duckDB: DuckDB
+    let session: QuerySession
 
     /// DuckDB gives these errors for a plan that it could run, but cannot describe.
     private static let serializationErrors: [JSONValue?] = ["serialization", "not implemented"]
@@ -27,7 +27,7 @@ package struct ColumnCheck: Sendable {
         return { outline.mayRead($0) }
     }
 
-    /// Starts no process unless the query may read a marked column, has a `//`, or has a literal that may be rounded.
+    /// Asks DuckDB nothing unless the query may read a marked column, has a `//`, or has a literal that may be rounded.
     ///
     /// - Parameter showsResult: Whether a person gets the result, so that a cut time in it needs its original.
     /// - Returns: Nil also for a query that is wrong in another way, whose error running it will tell.
@@ -133,18 +133,9 @@ package struct ColumnCheck: Sendable {
         }
         let plan = SQL.plan(of: SQL.encoded(source.text))
         let error = "SELECT if((plan->>'error')='true',plan,'{}') FROM (SELECT \(plan) AS plan)"
-        let script = Script(
-            statements: tables(marking: []) + [error] + tables(marking: read) + ["SELECT \(plan)"],
-            memoryBytes: limits.memoryBytes, timeoutMilliseconds: limits.timeoutMilliseconds, isQuery: true,
-            outputBytesMax: 16 << 20)
-        let answers: [JSONValue]
-        do {
-            answers = try await script.values(by: duckDB)
-        } catch is ParseError {
-            throw .refused("the query is nested too deeply")
-        } catch {
-            throw Query.fault(error, in: source, files: [])
-        }
+        let answers = try await session.values(
+            of: tables(marking: []) + [error] + tables(marking: read) + ["SELECT \(plan)"], about: source,
+            limits: limits)
         guard answers.count == 2 else { throw .failed("it left a question unanswered") }
         return (answers[0], answers[1])
     }

@@ -166,7 +166,7 @@ import Text
         let limits = QueryLimits(
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
         let query = try await Query(
-            checking: "SELECT \(selection)", by: DuckDB(setting: installedDuckDB), limits: limits)
+            checking: "SELECT \(selection)", in: QuerySession(DuckDB(setting: installedDuckDB)), limits: limits)
         let exact = IcebergSchema(fields: [Self.field(1, "n", .double), Self.field(2, "later", .double)])
         let marked = IcebergSchema(fields: fields + [Self.field(4, "_rest", .string)])
         let tables: [TableName: ColumnRefusals.Table] = [

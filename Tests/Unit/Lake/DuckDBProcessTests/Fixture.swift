@@ -47,6 +47,14 @@ final class Fixture {
     }
 }
 
+extension Query {
+    /// In a session of its own.
+    convenience init(checking text: String, by duckDB: DuckDB, limits: QueryLimits) async throws(DuckDBFault) {
+        let session = QuerySession(duckDB, scratchFolder: FileManager.default.temporaryDirectory.path)
+        try await self.init(checking: text, in: session, limits: limits)
+    }
+}
+
 func field(_ id: Int, _ name: String, _ type: IcebergType) -> IcebergField {
     IcebergField(id: id, name: name, type: type)
 }

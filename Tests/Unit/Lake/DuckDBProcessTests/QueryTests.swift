@@ -25,7 +25,7 @@ struct QueryTests {
                 SELECT id, price, '
                 .print NaN "\\' AS text, 2::HUGEINT << 100 AS big FROM ids JOIN Shop.Orders USING (id)
                 WHERE id NOT IN (SELECT id FROM memory.temp.empty) ORDER BY id DESC; -- the end
-                """, by: fixture.duckDB, limits: Fixture.limits, expecting: [fixture.path("")])
+                """, by: fixture.duckDB, limits: Fixture.limits)
         #expect(query.tables.map(\.description) == ["shop.orders", "temp.empty"])
         let result = try await query.run(
             on: [

@@ -8,41 +8,65 @@ internal import Tenancy
 final class QueryTurns: Sendable {
     final class Turn: Sendable {
         let account: String
+        /// Ends when the turn begins.
+        fileprivate let wait = AsyncStream.makeStream(of: Never.self)
+
         init(of account: String) { self.account = account }
+    }
+
+    private struct Turns {
+        /// Each oldest first.
+        var running: [Turn] = [], waiting: [Turn] = []
+
+        mutating func admit(upTo countMax: Int) {
+            while running.count < countMax, let next = waiting.min(by: { load(of: $0) < load(of: $1) }) {
+                waiting.removeAll { $0 === next }
+                running.append(next)
+                next.wait.continuation.finish()
+            }
+        }
+
+        private func load(of turn: Turn) -> Int { running.count { $0.account == turn.account } }
     }
 
     private static let waitingCountMax = 64
     private static let waitingCountMaxOfAccount = 16
 
-    /// Each oldest first.
-    private let turns = Mutex<(running: [Turn], waiting: [Turn])>(([], []))
+    private let countMax: Int
+    private let turns = Mutex(Turns())
+
+    init(countMax: Int) { self.countMax = countMax }
 
     /// Nil if the queue is full, or `patience` runs out. The caller has to `end` its turn.
-    func take(of countMax: Int, for account: Account, within patience: Duration, _ clock: PortalClock) async throws
-        -> Turn?
-    {
-        let (turn, end) = (Turn(of: account.email), clock.uptime + patience)
-        let hasRoom = turns.withLock { turns in
+    func take(for account: Account, within patience: Duration, _ clock: PortalClock) async throws -> Turn? {
+        let turn = Turn(of: account.email)
+        let isWaiting = turns.withLock { turns in
+            guard turns.waiting.count < Self.waitingCountMax,
+                turns.waiting.count(where: { $0.account == turn.account }) < Self.waitingCountMaxOfAccount
+            else { return false }
             turns.waiting.append(turn)
-            return turns.waiting.count <= Self.waitingCountMax
-                && turns.waiting.count { $0.account == turn.account } <= Self.waitingCountMaxOfAccount
+            turns.admit(upTo: countMax)
+            return turns.waiting.last === turn
         }
-        defer { turns.withLock { $0.waiting.removeAll { $0 === turn } } }
-        while hasRoom, clock.uptime < end {
-            let isNext = turns.withLock { turns in
-                let running = turns.running
-                let load = { (turn: Turn) in running.count { $0.account == turn.account } }
-                guard running.count < countMax, turns.waiting.min(by: { load($0) < load($1) }) === turn else {
-                    return false
-                }
-                turns.running.append(turn)
-                return true
+        if isWaiting {
+            await withTaskGroup { group in
+                group.addTask { for await _ in turn.wait.stream {} }
+                group.addTask { try? await clock.sleep(for: patience) }
+                await group.next()
+                group.cancelAll()
             }
-            if isNext { return turn }
-            try await clock.sleep(for: .milliseconds(20))
         }
+        if !Task.isCancelled, turns.withLock({ $0.running.contains { $0 === turn } }) { return turn }
+        end(turn)
+        try Task.checkCancellation()
         return nil
     }
 
-    func end(_ turn: Turn) { turns.withLock { $0.running.removeAll { $0 === turn } } }
+    func end(_ turn: Turn) {
+        turns.withLock { turns in
+            turns.running.removeAll { $0 === turn }
+            turns.waiting.removeAll { $0 === turn }
+            turns.admit(upTo: countMax)
+        }
+    }
 }

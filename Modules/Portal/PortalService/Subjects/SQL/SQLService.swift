@@ -18,12 +18,15 @@ internal import Transport
 package struct SQLService: SubjectService {
     /// What a portal with a lake keeps between queries.
     struct State {
-        let turns = QueryTurns()
+        let turns: QueryTurns
+        let sessions: SessionPool
         let cache: TableCache
         let exports: ResultSpool.Room
         let processorCount = ProcessLimits.current().processorCount
 
         init(_ access: LakeAccess, logger: Logger) {
+            turns = QueryTurns(countMax: access.settings[.sqlConcurrency])
+            sessions = SessionPool(idleCountMax: access.settings[.sqlSessionCountMax])
             cache = TableCache(access)
             exports = ResultSpool.Room(byteCountMax: access.settings[.sqlCacheBytes])
             guard let gap = SQLSandbox.gap else { return }
@@ -41,6 +44,8 @@ package struct SQLService: SubjectService {
         case rows, export
         /// Only the columns and their types.
         case description
+
+        var isSpooled: Bool { self == .rows || self == .export }
     }
 
     struct Outcome {
@@ -110,7 +115,6 @@ package struct SQLService: SubjectService {
             throw TenancyRefusal.invalid(field: "limit", "has to be at least 1", validValue: "100")
         }
         let text = String(new.query.trimmingPrefix("\u{feff}"))
-        let spool = form == .rows || form == .export ? try spool(for: account) : nil
         let (rowCountMax, byteCountMax): (Int, Int) =
             switch form {
             case .answer(let byteCountMax): (min(new.limit ?? .max, self.rowCountMax), byteCountMax)
@@ -130,27 +134,36 @@ package struct SQLService: SubjectService {
                 columns: ["name"], types: ["VARCHAR"], rows: shown.map { [.string($0)] },
                 isCut: shown.count < names.count,
                 tables: [], milliseconds: 0)
+            let spool = form.isSpooled ? try spool(for: account) : nil
             spool?.finish(with: RowBatch(answer.rows, columnCount: 1))
             return Outcome(answer: answer, spool: spool)
         }
-        let slot = try await slot(in: cluster, for: account)
-        defer { slot.release() }
-        func limits() -> QueryLimits { slot.limits(rowCountMax: rowCountMax, byteCountMax: byteCountMax) }
-
-        var folders: [String] = []
-        for name in Self.likelyTables(in: text) {
-            guard let entry = try? await lakeService.served(name, in: cluster.name, to: account) else { continue }
-            if let folder = state.cache.folder(of: entry) { folders.append(folder) }
+        return try await withSession(of: .tables, in: cluster, for: account) { member, slot, account in
+            resources = []
+            return try await run(
+                text, in: cluster, as: form, for: account, by: member, during: slot, since: start, noting: &resources
+            ) { slot.limits(rowCountMax: rowCountMax, byteCountMax: byteCountMax) }
         }
-        let query = try await Query(checking: text, by: slot.duckDB, limits: limits(), expecting: folders)
+    }
+
+    /// - Parameter start: An uptime.
+    private func run(
+        _ text: String, in cluster: ClusterEnvironment, as form: Form, for account: Account,
+        by member: SessionPool.Member, during slot: QuerySlot, since start: Duration, noting resources: inout [String],
+        _ limits: () -> QueryLimits
+    ) async throws -> Outcome {
+        let query = try await Query(checking: text, in: member.session, limits: limits())
         guard query.tables.count <= Self.tableCountMax else {
             throw DuckDBFault.refused("a query reads at most \(Self.tableCountMax) tables")
         }
         let tables = try await tables(of: query, during: slot, in: cluster, for: account, noting: &resources)
+        member.note(tables.editions)
         guard form != .description else { return try await describe(query, written: text, on: tables, limits) }
+        let spool = form.isSpooled ? try spool(for: account) : nil
         let (lent, outcome) = try await execute(query, on: tables, into: spool, limits)
         // A query that has run costs the size of the files that it needs, also if it ran away or its caller has left.
         switch outcome {
+        case .failure(.cancelled) where member.session.isRevoked: break
         case .success, .failure(.timedOut), .failure(.outOfMemory), .failure(.cancelled): await tables.meter(lent)
         case .failure: break
         }
@@ -158,10 +171,12 @@ package struct SQLService: SubjectService {
         try await tables.requireUnchanged()
         if case .failure(.refused(let cause)) = outcome { throw DuckDBFault.refused(tables.explain(cause, of: text)) }
         let result = try outcome.get()
+        if let spool { try requireState().sessions.watch(spool, of: tables.editions, for: account) }
         if spool != nil, result.isCutOff {
             let rule =
-                "has more than \(byteCountMax >> 20) MiB of rows (three quarters of myelin.sql.cache.bytes), or a row "
-                + "of more than \(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or Spark"
+                "has more than \(limits().byteCountMax >> 20) MiB of rows (three quarters of myelin.sql.cache.bytes), "
+                + "or a row of more than \(ResultSpool.rowByteCountMax >> 20) MiB. Export it in parts, or use Trino or "
+                + "Spark"
             throw TenancyRefusal.invalid(field: "query", rule, validValue: "")
         }
         let answer = QueryAnswer(
@@ -213,9 +228,7 @@ package struct SQLService: SubjectService {
         let end = clock.uptime + timeout
         // A query that has waited keeps most of its time.
         let patience = min(clock.duration(of: .queryTurn), timeout / 3)
-        guard
-            let turn = try await state.turns.take(of: settings[.sqlConcurrency], for: account, within: patience, clock)
-        else {
+        guard let turn = try await state.turns.take(for: account, within: patience, clock) else {
             let cause = "the portal runs \(settings[.sqlConcurrency]) queries already (myelin.sql.concurrency)"
             throw ClusterTrouble.unable(environment: cluster.name, because: cause)
         }
@@ -244,14 +257,6 @@ package struct SQLService: SubjectService {
             }
         }
         preconditionFailure("a query with all files has no plan that could be outdated")
-    }
-
-    /// The first words with one dot. Only DuckDB's parser knows which tables the query reads.
-    package static func likelyTables(in text: String) -> Set<String> {
-        let words = text.prefix(4_000).lowercased().filter { $0 != "\"" }.split {
-            !$0.isLetter && !$0.isNumber && !"._".contains($0)
-        }
-        return Set(words.filter { $0.count { $0 == "." } == 1 }.prefix(tableCountMax).map(String.init))
     }
 
     func refusal(for fault: DuckDBFault, in cluster: ClusterEnvironment) -> any Error {

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import DuckDBProcess
+internal import Primitives
+package import Tenancy
+
+extension SQLService {
+    /// Lends the account's session for PostgreSQL's catalog, which can open no file, under a turn like any query's.
+    ///
+    /// - Parameter body: Gets the limits with the time that is left, for all rows up to `answerByteCountMax`. It has to
+    ///   set up a session whose `note` is nil. Its `DuckDBFault` becomes the refusal that a query would get.
+    package func withCatalogSession<Value>(
+        in environment: String?, for account: Account, _ body: (QuerySession, () -> QueryLimits) async throws -> Value
+    ) async throws -> Value {
+        let cluster = try self.environment(environment)
+        do {
+            return try await withSession(of: .catalog, in: cluster, for: account) { member, slot, _ in
+                try await body(member.session) { slot.limits(rowCountMax: .max, byteCountMax: Self.answerByteCountMax) }
+            }
+        } catch let fault as DuckDBFault {
+            throw refusal(for: fault, in: cluster)
+        }
+    }
+
+    /// Waits for a turn, and runs `body` with a session of the account.
+    ///
+    /// A session also ends for a table that only an earlier query has read. `body` then runs again in another one, with
+    /// the account as it is now, and within the same time limit.
+    func withSession<Value>(
+        of kind: SessionPool.Kind, in cluster: ClusterEnvironment, for account: Account,
+        _ body: (SessionPool.Member, QuerySlot, Account) async throws -> Value
+    ) async throws -> Value {
+        let (pool, folder) = (try requireState().sessions, try lakeService.requireAccess().cacheFolder)
+        let slot = try await slot(in: cluster, for: account)
+        defer { slot.release() }
+        var account = account
+        while true {
+            let session = QuerySession(slot.duckDB, scratchFolder: folder)
+            let member = pool.lend(like: .init(session, of: kind, for: account, in: cluster.name))
+            defer { pool.giveBack(member, at: clock.uptime) }
+            if case let editions = member.editions, !editions.isEmpty, await !mayKeep(editions, for: account) {
+                member.session.revoke()
+            }
+            member.session.endProcessIfUnfit()
+            do {
+                return try await body(member, slot, account)
+            } catch DuckDBFault.cancelled where member.session.isRevoked && !Task.isCancelled {
+                guard clock.uptime < slot.end else { throw DuckDBFault.timedOut }
+                account = try await requireEnabled(account)
+            }
+        }
+    }
+
+    /// The account as it is now. Rights such as a platform administrator's are part of it.
+    func requireEnabled(_ account: Account) async throws -> Account {
+        guard let now = try await store.read({ try $0.accounts.caller(named: account.email) }), !now.isDisabled,
+            now.createdAt == account.createdAt
+        else { throw TenancyRefusal.forbidden(needs: "an account that is enabled") }
+        return now
+    }
+
+    /// False also if the rows cannot be read.
+    func mayKeep(_ editions: Set<TableCache.Edition>, for account: Account) async -> Bool {
+        (try? await isCurrent(editions, for: requireEnabled(account))) == true
+    }
+}
+
+extension Job {
+    /// Ends DuckDB's idle sessions, and the sessions and spools that have what their account may no longer read.
+    package static let sqlSessions = Job.repeating("SQL sessions", seconds: 1, needs: .nothing) { worker in
+        let sql = worker.service.sql
+        await sql.state?.sessions.review(at: worker.clock.uptime, mayKeep: sql.mayKeep)
+    }
+    .woken(by: [.pending { $0.sql.state?.sessions.isEmpty == false }])
+}
