@@ -273,6 +273,33 @@ struct CSVLoadingTests {
     }
 
     @Test(
+        "Protobuf's bytes without an escape load only if the file or the user tells whether they are Base64",
+        arguments: [
+            ("b\r\nabcd", [], nil), ("m\r\n" + CSVWriter.cell(#"{"k":"abcd"}"#), [], nil),
+            ("b\r\nabcd", ["b"], [#"{"b":"abcd"}"#]), ("b,_key\r\nabcd,k", [], [#"{"b":"YWJjZA=="}"#]),
+            ("b\r\nabcd\r\n\\xFF", [], [#"{"b":"YWJjZA=="}"#, #"{"b":"/w=="}"#]),
+        ] as [(String, [String], [String]?)])
+    func plainBytes(file: String, textColumns: [String], values: [String]?) throws {
+        let text = #"syntax = "proto3"; message R { bytes b = 1; map<string, bytes> m = 3; }"#
+        let part = RecordEncoder.Part(
+            try ParsedSchema(.protobuf, SchemaSource(text)), id: SchemaID(1), name: "s", messageIndexes: [0])
+        var options = FileOptions(.csv)
+        options.textColumns = textColumns
+        do {
+            let loaded = try LoadedFile(Array("\u{feff}\(file)".utf8), options, schema: part)
+            #expect(loaded.values == values)
+        } catch {
+            #expect(values == nil && "\(error)".contains("which can be Base64"), "\(error)")
+        }
+    }
+
+    @Test("an export with an infinity loads back")
+    func exportedInfinity() throws {
+        let file = "\u{feff}until,_rest\r\ninfinity," + CSVWriter.cell(#"{"until":"infinity"}"#, marksAsText: true)
+        #expect(try LoadedFile(Array(file.utf8), FileOptions(.csv)).values == [#"{"until":"infinity"}"#])
+    }
+
+    @Test(
         "an export gets back what `_rest` has, if the file tells where it belongs",
         arguments: [
             (#"{"n":1.25}"#, #"{"n":1.25,"l":[{"at":"2027-01-05T08:00:00Z"}]}"#),

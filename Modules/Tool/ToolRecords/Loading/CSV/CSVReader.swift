@@ -50,7 +50,10 @@ struct CSVReader: RowReader {
                 if try write(hasGuards ? cell.unguarded(in: bytes) : cell, in: bytes, member.column, &json) {
                     if let blobs = member.column.blobs, let value = try? JSONValue(parsing: Array(json[valueStart...]))
                     {
-                        json.replaceSubrange(valueStart..., with: blobs.restoring(in: value).text.utf8)
+                        guard let restored = blobs.restoring(in: value) else {
+                            throw unclearBytes(cell, in: bytes, member.column)
+                        }
+                        json.replaceSubrange(valueStart..., with: restored.text.utf8)
                     }
                     continue
                 }
@@ -62,6 +65,16 @@ struct CSVReader: RowReader {
         }
         json.append(UInt8(ascii: "}"))
         return rows.scanner.line
+    }
+
+    private func unclearBytes(_ cell: CSVCell, in bytes: SharedBytes, _ column: ColumnPlan.Column) -> Failure {
+        Failure(
+            "\(CellExample(cell, in: bytes, line: rows.scanner.line)) in column '\(column.name)', which can be Base64, "
+                + "or the bytes themselves as a query exports them",
+            advice: [
+                "For Base64: --text-column '\(column.name)'",
+                "For an export: select _key too, which shows that the file is one.",
+            ])
     }
 
     /// - Returns: False if the cell stands for a missing value, for which nothing is written.

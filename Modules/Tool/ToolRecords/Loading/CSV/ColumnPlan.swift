@@ -35,6 +35,8 @@ struct ColumnPlan {
         let isMixed: Bool
         /// Whether the user has said that it has numbers.
         let isNumber: Bool
+        /// Whether the user has said that its cells stay as they are.
+        let isVerbatim: Bool
         /// Whether cells that are objects and arrays in JSON stand for these.
         let mayBeNested: Bool
     }
@@ -72,8 +74,9 @@ struct ColumnPlan {
             if isNumber || known == .number && options.knownTypes.quantities.contains(name) {
                 profile.assumeQuantities()
             }
+            let isVerbatim = options.textColumns.contains { $0 == name || $0 == written }
             let isOnlyText =
-                options.textColumns.contains { $0 == name || $0 == written } || profile.isMarkedAsText
+                isVerbatim || profile.isMarkedAsText
                 || export?.columns.contains(written) == true && ExportedRecord.textColumns.contains(written)
             let showsKinds = hasGuards || isDownload || layout.hasByteOrderMark && !profile.spellings.hasUnquotedText
             let isMixed = showsKinds && profile.spellings.isMixed && field?.kind == nil && !isOnlyText && !isNumber
@@ -82,7 +85,8 @@ struct ColumnPlan {
                 ?? (isOnlyText || isMixed || known == .text && !isNumber)
             return Source(
                 index: index, name: name, profile: profile, field: field, known: known, isText: isText,
-                isMixed: isMixed, isNumber: isNumber, mayBeNested: layout.hasByteOrderMark || known == .json)
+                isMixed: isMixed, isNumber: isNumber, isVerbatim: isVerbatim,
+                mayBeNested: layout.hasByteOrderMark || known == .json)
         }
         let renamed = zip(sources, names).filter { $0.name != $1.name }.map { source, _ in source.name }
         if !renamed.isEmpty { notes.append("names are spelled as in the topic's records: \(Self.list(renamed))") }
@@ -108,11 +112,14 @@ struct ColumnPlan {
             throw Failure("column '\(other.name)' cannot be read as numbers\(example)")
         }
         try checkPlaceholders(sources.filter { kind(of: $0) == .number || kind(of: $0) == .boolean })
+        let isKnownExport =
+            export != nil || hasGuards
+            || sources.contains { $0.profile.hasByteEscape && $0.field.map(ExportedBlobs.isBytes) == true }
         columns = sources.map { source in
             var column = Column(index: source.index, name: source.field?.name ?? source.name, kind: kind(of: source))
             if let fields { column.emptyValue = fields.emptyValue(of: source.field) }
-            if hasTableNames, let fields, let field = source.field {
-                column.blobs = ExportedBlobs(in: field, of: fields.format, isKnownExport: export != nil)
+            if hasTableNames, !source.isVerbatim, let fields, let field = source.field {
+                column.blobs = ExportedBlobs(in: field, of: fields.format, isKnownExport: isKnownExport)
             }
             column.takesEmptyText =
                 [.text, .mixed].contains(column.kind)

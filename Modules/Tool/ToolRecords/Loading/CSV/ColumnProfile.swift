@@ -87,6 +87,8 @@ struct ColumnProfile {
     private(set) var guardedNumberCount: Int64 = 0
     /// Whether one of those has no quotation marks, which an export puts around every text that it guards.
     private(set) var hasLongNumber = false
+    /// Whether a cell has `\x`, with which an export spells a byte, and which Base64 cannot have.
+    private(set) var hasByteEscape = false
     private(set) var assumesQuantities = false
     private var withPoint = Numbers()
     private var withComma = Numbers()
@@ -123,6 +125,9 @@ struct ColumnProfile {
                 return
             case .boolean?: booleanCount += 1
             case .total?, nil:
+                hasByteEscape =
+                    hasByteEscape
+                    || range.dropLast().contains { bytes[$0] == .backslash && bytes[$0 + 1] == UInt8(ascii: "x") }
                 if cell.isGuardedNumber(in: bytes) {
                     guardedNumberCount += 1
                     if !cell.isQuoted { hasLongNumber = true }

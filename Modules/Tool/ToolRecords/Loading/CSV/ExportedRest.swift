@@ -66,8 +66,8 @@ enum ExportedRest {
         case (.array(let cells), .array(let originals)):
             return cells.count == originals.count
                 && zip(cells, originals).allSatisfy { $0 == $1 || isRounding($0, of: $1) }
-        case (.string(let text), "infinity"): return text.hasPrefix("9999-12-31")
-        case (.string(let text), "-infinity"): return text.hasPrefix("0001-01-01")
+        case (.string(let text), "infinity"): return cell == original || text.hasPrefix("9999-12-31")
+        case (.string(let text), "-infinity"): return cell == original || text.hasPrefix("0001-01-01")
         case (.string(let text), .string(let exact)):
             return TimeText.parse(text).map { $0 == TimeText.parse(exact) } == true
         case (.number(let text), .number(let exact)), (.string(let text), .number(let exact)):
