@@ -33,5 +33,7 @@ public struct LocalTable: Sendable {
     /// - Parameters:
     ///   - shown: The schema without the columns that the query hides.
     ///   - linesPath: A file into which the caller has written `openLines`; nil if there are none.
-    func rows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String { QueriedTable(shown).rows(of: files) }
+    func rows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
+        InfiniteTimes(in: shown).restored(in: QueriedTable(shown).rows(of: files))
+    }
 }

@@ -7,7 +7,7 @@ internal import Primitives
 internal import Text
 
 extension StoredRow {
-    /// The cells of which `_rest` has an original with more digits.
+    /// The cells of which `_rest` has an original with more digits, or an infinity.
     ///
     /// `_rest` names a field as the record's schema did, which an alias may have changed since. It also has members
     /// that had no column at the time. So an original belongs to the cells that have its rounded value, and its name
@@ -21,8 +21,9 @@ extension StoredRow {
             Self.leaves(of: member.value).flatMap { original in
                 let all = cells.filter { Self.isRounding($0.value, $0.type, of: original) }
                 let named = all.filter { $0.path.allSatisfy { member.name.contains(ColumnName.field(of: $0)) } }
-                return (named.isEmpty ? all : named).compactMap { cell in
-                    cell.type.inexactness.map { InexactValue(kind: $0.kind, path: cell.path) }
+                return (named.isEmpty ? all : named).map { cell in
+                    let isInfinity = original == "infinity" || original == "-infinity"
+                    return InexactValue(kind: isInfinity ? .infinity : cell.type.inexactKinds[0], path: cell.path)
                 }
             }
         }
@@ -39,7 +40,7 @@ extension StoredRow {
             }
         case .list(let element): Line.elements(cell).flatMap { cells(in: $0, element.type, at: path) }
         case .map(_, let value): Line.elements(cell).flatMap { cells(in: $0["v"] ?? .null, value.type, at: path) }
-        default: cell == .null || type.inexactness == nil ? [] : [(path, type, cell.stringValue ?? cell.text)]
+        default: cell == .null || type.inexactKinds.isEmpty ? [] : [(path, type, cell.stringValue ?? cell.text)]
         }
     }
 
@@ -54,6 +55,10 @@ extension StoredRow {
 
     private static func isRounding(_ cell: String, _ type: IcebergType, of original: JSONValue) -> Bool {
         switch (type, original) {
+        case (_, "infinity"), (_, "-infinity"):
+            guard type.inexactKinds.contains(.infinity), let count = Int64(cell) else { return false }
+            let day = type == .date ? count : count.floorDivided(by: 86_400_000_000).0
+            return day == (original == "infinity" ? Row.days.upperBound : Row.days.lowerBound)
         case (.timestamp, .string(let text)), (.timestamptz, .string(let text)):
             guard let time = ISOTime(bytes: SharedBytes(text)) else { return false }
             return !time.isExact && time.microseconds == Int64(cell)

@@ -16,7 +16,7 @@ package struct MarkSurvey {
     package func columns(toReadOf file: DataFile) -> Set<Int>? {
         func isOpen(_ field: IcebergField) -> Bool {
             guard case .structure(let members) = field.type.innermost else {
-                return field.type.inexactness != nil && field.mark == nil
+                return field.type.inexactKinds != field.inexactKinds
             }
             return members.contains(where: isOpen)
         }
@@ -26,7 +26,7 @@ package struct MarkSurvey {
         else { return nil }
         // A marked column still claims its own originals.
         let fields = layout.fields.filter { field in
-            IcebergSchema(fields: [field]).allFields.contains { $0.type.inexactness != nil }
+            IcebergSchema(fields: [field]).allFields.contains { !$0.type.inexactKinds.isEmpty }
         }
         return layout.ids(with: [.rest]).union(fields.map(\.id))
     }

@@ -25,6 +25,8 @@ package final class RowWidener {
     private let row = Row()
     /// With the `wideningCount` for which it was made.
     private var converter: (value: CellConverter, wideningCount: Int)?
+    /// With the schema for which it was made.
+    private var newLayout: (schema: IcebergSchema, value: RowLayout)
     private var rawRows: RawRowReader?
     private var logicalTypes: [Int: ConnectLogicalType] = [:]
     /// The columns from before `inferAgain`, and how often they had to come back.
@@ -46,7 +48,8 @@ package final class RowWidener {
         plans.keepsMaskedColumns = true
         plans.declare(declared)
         self.stored = stored
-        var keys = RowLayout(stored).own.mapValues { "\($0.id)" }
+        newLayout = (stored, RowLayout(stored))
+        var keys = newLayout.value.own.mapValues { "\($0.id)" }
         errorKey = keys.removeValue(forKey: .error) ?? ""
         typeKey = keys[.type] ?? ""
         ownKeys = Set(keys.values)
@@ -94,7 +97,8 @@ package final class RowWidener {
         }
         let line = rawRows?.line(for: old) ?? convertedLine(for: old)
         if StoredRow(line, in: old.layout)[.rest] != nil {
-            plans.mark(for: StoredRow(line, in: RowLayout(schema)).inexactValues)
+            if newLayout.schema != schema { newLayout = (schema, RowLayout(schema)) }
+            plans.mark(for: StoredRow(line, in: newLayout.value).inexactValues)
         }
         return SharedBytes(line.text + "\n")
     }

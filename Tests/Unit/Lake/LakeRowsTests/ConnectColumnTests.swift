@@ -79,6 +79,7 @@ struct ConnectColumnTests {
             #expect(
                 try table.row(Record(value: Self.wrapped(#"{"f":\#(stored)}"#, ["f": schema]))) == #"{"f":\#(cell)}"#)
             #expect(table.columns == "f \(column)")
+            #expect((table.writer.schema.fields[0].mark?.hasInfinities == true) == cell.contains("infinity"))
             #expect(table.writer.schema.mixedColumns.isEmpty != (column == "string" && schema.hasPrefix(Self.decimal)))
             for wrong in ["true", "[]", #""?""#, #"{"scale":2147483647,"value":"AQ=="}"#] {
                 let row = try table.row(Record(value: Self.wrapped(#"{"f":\#(wrong)}"#, ["f": schema])))

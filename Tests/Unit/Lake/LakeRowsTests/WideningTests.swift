@@ -360,6 +360,23 @@ struct WideningTests {
         #expect(schema.columns(marked: .cutTimes) == ["paid"])
     }
 
+    @Test("that holds for infinities, also beside cut times, and not for a day that is meant as it is")
+    func releasedInfinities() throws {
+        let fields = zip(31..., [("until", IcebergType.date), ("last", .date), ("since", .timestamp)])
+            .map { IcebergField(id: $0, name: $1.0, type: $1.1) }
+        let lines: [JSONValue] = [
+            [
+                "31": 2_932_896, "32": 2_932_896, "33": .number("-62135596800000000"),
+                "_rest": #"{"until":"infinity","since":"-infinity"}"#,
+            ], ["33": 1_000_000, "_rest": #"{"since":"1970-01-01T00:00:01.000000001"}"#],
+        ]
+        let schema = try StoredTable(fields, rules: "Column rules 2", lines: lines).surveyed
+        #expect(
+            schema.fields.prefix(3).map(\.mark) == [
+                .infinities(besideCutTimes: false), nil, .infinities(besideCutTimes: true),
+            ])
+    }
+
     @Test("a row without _value keeps its cell when plain JSON widens the column")
     func mixedFormats() throws {
         let fields = ["n": "long", "at": logical("long", "timestamp-millis")] as KeyValuePairs
