@@ -41,7 +41,8 @@ package struct ColumnRefusals {
             let path = column.path.joined(separator: ".")
             let cause = ColumnMark.roundedNumbers.advice(at: path, topic: tables[name]?.topic ?? "")
             let originals = Self.originals(of: column) { $0 }
-            throw .refused("in \(name), \(cause). To accept that, cast \(column.ownCast). \(originals)")
+            let cast = "cast \(column.ownCast) wherever the query reads it"
+            throw .refused("in \(name), \(cause). To accept that, \(cast). \(originals)")
         }
         try await require(check, showsResult: true, limits: limits)
     }

@@ -68,7 +68,7 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
         switch kind {
         case .time: "nanoseconds in '\(field)', and the output would keep only its microseconds"
         case .number: "a number in '\(field)' with more digits than its column, and the query would see it rounded"
-        case .infinity: "an infinity in '\(field)', and the output would have the year 1 or 9999 in its place"
+        case .infinity: "an infinity in '\(field)', and the query would see the year 1 or 9999 in its place"
         }
     }
 }

@@ -17,8 +17,6 @@ struct ExactnessNeeds {
     private init(of fields: [IcebergField], in table: TableName, _ analysis: DerivedAnalysis) {
         // The result gets these times untruncated, be it as a timestamp, a text or a number.
         let times = analysis.columns.flatMap { $0.spelled.union($0.type.holdsTime ? $0.untruncated : []) }
-        // The first and the last time compare as the infinities do.
-        let passed = analysis.columns.filter { $0.type != .scalar("BOOLEAN") }.flatMap(\.sources)
         for column in LeafColumn.all(in: fields) {
             let path = column.path
             func isAmong(_ fields: some Sequence<SourceField>) -> Bool {
@@ -27,14 +25,13 @@ struct ExactnessNeeds {
             func need(_ kind: InexactValue.Kind, accepting remedy: String) {
                 needs[kind, default: [:]][path] = .consent(kind, field: path.joined(separator: "."), remedy: remedy)
             }
+            let cast = "cast \(column.ownCast) wherever it reads that column"
             switch column.type {
             case .float, .double, .decimal:
-                guard isAmong(analysis.usedFields), !analysis.casts.accept(column) else { continue }
-                need(.number, accepting: "cast \(column.ownCast)")
+                guard isAmong(analysis.uncastFields) else { continue }
+                need(.number, accepting: cast)
             case .date, .timestamp, .timestamptz:
-                if isAmong(passed), !analysis.casts.accept(column) {
-                    need(.infinity, accepting: "cast \(column.ownCast)")
-                }
+                if isAmong(analysis.fieldsNeedingInfinity) { need(.infinity, accepting: cast) }
                 guard isAmong(times) else { continue }
                 let call = column.truncation
                 need(
@@ -50,10 +47,11 @@ struct ExactnessNeeds {
         for table in plan.query.analysis.lookups {
             let schema = IcebergSchema(fields: plan.query.usedColumns(of: table))
             let needs = ExactnessNeeds(of: schema.recordFields, in: table, plan.query.analysis).needs
-            for (path, field) in schema.markedColumns where field.mark?.kinds == nil {
-                let kind: InexactValue.Kind = field.mark == .cutTimes ? .time : .number
-                guard case .consent(_, let name, let remedy)? = needs[kind]?[path] else { continue }
-                return .inexactLookup(table, kind, field: name, remedy: remedy)
+            for (path, field) in schema.markedColumns {
+                for kind in field.inexactKinds {
+                    guard case .consent(_, let name, let remedy)? = needs[kind]?[path] else { continue }
+                    return .inexactLookup(table, kind, field: name, remedy: remedy)
+                }
             }
         }
         return nil

@@ -30,7 +30,10 @@ public struct DerivedAnalysis: Sendable {
     public let selectsAllFields: Bool
     package let valueAliases: ValueAliases
     package let operations: QueryOperations
-    package let casts: WrittenCasts
+    /// The fields whose digits the query reads in some place without one of the `WrittenCasts`.
+    package let uncastFields: Set<SourceField>
+    /// Those of them in which the first or the last time would not do for an infinity.
+    package let fieldsNeedingInfinity: Set<SourceField>
 
     /// The result stays the same if the table's other columns are null.
     public func usedColumns(of table: TableName) -> Set<String> {

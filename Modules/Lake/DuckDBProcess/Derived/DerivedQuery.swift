@@ -62,28 +62,35 @@ public struct DerivedQuery: Sendable {
         var stars = StarRewriter(for: syntax, stream: stream, schemas: schemas)
         let meant = starOmitsMetadata ? stars.rewrite(syntax).node : syntax
         let traced = try Self.traced(meant, for: stream)
-        let rewriting = Self.writing(traced)
+        let rewriting = SyntaxTree.writing(traced)
         let variants = tables.count > 1 ? MatchProbe.variants(of: traced, stream: stream, schemas: schemas) : []
-        let probing = variants.map(Self.writing).flatMap { [Self.planning($0), "SELECT to_json(\($0))"] }
+        let probing = variants.map(SyntaxTree.writing).flatMap { [Self.planning($0), "SELECT to_json(\($0))"] }
         let creations = schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: $1.fields)) }
         // Only in the author's own text does an error have its place.
-        let original = meant == syntax ? SQL.encoded(text) : Self.writing(meant)
+        let original = meant == syntax ? SQL.encoded(text) : SyntaxTree.writing(meant)
         let questions = [
             "SELECT to_json(list({name:column_name,type:column_type})) FROM (DESCRIBE FROM query(\(original)))",
-            Self.planning(original),
+            Self.planning(original), Self.planning(SyntaxTree.writing(WrittenCasts.marked(meant))),
             "ALTER TABLE \(stream.sql) ADD \(SQL.name(DerivedAnalysis.recordColumn)) BIGINT",
             Self.planning(rewriting), "SELECT to_json(\(rewriting))", "SELECT to_json(\(original))",
         ]
         let answers = try await Self.answers(
-            to: creations + questions + probing, count: 5 + probing.count, about: QuerySource(text: text, tree: syntax),
+            to: creations + questions + probing, count: 6 + probing.count, about: QuerySource(text: text, tree: syntax),
             by: duckDB,
             limits: limits)
         let lineage = try PlanLineage(answers[1], stream: stream, schemas: schemas)
-        guard case .array(let described) = answers[0], let tracedText = answers[3].stringValue,
+        guard case .array(let described) = answers[0], let tracedText = answers[4].stringValue,
             described.count == lineage.result.columns.count, described.count == lineage.types.count
         else { throw .unavailable(.failed("its plan does not have the query's columns")) }
-        try Self.checkTrace(answers[2], against: lineage)
-        let marks = try await textMarks(of: answers[4].stringValue ?? text, lineage)
+        try Self.checkTrace(answers[3], against: lineage)
+        // If the query cannot be planned with the markers, no cast counts.
+        let cast = (try? PlanLineage(answers[2], stream: stream, schemas: schemas, focus: .numbers)) ?? lineage
+        let uncastValues = zip(cast.result.columns, lineage.types).filter { $1 != .scalar("BOOLEAN") }.map(\.0)
+        let uncastFields = cast.uses.all(with: cast.result.columns)
+        // The first and the last time compare as the infinities do, except with an infinity itself.
+        let namesInfinity = ["isinf", "isfinite", "'inf", "'-inf", "9999-12-31", "0001-01-01"]
+            .contains(where: text.lowercased().contains)
+        let marks = try await textMarks(of: answers[5].stringValue ?? text, lineage)
         let columns = described.enumerated().map { index, column in
             let origin = lineage.result.columns[index]
             return DerivedColumn(
@@ -101,7 +108,8 @@ public struct DerivedQuery: Sendable {
             unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))),
             hidesUnmatched: !variants.isEmpty && lineage.dropsByJoinedLookup,
             selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases,
-            operations: QueryOperations(in: answers[1]), casts: WrittenCasts(in: syntax))
+            operations: QueryOperations(in: answers[1]), uncastFields: uncastFields,
+            fieldsNeedingInfinity: namesInfinity ? uncastFields : cast.uses.sources(of: Origin(from: uncastValues)))
     }
 
     /// Starts no process unless the result is made of a mixed column.
@@ -123,12 +131,6 @@ public struct DerivedQuery: Sendable {
         } catch {
             throw DerivedRefusal(error)
         }
-    }
-
-    /// An expression for the text of a syntax tree.
-    private static func writing(_ node: JSONValue) -> String {
-        let tree: JSONValue = ["error": false, "statements": [["node": node]]]
-        return "json_deserialize_sql(\(SQL.encoded(tree.text)))"
     }
 
     /// - Parameter answers: The plan and the text of each of the `MatchProbe.variants`.

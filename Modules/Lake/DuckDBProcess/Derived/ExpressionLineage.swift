@@ -12,7 +12,7 @@ struct ExpressionLineage {
         case everything
         /// A field whose times the value has with their last digits.
         case times
-        /// A field whose digits can change the value. Its presence alone does not count.
+        /// A field whose digits can change the value. Its presence alone does not count, nor does a use with consent.
         case numbers
     }
 
@@ -33,6 +33,7 @@ struct ExpressionLineage {
     func origins(of expressions: [JSONValue]) throws(DerivedRefusal) -> [Origin] { try expressions.map(origin) }
 
     func origin(of expression: JSONValue) throws(DerivedRefusal) -> Origin {
+        if focus == .numbers, let origin = try origin(withConsent: expression) { return origin }
         switch expression["expression_class"]?.stringValue {
         case "BOUND_REF": return try Self.column(expression.integer("index") ?? 0, of: columns)
         case "BOUND_COLUMN_REF":

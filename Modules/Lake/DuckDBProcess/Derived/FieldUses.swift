@@ -5,6 +5,8 @@ struct FieldUses {
     /// The table of the stand-ins for rows that the query lists itself, as with VALUES.
     private static let listed = TableName(namespace: "", name: "")
 
+    /// Whether reading a value counts for nothing as long as the query only passes it on.
+    var ignoresUnchanged = false
     /// The fields that decide which rows there are.
     private(set) var conditions: Set<SourceField> = []
     /// The fields that an operator has read on the way, perhaps only to get at a part of them.
@@ -22,7 +24,9 @@ struct FieldUses {
         return standIn
     }
 
-    mutating func touch(_ origins: [Origin]) { touched.formUnion(Origin(from: origins).sources) }
+    mutating func touch(_ origins: [Origin]) {
+        for origin in origins { touched.formUnion(ignoresUnchanged ? origin.changedSources : origin.sources) }
+    }
 
     mutating func unnest(_ elements: [Origin]) {
         touch(elements)
@@ -64,6 +68,7 @@ struct FieldUses {
     /// All fields that a result with these columns depends on.
     func all(with columns: [Origin]) -> Set<SourceField> {
         let used = conditions.union(Origin(from: columns).sources)
+        guard !ignoresUnchanged else { return Self.real(used.union(touched)) }
         return Self.real(used.union(touched.subtracting(used).filter { !used.contains(where: $0.contains) }))
     }
 

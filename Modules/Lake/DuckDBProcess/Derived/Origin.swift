@@ -9,6 +9,8 @@ enum Origin: Equatable {
     case json(SourceField)
     /// A value within a list, chosen by its position. It is not a copy, since `items[1].id` is not `items[2].id`.
     indirect case indexed(Origin)
+    /// A column of a union, with its origin in each branch.
+    case stacked([Origin])
     case computed(Set<SourceField>)
 
     init(from parts: some Sequence<Origin>) { self = .computed(Set(parts.flatMap(\.sources))) }
@@ -17,7 +19,49 @@ enum Origin: Equatable {
         switch self {
         case .copy(let field, _), .json(let field): [field]
         case .indexed(let element): element.sources
+        case .stacked(let branches): Set(branches.flatMap(\.sources))
         case .computed(let fields): fields
+        }
+    }
+
+    /// The sources whose values it does not just pass on.
+    var changedSources: Set<SourceField> {
+        switch self {
+        case .copy, .json: []
+        case .indexed(let element): element.changedSources
+        case .stacked(let branches): Set(branches.flatMap(\.changedSources))
+        case .computed(let fields): fields
+        }
+    }
+
+    /// The sources, except those that it passes on unchanged while another column of the row has their originals.
+    func sources(lackingOriginalsIn row: [Origin]) -> Set<SourceField> {
+        switch self {
+        case .copy(let field, _): return row.contains { $0.copied?.hasOriginal(of: field) == true } ? [] : [field]
+        case .indexed(let element): return element.sources(lackingOriginalsIn: row)
+        case .stacked(let branches):
+            return branches.indices.reduce(into: []) { found, index in
+                let own = row.map {
+                    if case .stacked(let all) = $0, all.count == branches.count { all[index] } else { $0 }
+                }
+                found.formUnion(branches[index].sources(lackingOriginalsIn: own))
+            }
+        case .json, .computed: return sources
+        }
+    }
+
+    func editingSources(_ edit: (inout SourceField) -> Void) -> Origin {
+        func edited(_ original: SourceField) -> SourceField {
+            var field = original
+            edit(&field)
+            return field
+        }
+        return switch self {
+        case .copy(let field, let type): .copy(edited(field), type)
+        case .json(let field): .json(edited(field))
+        case .indexed(let element): .indexed(element.editingSources(edit))
+        case .stacked(let branches): .stacked(branches.map { $0.editingSources(edit) })
+        case .computed(let fields): .computed(Set(fields.map(edited)))
         }
     }
 

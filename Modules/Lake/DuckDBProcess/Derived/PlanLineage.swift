@@ -35,6 +35,10 @@ struct PlanLineage {
     private(set) var steps: [Step] = []
     private(set) var bindings: [Int: [Origin]] = [:]
     private var commonTables: [Int: Rows] = [:]
+    /// The common tables by which DuckDB gives a correlated subquery its outer rows.
+    private var outerTables: Set<Int> = []
+    /// The values of those rows, while such a subquery is read. DuckDB adds them to its groups.
+    private var outerValues: [Origin] = []
 
     private static let equalComparisons: [JSONValue?] = ["COMPARE_EQUAL", "COMPARE_NOT_DISTINCT_FROM"]
     /// The id of a column that is not in the schema. A scan that needs no column reads `rowid`.
@@ -50,6 +54,7 @@ struct PlanLineage {
         self.focus = focus
         self.stream = stream ?? TableName(namespace: "", name: "")
         self.schemas = schemas
+        uses.ignoresUnchanged = focus == .numbers
         guard let plan = answer.list("plans").first else {
             throw .invalid("the query has no plan: \((answer["error_message"]?.stringValue ?? "").prefix(1_000))")
         }
@@ -60,11 +65,9 @@ struct PlanLineage {
         }
     }
 
-    /// Whether the result has the table's `_rest`, and with it the originals of rounded numbers and cut times.
-    func showsOriginals(of table: TableName) -> Bool {
-        result.columns.contains { column in
-            column.sources.contains { $0.table == table && $0.path + $0.jsonPath == [QueryOutline.rest] }
-        }
+    /// The fields that the result is made of, except those that it has unchanged beside their originals in `_rest`.
+    var shownWithoutOriginals: Origin {
+        .computed(Set(result.columns.flatMap { $0.sources(lackingOriginalsIn: result.columns) }))
     }
 
     static func notUnderstood(_ part: String) -> DerivedRefusal {
@@ -74,7 +77,7 @@ struct PlanLineage {
     private mutating func rows(of node: JSONValue) throws(DerivedRefusal) -> Rows {
         let type = (node["type"]?.stringValue ?? "").trimmingPrefix("LOGICAL_")
         if type == "MATERIALIZED_CTE" { return try withCommonTable(node) }
-        if type == "RECURSIVE_CTE" { throw Self.notUnderstood("WITH RECURSIVE") }
+        if type == "RECURSIVE_CTE" { return try recursing(node) }
         var inputs: [Rows] = []
         for child in node.list("children") { inputs.append(try rows(of: child)) }
         steps.append((node, inputs.map(\.columns)))
@@ -87,12 +90,14 @@ struct PlanLineage {
         case "SAMPLE" where focus != .everything: break
         case "GET": rows = SyntaxTree.function(of: node) == "seq_scan" ? try scan(node) : try call(node, on: rows)
         case "CTE_REF":
-            guard let common = commonTables[node.integer("cte_index") ?? 0] else { throw Self.notUnderstood("WITH") }
+            let index = node.integer("cte_index") ?? 0
+            guard let common = commonTables[index] else { throw Self.notUnderstood("WITH") }
             rows = common
+            if !outerTables.contains(index) { rows.columns = scanned(rows.columns, by: node) }
         case "EXPRESSION_GET":
             var listed: [[Origin]] = []
             for row in expressions { listed.append(try origins(of: SyntaxTree.parts(of: row), on: rows)) }
-            rows.columns = Self.stacked(listed)
+            rows.columns = stacked(listed)
         case "PROJECTION":
             rows.columns = try origins(of: expressions, on: rows)
             uses.touch(rows.columns.filter { $0.copied == nil })
@@ -110,7 +115,7 @@ struct PlanLineage {
             try filter(&rows, by: .array(SyntaxTree.parts(of: node, except: ["children"])))
         case "UNION", "EXCEPT", "INTERSECT":
             rows = merged(inputs)
-            rows.columns = Self.stacked(inputs.map(\.columns))
+            rows.columns = stacked(inputs.map(\.columns))
             rows.equalities = []
             if type != "UNION" { restrict(&rows, by: Origin(from: rows.columns)) }
         case "CROSS_PRODUCT", "COMPARISON_JOIN", "ANY_JOIN", "ASOF_JOIN": rows = try join(node, of: inputs)
@@ -122,13 +127,35 @@ struct PlanLineage {
     }
 
     private mutating func withCommonTable(_ node: JSONValue) throws(DerivedRefusal) -> Rows {
+        let (name, index) = (node["ctename"]?.stringValue ?? "", node.integer("table_index") ?? 0)
+        let (earlierUses, earlierValues) = (uses, outerValues)
+        defer { outerValues = earlierValues }
         var common = try rows(of: node.list("children").first ?? .null)
+        if name.hasPrefix("__duckdb_delim") { outerTables.insert(index) }
         // These are the parameters of a correlated subquery, whose result the outer query's filters do not change.
-        if node["ctename"]?.stringValue?.hasPrefix("__duckdb_delim_dedup") == true {
+        if name.hasPrefix("__duckdb_delim_dedup") {
             common = Rows(columns: common.columns, tables: common.tables.intersection([stream]))
+            outerValues += common.columns
+            if focus == .numbers { uses = earlierUses }
         }
-        commonTables[node.integer("table_index") ?? 0] = common
+        commonTables[index] = common
         return try rows(of: node.list("children").last ?? .null)
+    }
+
+    /// Each field that enters the recursion counts as a condition, so its later rounds can add no use.
+    private mutating func recursing(_ node: JSONValue) throws(DerivedRefusal) -> Rows {
+        guard focus == .numbers else { throw Self.notUnderstood("WITH RECURSIVE") }
+        let first = try rows(of: node.list("children").first ?? .null)
+        commonTables[node.integer("table_index") ?? 0] = first
+        var rows = merged([first, try rows(of: node.list("children").last ?? .null)])
+        restrict(&rows, by: Origin(from: rows.columns))
+        rows.columns = first.columns
+        return rows
+    }
+
+    private func scanned(_ columns: [Origin], by node: JSONValue) -> [Origin] {
+        guard focus != .everything else { return columns }
+        return columns.map { $0.editingSources { $0.scan.append(node.integer("table_index") ?? 0) } }
     }
 
     private func scan(_ node: JSONValue) throws(DerivedRefusal) -> Rows {
@@ -142,7 +169,7 @@ struct PlanLineage {
             return .copy(
                 SourceField(table: table, id: fields[index].id, path: [fields[index].name]), fields[index].type)
         }
-        return Rows(columns: columns, tables: [table])
+        return Rows(columns: scanned(columns, by: node), tables: [table])
     }
 
     /// A table function, whose arguments are the first columns of its input.
@@ -168,7 +195,9 @@ struct PlanLineage {
         // `RecordTracer` has refused GROUP BY on the stream, so any groups here belong to a subquery for one record.
         if groups.isEmpty, input.tables.contains(stream) { throw .needsState(.aggregate) }
         uses.touch(groups)
-        if focus == .numbers { uses.addCondition(on: Origin(from: groups).sources) }
+        if focus == .numbers {
+            uses.addCondition(on: Origin(from: groups.filter { !outerValues.contains($0) }).sources)
+        }
         let counted = Origin(from: input.columns.filter { focus == .everything && $0.copied?.id != Self.rowID })
         let values = try origins(of: node.list("expressions"), on: input).map { $0.sources.isEmpty ? counted : $0 }
         return groups + combining(values, over: input)
@@ -296,8 +325,11 @@ struct PlanLineage {
     }
 
     /// The columns of rows that stand below each other.
-    private static func stacked(_ parts: [[Origin]]) -> [Origin] {
-        parts.reduce(parts.first ?? []) { zip($0, $1).map { Origin(from: [$0, $1]) } }
+    private func stacked(_ parts: [[Origin]]) -> [Origin] {
+        (0..<(parts.map(\.count).min() ?? 0)).map { index in
+            let branches = parts.map { $0[index] }
+            return focus == .everything ? Origin(from: branches) : .stacked(branches)
+        }
     }
 
     /// The columns at a list of positions. An empty list means all.

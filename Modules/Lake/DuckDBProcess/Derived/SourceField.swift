@@ -15,6 +15,8 @@ public struct SourceField: Hashable, Sendable, Comparable, CustomStringConvertib
     var isTruncated = false
     /// Marks a second entry for a field, which says that a function has put all digits of its time into another type.
     var isSpelled = false
+    /// Tells the reads of one table apart, as in a self-join. It is empty under `ExpressionLineage.Focus.everything`.
+    var scan: [Int] = []
 
     public init(table: TableName, id: Int, path: [String], jsonPath: [String] = []) {
         self.table = table
@@ -28,6 +30,21 @@ public struct SourceField: Hashable, Sendable, Comparable, CustomStringConvertib
     /// Whether `other` is this field or within it.
     public func contains(_ other: SourceField) -> Bool {
         table == other.table && (other.path + other.jsonPath).starts(with: path + jsonPath)
+    }
+
+    /// Whether it is the column with the originals of rounded numbers and cut times.
+    var isWholeRest: Bool { path + jsonPath == ["_rest"] }
+
+    /// Whether it is the `_rest` of the same row as `other`, or the member of that which is named after `other`.
+    func hasOriginal(of other: SourceField) -> Bool {
+        guard table == other.table, scan == other.scan, path == ["_rest"] else { return false }
+        // A column with an escape or a number in its name is not spelled like its field.
+        guard let key = jsonPath.first, !other.path.contains(where: { $0.contains("_x") || $0.contains("__") }) else {
+            return true
+        }
+        // A key has the positions in lists too.
+        return key.split(separator: ".").map(String.init).filter { Int($0) == nil }
+            == other.path.filter { Int($0) == nil }
     }
 
     public static func < (left: SourceField, right: SourceField) -> Bool {

@@ -19,6 +19,12 @@ enum SyntaxTree {
         return .object(members.filter { $0.name != name } + [JSONMember(name, changed)])
     }
 
+    /// An expression for the text of a syntax tree.
+    static func writing(_ node: JSONValue) -> String {
+        let tree: JSONValue = ["error": false, "statements": [["node": node]]]
+        return "json_deserialize_sql(\(SQL.encoded(tree.text)))"
+    }
+
     /// The name of the function that a node of a plan calls.
     static func function(of node: JSONValue) -> String { node["qname"]?.list("path").last?.stringValue ?? "" }
 }

@@ -8,7 +8,7 @@ enum TimeDigits {
     /// These functions drop the last digits of a time, because the author has asked for that.
     static let truncating: Set = ["date_trunc", "datetrunc", "time_bucket"]
     /// The result of each has only what its lambda returns.
-    private static let transforming: Set = ["list_transform", "array_transform", "list_apply", "array_apply", "apply"]
+    static let transforming: Set = ["list_transform", "array_transform", "list_apply", "array_apply", "apply"]
     /// The result of each is the same whatever follows a time's microseconds.
     private static let coarse: Set = [
         "millennium", "century", "decade", "era", "year", "isoyear", "quarter", "month", "monthname", "week",

@@ -38,7 +38,7 @@ package struct ColumnCheck: Sendable {
         guard !schemas.isEmpty else { return nil }
         let text = marked.filter { $0.mark == nil || $0.kinds != nil }
         if let found = try await misuse(ofText: text, on: schemas, limits: limits) { return found }
-        let times = marked.filter { $0.mark == .cutTimes }
+        let times = marked.filter { $0.mark?.hasCutTimes == true }
         return try await misuse(ofTimes: times, on: schemas, showsResult: showsResult, limits: limits)
     }
 
@@ -71,8 +71,11 @@ package struct ColumnCheck: Sendable {
     func lineage(of focus: ExpressionLineage.Focus, on schemas: [TableName: IcebergSchema], limits: QueryLimits)
         async throws(DuckDBFault) -> Result<PlanLineage, DerivedRefusal>?
     {
-        let plan = try await plans(marking: [], on: schemas, limits: limits).marked
-        guard plan["error_message"] == nil || Self.serializationErrors.contains(plan["error_type"]) else { return nil }
+        let node = source.tree.list("statements").first?["node"] ?? source.tree
+        let marked = focus == .numbers ? WrittenCasts.marked(node) : node
+        let variant = marked == node ? nil : SyntaxTree.writing(marked)
+        let (real, plan) = try await plans(marking: [], of: variant, on: schemas, limits: limits)
+        guard real["error_message"] == nil || Self.serializationErrors.contains(real["error_type"]) else { return nil }
         let queried = schemas.mapValues { IcebergSchema(fields: QueriedTable($0).fields) }
         return Result { () throws(DerivedRefusal) in try PlanLineage(plan, stream: nil, schemas: queried, focus: focus)
         }
@@ -115,10 +118,12 @@ package struct ColumnCheck: Sendable {
         return ((try? walk.outputs(of: root)) ?? [:], read)
     }
 
+    /// - Parameter variant: An expression for the text to plan on the marked columns, if that is not the query's own.
     /// - Returns: The error of the query on its real columns, if any, and its plan or error on the marked ones.
-    private func plans(marking read: [MarkedColumn], on schemas: [TableName: IcebergSchema], limits: QueryLimits)
-        async throws(DuckDBFault) -> (real: JSONValue, marked: JSONValue)
-    {
+    private func plans(
+        marking read: [MarkedColumn], of variant: String? = nil, on schemas: [TableName: IcebergSchema],
+        limits: QueryLimits
+    ) async throws(DuckDBFault) -> (real: JSONValue, marked: JSONValue) {
         func tables(marking columns: [MarkedColumn]) -> [String] {
             schemas.flatMap { table, schema in
                 let values = QueriedTable(schema).fields.map { field in
@@ -131,8 +136,9 @@ package struct ColumnCheck: Sendable {
                     of: "OR REPLACE TABLE", from: "(SELECT \(values.joined(separator: ",")) WHERE false)")
             }
         }
-        let plan = SQL.plan(of: SQL.encoded(source.text))
-        let error = "SELECT if((plan->>'error')='true',plan,'{}') FROM (SELECT \(plan) AS plan)"
+        let own = SQL.plan(of: SQL.encoded(source.text))
+        let plan = variant.map(SQL.plan(of:)) ?? own
+        let error = "SELECT if((plan->>'error')='true',plan,'{}') FROM (SELECT \(own) AS plan)"
         let answers = try await session.values(
             of: tables(marking: []) + [error] + tables(marking: read) + ["SELECT \(plan)"], about: source,
             limits: limits)

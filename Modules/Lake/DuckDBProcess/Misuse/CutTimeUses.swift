@@ -41,10 +41,7 @@ struct CutTimeUses {
     }
 
     /// A column whose cut times the result has, without their originals.
-    func firstShown() -> MarkedColumn? {
-        let hidden = columns.filter { !lineage.showsOriginals(of: $0.table) }
-        return Self.column(among: hidden, in: Origin(from: lineage.result.columns))
-    }
+    func firstShown() -> MarkedColumn? { Self.column(among: columns, in: lineage.shownWithoutOriginals) }
 
     private func use(in step: PlanLineage.Step) throws(DerivedRefusal) -> Use? {
         let (node, all) = (step.node, source(among: step.inputs.flatMap(\.self)))

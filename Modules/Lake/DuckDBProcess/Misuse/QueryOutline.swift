@@ -3,9 +3,6 @@ import Text
 
 /// What the syntax tree of a query tells about its columns and casts.
 struct QueryOutline {
-    /// The column with the originals of rounded values.
-    static let rest = "_rest"
-
     private static let clocks: Set = [
         "now", "current_timestamp", "get_current_timestamp", "transaction_timestamp", "localtimestamp",
         "current_localtimestamp",
@@ -24,10 +21,6 @@ struct QueryOutline {
     private(set) var hasIntegerDivision = false
     /// Whether it reaches columns without their names, as `*` does.
     private(set) var hasUnnamedColumns = false
-    /// Whether it does so by other means than a `*` that keeps the names and has `_rest`.
-    private var picksUnnamedColumns = false
-    /// The tables and structs whose members a `*` selects, in lower case.
-    private var starredNames: Set<String> = []
     /// The names and aliases of its tables, in lower case. Used as a value, each stands for a whole row.
     private var rowNames: Set<String> = []
     /// How many references end with each name, in lower case.
@@ -42,15 +35,6 @@ struct QueryOutline {
     func mayRead(_ column: String) -> Bool {
         readsRows || names.contains { $0.lowercased() == column.lowercased() }
     }
-
-    /// Whether it names the field at a path, or a whole value that has the field within it.
-    func namesField(at path: [String]) -> Bool {
-        path.map { QuerySyntax.text(.string($0)) }.contains { lastNames[$0] != nil || starredNames.contains($0) }
-            || names.contains { $0.lowercased() == path.last?.lowercased() }
-    }
-
-    /// Whether it may get a column that it does not name apart from its `_rest`.
-    var mayPickUnnamedColumns: Bool { picksUnnamedColumns || !rowNames.isDisjoint(with: lastNames.keys) }
 
     /// False only if the query reads this top-level column at most as an argument of `date_trunc` or the like.
     func mayReadUntruncated(_ column: String) -> Bool { readsRows || untruncatedCounts[column.lowercased()] ?? 0 > 0 }
@@ -109,13 +93,6 @@ struct QueryOutline {
             || node["ref_type"] == "NATURAL" || node["column_name_alias"] != nil
         {
             hasUnnamedColumns = true
-            let omitsRest = ["exclude_list", "qualified_exclude_list"].contains {
-                node[$0]?.text.lowercased().contains(Self.rest) == true
-            }
-            let isPlain =
-                node["class"] == "STAR" && node["columns"] != true && node["rename_list"] == nil && node["expr"] == nil
-            if omitsRest || !isPlain { picksUnnamedColumns = true }
-            if let name = node["relation_name"] { starredNames.insert(QuerySyntax.text(name)) }
         }
     }
 }

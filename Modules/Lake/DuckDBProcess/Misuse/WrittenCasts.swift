@@ -1,57 +1,52 @@
 // SPDX-License-Identifier: Apache-2.0
-import Iceberg
 import Text
 
-/// The casts that a query's author has applied to columns, by which the author accepts what a column has rounded.
+/// The casts that a query's author has applied to columns. Each accepts what the column has rounded, for that one use.
 ///
-/// A plan lacks the cast of a column to its own type, so they come from the syntax tree.
-package struct WrittenCasts: Sendable {
-    /// The target types by the last name of the operand, in lower case. A list or a map stands for its innermost type.
-    private var targets: [String: [IcebergType]] = [:]
+/// A plan lacks the cast of a value to its own type. So the query that is planned has a marker around each cast, which
+/// is `coalesce` with a few nulls, because that takes and gives any type.
+enum WrittenCasts {
+    private static let nullCount = 3
+    private static let references: [JSONValue?] = ["COLUMN_REF", "STRUCT_EXTRACT", "ARRAY_EXTRACT", "STAR"]
 
-    init(in syntax: JSONValue) { add(syntax) }
-
-    /// Whether the query casts the column to its own type, or to one of that kind with fewer digits.
-    package func accept(_ column: LeafColumn) -> Bool {
-        targets[column.name.lowercased(), default: []].contains { target in
-            switch (column.type, target) {
-            case (.decimal(_, let scale), .decimal(_, let fewer)): fewer <= scale
-            case (.double, .float): true
-            default: column.type == target
-            }
+    /// The syntax tree with the markers.
+    static func marked(_ node: JSONValue) -> JSONValue {
+        switch node {
+        case .array(let elements): return .array(elements.map(marked))
+        case .object(let members):
+            let inner = members.map { JSONMember($0.name, marked($0.value)) }
+            guard node["class"] == "CAST", references.contains(node["child"]?["type"]) else { return .object(inner) }
+            let null: JSONValue = ["class": "CONSTANT", "type": "VALUE_CONSTANT", "literal": ["kind": "NULL_LITERAL"]]
+            let operands = [.object(inner.filter { $0.name != "alias" })] + Array(repeating: null, count: nullCount)
+            return [
+                "class": "OPERATOR", "type": "OPERATOR_COALESCE", "alias": node["alias"] ?? "",
+                "children": .array(operands),
+            ]
+        default: return node
         }
     }
 
-    private mutating func add(_ node: JSONValue) {
-        for part in SyntaxTree.parts(of: node) { add(part) }
-        guard case .object = node, node["class"] == "CAST", let name = node["child"].flatMap(Self.operandName),
-            let target = node["type_expr"].flatMap(Self.targetType)
-        else { return }
-        targets[name, default: []].append(target)
+    /// What is within a marker of a plan; nil for any other expression.
+    static func content(of expression: JSONValue) -> JSONValue? {
+        let operands = expression.list("children")
+        guard expression["type"] == "OPERATOR_COALESCE", operands.count == 1 + nullCount,
+            operands.dropFirst().allSatisfy({ ($0.list("children").first ?? $0)["value"]?["is_null"] == true })
+        else { return nil }
+        return operands[0]
     }
 
-    private static func operandName(_ operand: JSONValue) -> String? {
-        switch operand["type"]?.stringValue {
-        case "COLUMN_REF": operand.list("column_names").last?.stringValue?.lowercased()
-        case "STRUCT_EXTRACT": operand.list("children").last?["literal"]?["text"]?.stringValue?.lowercased()
-        case "ARRAY_EXTRACT": operand.list("children").first.flatMap(operandName)
-        default: nil
-        }
+    /// The operand, if the `content` of a marker casts it to its own type, or to one of that kind with fewer digits.
+    static func acceptedOperand(of content: JSONValue) -> JSONValue? {
+        guard SyntaxTree.function(of: content) == "__cast" else { return content }
+        return content.list("children").first { accepts(SQLType(of: $0), as: SQLType(of: content)) }
     }
 
-    private static func targetType(_ expression: JSONValue) -> IcebergType? {
-        let parameters = expression.list("children")
-        switch QuerySyntax.text(expression["type_name"]) {
-        case "list", "map": return parameters.last.flatMap(targetType)
-        case "double", "float8": return .double
-        case "float", "float4", "real": return .float
-        case "date": return .date
-        case "timestamp", "datetime": return .timestamp
-        case "timestamptz", "timestamp with time zone": return .timestamptz
-        case "decimal", "numeric":
-            let given = parameters.compactMap { $0["literal"]?["text"]?.stringValue.flatMap { Int($0) } }
-            return .decimal(precision: given.first ?? 18, scale: given.isEmpty ? 3 : given.dropFirst().first ?? 0)
-        default: return nil
+    private static func accepts(_ own: SQLType, as target: SQLType) -> Bool {
+        switch (own, target) {
+        case (.list(let inner), .list(let other)), (.map(_, let inner), .map(_, let other)): accepts(inner, as: other)
+        case (.decimal(_, let scale), .decimal(_, let fewer)): fewer <= scale
+        case (.scalar("DOUBLE"), .scalar("FLOAT")): true
+        default: own == target
         }
     }
 }

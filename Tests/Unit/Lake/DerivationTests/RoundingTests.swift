@@ -10,6 +10,9 @@ import Testing
 import Text
 
 @Suite(.serialized, .needsDuckDB) struct RoundingTests {
+    private static let limits = QueryLimits(
+        timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
+
     /// Why the query stops at the second of two records; nil if it passes both.
     private func stop(of query: String, at values: [SharedBytes], in shop: Shop) async throws -> String? {
         let plan = try await shop.plan("SELECT \(query)")
@@ -28,6 +31,9 @@ import Text
             ("* FROM shop.orders", "n::DOUBLE"), ("id FROM shop.orders WHERE n > 0", "n::DOUBLE"),
             ("n::BIGINT AS n FROM shop.orders", "n::DOUBLE"), ("items FROM shop.orders", "x.price::DOUBLE"),
             ("id, items[1].size AS size FROM shop.orders", nil), ("n::DOUBLE AS n FROM shop.orders", nil),
+            ("n::DOUBLE AS n, n + 1 AS more FROM shop.orders", "n::DOUBLE"),
+            ("* EXCLUDE (items) REPLACE (n::DOUBLE AS n) FROM shop.orders", nil),
+            ("list_transform(items, lambda x: x.size) AS sizes FROM shop.orders", nil),
             ("list_transform(items, lambda x: x.price::DOUBLE) AS prices FROM shop.orders", nil),
         ] as [(String, String?)])
     func jsonSchema(query: String, cast: String?) async throws {
@@ -39,7 +45,11 @@ import Text
             try shop.order(["id": 1, "n": .number($0), "items": [["price": .number($0), "size": 1]]])
         }
         let message = try await stop(of: query, at: values, in: shop)
-        if let cast { #expect(message?.hasSuffix(" cast \(cast).") == true) } else { #expect(message == nil) }
+        if let cast {
+            #expect(message?.hasSuffix(" cast \(cast) wherever it reads that column.") == true)
+        } else {
+            #expect(message == nil)
+        }
     }
 
     @Test("that holds for an integer of an earlier schema")
@@ -53,9 +63,11 @@ import Text
     @Test(
         "that holds for Debezium's decimals without a scale, and for an infinite date that reaches the output",
         arguments: [
-            ("n FROM shop.orders", "cast n::DECIMAL(38, 18)."), ("n::DECIMAL(38, 20) AS n FROM shop.orders", "rounded"),
+            ("n FROM shop.orders", "cast n::DECIMAL(38, 18) "), ("n::DECIMAL(38, 20) AS n FROM shop.orders", "rounded"),
             ("n::DECIMAL(38, 18) AS n FROM shop.orders", nil), ("n::DECIMAL(18, 2) AS n FROM shop.orders", nil),
             ("until FROM shop.orders", "an infinity in 'until'"), ("until::DATE AS until FROM shop.orders", nil),
+            ("until::DATE AS until, year(until) AS y FROM shop.orders", "an infinity in 'until'"),
+            ("until = 'infinity' AS open FROM shop.orders", "an infinity in 'until'"),
             ("until > '2000-01-01' AS later FROM shop.orders WHERE until > '1960-01-01'", nil),
         ] as [(String, String?)])
     func debezium(query: String, words: String?) async throws {
@@ -75,7 +87,9 @@ import Text
     @Test(
         "a query stops once a lookup has an inexact value that it would read, unless it accepts that",
         arguments: [
-            ("rate", "cast rate::DOUBLE."), ("rate > 1 AS high", "cast rate::DOUBLE."), ("rate::DOUBLE AS rate", nil),
+            ("until", "an infinity in 'until'"), ("until::DATE AS until", nil), ("until > '2027-01-05' AS open", nil),
+            ("rate::DOUBLE AS rate, rate + 1 AS more", "cast rate::DOUBLE "), ("rate", "cast rate::DOUBLE "),
+            ("rate > 1 AS high", "cast rate::DOUBLE "), ("rate::DOUBLE AS rate", nil),
             ("seen", "date_trunc('microseconds', seen) AS seen"), ("region", nil), ("seen::DATE AS day", nil),
             ("date_trunc('microseconds', seen) AS seen", nil),
         ] as [(String, String?)])
@@ -83,11 +97,13 @@ import Text
         let shop = try Shop()
         shop.customerColumns.fields += [
             IcebergField(id: 3, name: "rate", type: .double), IcebergField(id: 4, name: "seen", type: .timestamptz),
+            IcebergField(id: 5, name: "until", type: .date),
         ]
         let query = "SELECT \(selection) FROM shop.orders JOIN shop.customers_current USING (id)"
         let earlier = shop.engine(try await shop.plan(query))
         shop.customerColumns.fields[2].mark = .roundedNumbers
         shop.customerColumns.fields[3].mark = .cutTimes
+        shop.customerColumns.fields[4].mark = .infinities(besideCutTimes: false)
         let plan = try await shop.plan(query)
         let (engine, input) = (shop.engine(plan), InputBatches(try shop.orders(notes: ["a"])))
         let lookups = try await shop.customers(regions: ["north"])
@@ -137,6 +153,59 @@ import Text
         #expect(cause?.contains("in shop.orders, '\(refused)' has numbers with more digits") == true, "\(cause ?? "")")
     }
 
+    private static let withoutConsent = [
+        "sum(n), max(n::DOUBLE) FROM shop.orders", "sum(n) FROM shop.orders WHERE _rest IS NULL OR true",
+        "a.n::DOUBLE, b.n FROM shop.exact a, shop.orders b", "a.n, b._rest FROM shop.orders a, shop.orders b",
+        "n + 1, _rest FROM shop.orders", "n::DOUBLE FROM shop.orders WHERE n > 1", "* FROM shop.orders ORDER BY 1",
+        "m::DOUBLE FROM (SELECT sum(n) AS m FROM shop.orders)", "* REPLACE ('' AS _rest) FROM shop.orders",
+        "coalesce(_rest->>'later', n::VARCHAR) FROM shop.orders", "coalesce(n::VARCHAR, _rest->>'n') FROM shop.orders",
+        "coalesce(a._rest->>'n', b.n::VARCHAR) FROM shop.orders a, shop.orders b",
+        "list_transform(items, lambda x: x.price::DOUBLE + n) FROM shop.orders",
+        "list_transform(items, lambda x, i: x.price + x.price::DOUBLE) FROM shop.orders",
+        "count(*) FROM shop.orders, unnest(items) u(x) GROUP BY x.price",
+        "count(*) FROM shop.orders a JOIN shop.orders b ON a.n IS NOT DISTINCT FROM b.n",
+        "(SELECT count(*) FROM shop.exact e WHERE e.n > o.n) FROM shop.orders o",
+        "count(*) FROM (WITH RECURSIVE r AS (SELECT n FROM shop.orders UNION SELECT n FROM r) FROM r)",
+    ]
+    private static let withConsent = [
+        "n::DOUBLE AS k, count(*) FROM shop.orders WHERE n::DOUBLE > 1 GROUP BY k ORDER BY k",
+        "CAST(n AS FLOAT), count(*) FROM shop.orders GROUP BY CAST(n AS FLOAT)",
+        "sum(k) FROM (SELECT n::DOUBLE AS k FROM shop.orders)", "max(COLUMNS('^n')::DOUBLE) FROM shop.orders",
+        "a.n, b.n::DOUBLE FROM shop.exact a, shop.orders b", "n, _rest->>'n' FROM shop.orders",
+        "n, items[1].price, m, _rest FROM shop.orders", "* FROM (FROM shop.orders UNION ALL FROM shop.orders) LIMIT 1",
+        "sum(n::DOUBLE) FROM (FROM shop.orders UNION ALL FROM shop.orders)",
+        "sum(coalesce((_rest->>'n')::DECIMAL(38, 2), n::DECIMAL(38, 2))) FROM shop.orders",
+        "coalesce(_rest->>'items.1.price', items[2].price::VARCHAR) FROM shop.orders",
+        "sum(x.price::DOUBLE), sum(x.size) FROM shop.orders, unnest(items) u(x)",
+        "sum(x.price::DOUBLE) FROM (SELECT unnest(items) AS x FROM shop.orders)",
+        "list_transform(items, lambda x, i: {price: x.price::DOUBLE * later + i, size: x.size}) FROM shop.orders",
+        "m['a']::DOUBLE, m::MAP(VARCHAR, DOUBLE), list_transform(map_values(m), lambda x: x::DOUBLE) FROM shop.orders",
+        "(SELECT count(*) FROM shop.exact e WHERE e.n > o.n::DOUBLE) FROM shop.orders o",
+        "rank() OVER (ORDER BY n::DOUBLE), later IN (SELECT n::DOUBLE FROM shop.orders) FROM shop.orders",
+        "* FROM (WITH RECURSIVE r AS (SELECT n::DOUBLE AS k FROM shop.orders UNION SELECT k FROM r) FROM r)",
+        "* FROM (DESCRIBE shop.orders)",
+    ]
+
+    @Test("a cast or an original counts only for its own use of the column", arguments: withoutConsent + withConsent)
+    func consent(text: String) async throws {
+        let item = [Self.field(6, "price", .double, .roundedNumbers), Self.field(7, "size", .double)]
+        let map = IcebergType.map(key: Self.field(9, "key", .string), value: Self.field(10, "value", .double))
+        let fields = [
+            Self.field(1, "n", .double, .roundedNumbers), Self.field(2, "later", .double),
+            Self.field(3, "items", .list(Self.field(5, "element", .structure(item)))),
+            Self.field(8, "m", map, .roundedNumbers),
+        ]
+        let cause = try await refusal(of: text, on: fields)
+        guard Self.withConsent.contains(text) else { return #expect(cause?.contains("more digits") == true) }
+        #expect(cause == nil)
+        // The check also passes a query that DuckDB would refuse.
+        let query = try await Query(
+            checking: "SELECT \(text)", in: QuerySession(DuckDB(setting: installedDuckDB)), limits: Self.limits)
+        let table = LocalTable(schema: IcebergSchema(fields: fields + [Self.field(4, "_rest", .string)]), files: [])
+        let tables = Dictionary(uniqueKeysWithValues: query.tables.map { ($0, table) })
+        #expect(try await !query.run(on: tables, limits: Self.limits).columns.isEmpty)
+    }
+
     @Test(
         "SQL accepts the remedy that it names",
         arguments: [
@@ -163,8 +232,7 @@ import Text
 
     /// Why SQL refuses a selection, if `shop.orders` has these fields and `shop.exact` has no marks.
     private func refusal(of selection: String, on fields: [IcebergField]) async throws -> String? {
-        let limits = QueryLimits(
-            timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
+        let limits = Self.limits
         let query = try await Query(
             checking: "SELECT \(selection)", in: QuerySession(DuckDB(setting: installedDuckDB)), limits: limits)
         let exact = IcebergSchema(fields: [Self.field(1, "n", .double), Self.field(2, "later", .double)])
