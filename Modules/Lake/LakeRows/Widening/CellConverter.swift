@@ -18,6 +18,7 @@ final class CellConverter {
     /// Of the row at hand.
     private var rest: [JSONMember] = []
     private var error: String?
+    private var storedRest: String?
 
     init(from stored: IcebergSchema, to widened: IcebergSchema, logicalTypes: [Int: ConnectLogicalType]) {
         self.stored = stored
@@ -45,7 +46,7 @@ final class CellConverter {
     }
 
     func line(for old: StoredRow) -> JSONValue {
-        (rest, error) = ([], nil)
+        (rest, error, storedRest) = ([], nil, old[.rest]?.stringValue)
         var line = converted(old.line, .structure(stored.fields), at: [])
         if !rest.isEmpty, let field = old.layout.own[.rest] {
             // Its members may repeat a name, so it is not parsed.
@@ -70,7 +71,10 @@ final class CellConverter {
                     guard let (successor, plan) = successors[field.id] else {
                         return (field, converted(value, field.type, at: inner))
                     }
-                    let document = Self.document(of: value, field.type, as: logicalTypes[field.id])
+                    var document = Self.document(of: value, field.type, as: logicalTypes[field.id])
+                    if successor.type.innermost == .string {
+                        document = withInfinities(document, field.type, at: inner)
+                    }
                     return (successor, self.cell(for: document, by: plan, at: inner))
                 })
         case .list(let element):
@@ -97,6 +101,25 @@ final class CellConverter {
         row.line.close("}")
         let written = try? JSONValue(parsing: row.line.finished.array, depthMax: 200)
         return written.flatMap { Cell($0).objectMembers.first?.value }
+    }
+
+    /// Text has an infinity as its word, and not as the day that has stood for it.
+    private func withInfinities(_ document: JSONValue, _ type: IcebergType, at path: [String]) -> JSONValue {
+        guard let storedRest else { return document }
+        switch (type, document) {
+        case (.list(let element), .array(let elements)):
+            return .array(elements.enumerated().map { withInfinities($1, element.type, at: path + ["\($0)"]) })
+        case (.map(_, let value), .object(let members)):
+            return .object(
+                members.enumerated().map {
+                    JSONMember($1.name, withInfinities($1.value, value.type, at: path + ["\($0)"]))
+                })
+        case (.date, .string), (.timestamp, .string), (.timestamptz, .string):
+            let name = JSONValue.string(path.joined(separator: ".")).text
+            let words: [JSONValue] = ["infinity", "-infinity"]
+            return words.first { storedRest.contains("\(name):\($0.text)") } ?? document
+        default: return document
+        }
     }
 
     /// A cell as plain JSON would have it.

@@ -377,6 +377,18 @@ struct WideningTests {
             ])
     }
 
+    @Test("an infinity keeps its word when its column becomes text")
+    func infinityAsText() throws {
+        let fields = ["until": #"{"type":"int","connect.name":"io.debezium.time.Date"}"#] as KeyValuePairs
+        let schema = stored.table.register(.avro, avroRecord(fields))
+        try stored.add([-2_147_472_692, 2_932_896].map { try stored.table.encode(#"{"until":\#($0)}"#, schema) })
+        try stored.add(#"{"until":"never"}"#)
+        #expect(
+            try stored.rows.map { $0.prefix(20) } == [
+                #"{"until":"infinity","#, #"{"until":"9999-12-31"#, #"{"until":"never"}"#,
+            ])
+    }
+
     @Test("a row without _value keeps its cell when plain JSON widens the column")
     func mixedFormats() throws {
         let fields = ["n": "long", "at": logical("long", "timestamp-millis")] as KeyValuePairs
