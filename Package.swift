@@ -427,7 +427,8 @@ let portal: [Target] = [
     cModule("CPatterns", links: []),
     module("Markdown", .on, ["CMarkdown"]),
     module("GraphLayout", .on, []),
-    module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ResultRows"]),
+    module(
+        "RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "ResultRows"]),
     module(
         "UsageStore", .off,
         [
@@ -493,7 +494,7 @@ let portal: [Target] = [
             "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RowStore", "PortalAPI",
             "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
             "ClusterSecurity", "ReviewsModel", "ReviewsPortal", "TokenCheck",
-            "Logging",
+            "Logging", "ObjectStorage", "Settings", "DuckDBProcess", "TestDuckDB",
         ],
         exclude: ["Snapshots"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore", "GRDB"]),

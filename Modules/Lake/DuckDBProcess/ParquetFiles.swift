@@ -78,9 +78,8 @@ public struct ParquetFiles: Sendable {
         }
         let fields = schema.fields.compactMap(chosen)
         guard !fields.isEmpty else { throw .failed("the table has none of the columns \(columns.sorted())") }
-        var script = self.script([], reading: files, of: schema)
-        script.statements.append(
-            ShellInput.streaming("SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: files.map(\.path), as: fields))"))
+        let lines = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: files.map(\.path), as: fields))"
+        let script = script([ShellInput.streaming(lines)], reading: files, of: schema)
         do {
             try await script.run(by: duckDB) { line in
                 read(try JSONValue(parsing: line, depthMax: 200))

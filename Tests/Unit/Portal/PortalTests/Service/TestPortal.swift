@@ -4,12 +4,14 @@ import AdminClient
 import AdminProtocol
 import Foundation
 import Logging
+import ObjectStorage
 import Portal
 import PortalService
 import PortalWeb
 import Primitives
 import Synchronization
 import RowStore
+import Settings
 import Tenancy
 import TestNode
 import Transport
@@ -32,16 +34,20 @@ final class TestPortal: Sendable {
 
     /// Runs `body` with a new node and portal, and the platform's administrator.
     ///
-    /// - Parameter jobs: Those that the scheduler runs meanwhile.
+    /// - Parameters:
+    ///   - jobs: Those that the scheduler runs meanwhile.
+    ///   - lake: The settings of a portal that has a lake.
     static func with(
-        running jobs: [Job] = [], webhookHosts: [String] = [], _ body: (TestPortal, Account) async throws -> Void
+        running jobs: [Job] = [], webhookHosts: [String] = [], lake: [String: String]? = nil,
+        _ body: (TestPortal, Account) async throws -> Void
     ) async throws {
         let settings = [
             "authorizer.class.name": "StandardAuthorizer", "super.users": "User:ANONYMOUS",
             "myelin.usage.interval.ms": "100",
         ]
         try await AdminNode.with(settings) { node in
-            try await TestPortal(on: node, in: "portal", running: jobs, webhookHosts: webhookHosts).closing { portal in
+            try await TestPortal(on: node, in: "portal", running: jobs, webhookHosts: webhookHosts, lake: lake).closing
+            { portal in
                 let root = try await portal.store.change {
                     try $0.accounts.register(name: "Ann", email: "ann@pay.example", passwordHash: nil, admins: [])
                 }
@@ -50,7 +56,10 @@ final class TestPortal: Sendable {
         }
     }
 
-    init(on node: AdminNode, in folder: String, running jobs: [Job] = [], webhookHosts: [String] = []) async throws {
+    init(
+        on node: AdminNode, in folder: String, running jobs: [Job] = [], webhookHosts: [String] = [],
+        lake: [String: String]? = nil
+    ) async throws {
         let (system, shift) = (PortalClock.system, Shift())
         var clock = PortalClock(
             now: { system.now.advanced(byMilliseconds: shift.seconds.load(ordering: .relaxed) * 1_000) },
@@ -64,10 +73,15 @@ final class TestPortal: Sendable {
         let store = try await TenancyStore(
             TableSettings(portalIndexPath: folder + "/index.sqlite"), features: Feature.all.map(\.rules),
             in: environment, logger: logger)
+        let access = try lake.map {
+            LakeAccess(
+                location: .folder(folder + "/lake"), store: FolderStore(at: folder + "/lake"),
+                settings: try BrokerSettings(SettingLayers(file: $0)), dataDirectory: folder)
+        }
         let service = try SelfService(
             store: store, environments: [environment], signInRules: SignInRules(), registration: .open,
             passwords: PasswordWorker(logRounds: 4), messenger: Messenger(webhookHosts: webhookHosts, clock: clock),
-            features: Feature.all.map(\.services), logger: logger)
+            lake: access, features: Feature.all.map(\.services), logger: logger)
         (self.node, self.shift, self.store, self.service) = (node, shift, store, service)
         work = Task { await PortalWorker(service: service).run(jobs) }
     }
