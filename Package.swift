@@ -392,13 +392,19 @@ let lake: [Target] = [
             "Tenancy", "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess",
         ]),
     module(
+        "LakeTail", .off,
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Settings", "SchemaRegistry",
+            "RecordPrivacy", "Tenancy", "MyelinClient", "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess",
+        ]),
+    module(
         "LakeWorker", .off,
         [
             "DerivedProtection", "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Settings",
             "ServiceSettings", "SchemaRegistry", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "NodeRuntime",
             "AdminClient", "MyelinClient", "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess", "LakeFiles",
             "RowStore", "OrderedCollections", "Text", "RecordPrivacy", "Tiering", "KafkaProtocol", "KafkaRouting",
-            "ClusterSecurity", "Derivation",
+            "ClusterSecurity", "Derivation", "LakeTail",
         ]),
 
     tests("Iceberg", ["Primitives", "Text", "Iceberg"]),
@@ -418,7 +424,7 @@ let lake: [Target] = [
         "LakeWorker",
         [
             "Primitives", "Text", "WireProtocol", "AdminProtocol", "Tenancy", "SchemaRegistry", "MyelinClient",
-            "Settings", "Iceberg", "LakeRows", "LakeWorker", "RecordBatch",
+            "Settings", "Iceberg", "LakeRows", "LakeWorker", "RecordBatch", "LakeTail",
         ]),
 ]
 
@@ -450,7 +456,7 @@ let portal: [Target] = [
             "Transport", "HTTPCalls", "TokenCheck", "RecordPrivacy", "ObjectStorage", "DuckDBProcess", "Iceberg",
             "LakeFiles", "Telemetry", "AdminClient", "MyelinClient", "MaskedReading", "RegistryClient", "RowStore",
             "UsageStore", "PortalAPI", "LakeRows", "Derivation", "ShapeInference", "Logging", "OrderedCollections",
-            "Yams", "ResultRows",
+            "Yams", "LakeTail", "ResultRows",
         ]),
     module(
         "PortalWeb", .off,

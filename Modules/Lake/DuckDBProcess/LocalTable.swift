@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Iceberg
-import Primitives
+package import Primitives
 
 /// A table as files on the local disk, and the newest rows of its topic.
 public struct LocalTable: Sendable {
-    package let schema: IcebergSchema
+    package private(set) var schema: IcebergSchema
     /// The paths of all files that its rows come from.
-    let files: [String]
+    private(set) var files: [String]
     /// Those of the files that have no name. A process can open them only if they existed when it started.
     private(set) var copies: [UnnamedFile] = []
     /// Has all other files, and those of later commits. It ends with a slash.
     private(set) var folder: String?
     /// The table's other files, which the query's plan does not need.
-    let skipped: [DataFile]
+    private(set) var skipped: [DataFile]
     /// Rows as lines of JSON that are in no file yet.
     private(set) var openLines: SharedBytes?
+    /// The table's own files, if they have some columns of `schema` under the former ids of this schema.
+    private var narrower: (files: [String], schema: IcebergSchema)?
 
     public init(schema: IcebergSchema, files: [String], in folder: String? = nil, skipped: [DataFile] = []) {
         self.schema = schema
@@ -28,12 +30,45 @@ public struct LocalTable: Sendable {
         self.copies = copies
     }
 
+    /// The table with the rows of its topic's tail.
+    ///
+    /// - Parameters:
+    ///   - schema: Has the columns of all rows.
+    ///   - stored: The same columns with the ids that the table's own files have for them.
+    ///   - omitted: Stands for the records that the tail has skipped.
+    package func adding(
+        _ tail: [UnnamedFile], openLines: SharedBytes?, as schema: IcebergSchema, stored: IcebergSchema,
+        omitted: DataFile?
+    ) -> LocalTable {
+        var table = self
+        if stored != schema, !files.isEmpty { table.narrower = (files, stored) }
+        table.schema = schema
+        table.files += tail.map(\.path)
+        table.copies += tail
+        table.openLines = openLines
+        table.skipped += [omitted].compactMap(\.self)
+        return table
+    }
+
     /// The rows as an SQL table.
     ///
     /// - Parameters:
     ///   - shown: The schema without the columns that the query hides.
     ///   - linesPath: A file into which the caller has written `openLines`; nil if there are none.
     func rows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
-        InfiniteTimes(in: shown).restored(in: QueriedTable(shown).rows(of: files))
+        precondition((linesPath == nil) == (openLines == nil), "a table's open lines and their file do not match")
+        var parts: [String] = []
+        if let narrower {
+            let names = Set(shown.fields.map(\.name))
+            parts.append(SQL.rows(of: narrower.files, as: narrower.schema.fields.filter { names.contains($0.name) }))
+        }
+        let others = Array(files.dropFirst(narrower?.files.count ?? 0))
+        if !others.isEmpty || parts.isEmpty && linesPath == nil { parts.append(SQL.rows(of: others, as: shown.fields)) }
+        if let linesPath, let openLines {
+            // DuckDB allocates a multiple of the longest line.
+            let lineBytesMax = max(openLines.count, 64 << 10)
+            parts.append("(\(SQL.rows(ofLines: linesPath, as: shown.fields, lineBytesMax: lineBytesMax)))")
+        }
+        return InfiniteTimes(in: shown).restored(in: QueriedTable(shown).rows(of: parts))
     }
 }

@@ -21,6 +21,8 @@ public struct ParquetFiles: Sendable {
         self.timeoutMilliseconds = timeoutMilliseconds
     }
 
+    package func file(of lines: [UInt8]) throws(DuckDBFault) -> UnnamedFile { try UnnamedFile(lines, in: folder) }
+
     /// One value that does not fit its column fails the whole file.
     ///
     /// - Parameter lineBytesMax: DuckDB allocates a multiple of this.

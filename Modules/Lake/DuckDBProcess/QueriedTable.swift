@@ -25,10 +25,10 @@ struct QueriedTable {
         self.fields = fields
     }
 
-    /// A table of the files' rows with `fields`.
-    func rows(of files: [String]) -> String {
-        let rows = SQL.rows(of: files, as: stored)
-        guard fields != stored else { return rows }
-        return "(SELECT \(fields.map { SQL.name($0.name) }.joined(separator: ",")) FROM \(rows))"
+    /// One table with `fields`, of the rows of all these tables.
+    func rows(of parts: [String]) -> String {
+        guard fields != stored || parts.count > 1 else { return parts[0] }
+        let columns = fields.map { SQL.name($0.name) }.joined(separator: ",")
+        return "(\(parts.map { "SELECT \(columns) FROM \($0)" }.joined(separator: " UNION ALL ")))"
     }
 }

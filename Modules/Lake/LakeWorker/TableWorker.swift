@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import LakeRows
+internal import LakeTail
 internal import NodeRuntime
 internal import Primitives
 internal import ServiceSettings

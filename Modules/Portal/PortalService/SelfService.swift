@@ -152,7 +152,9 @@ package final class SelfService: Sendable {
         privacy = PrivacyService(context: context, erasureService: erasure, lakeService: lake)
         sql = SQLService(
             context: context, lakeService: lake, recordService: records,
-            state: lakeAccess.map { SQLService.State($0, logger: logger) })
+            state: SQLService.State(
+                lakeAccess, settings: lakeAccess?.settings ?? settings,
+                dataDirectory: environments[0].dataDirectory, logger: logger))
         derived = DerivedService(
             context: context,
             planner: DerivedPlanner(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeTail
 package import Primitives
 internal import Tenancy
 
@@ -46,7 +47,7 @@ package struct LogWindow: Sendable {
         var last: RecordMark?
         for record in records {
             guard let rivals = byOffset[record.offset] else {
-                if isExpired(record) || erased?.covers(record) == true { last = record }
+                if isExpired(record) || erased?.covers(record.offset, at: record.time) == true { last = record }
                 continue
             }
             guard rivals.contains(where: { $0.isRow(of: record) }) else { break }
@@ -77,7 +78,7 @@ package struct LogWindow: Sendable {
                 shared.append(row)
                 continue
             }
-            let isErased = erased?.covers(record) == true
+            let isErased = erased?.covers(record.offset, at: record.time) == true
             guard !candidates.isEmpty, rivals.isEmpty || isErased || isExpired(record) else { break }
             if isErased, rivals.isEmpty { last = record }
         }
@@ -86,36 +87,5 @@ package struct LogWindow: Sendable {
 
     private func isExpired(_ record: RecordMark) -> Bool {
         record.time.map { expiredDays.contains(Int($0.rawValue / DurationText.Unit.day.rawValue)) } == true
-    }
-}
-
-/// The bounds of the rows that erasures have taken from one partition.
-///
-/// A restored cluster may have forgotten an order, and have those records again. They must not pass for new ones.
-struct ErasedSpan: Equatable, Sendable {
-    private var offsets, times: ClosedRange<Int64>
-
-    init(_ offset: Offset, at time: Timestamp, joining other: ErasedSpan?) {
-        func widened(_ range: ClosedRange<Int64>?, to number: Int64) -> ClosedRange<Int64> {
-            min(range?.lowerBound ?? number, number)...max(range?.upperBound ?? number, number)
-        }
-        offsets = widened(other?.offsets, to: offset.rawValue)
-        times = widened(other?.times, to: time.rawValue)
-    }
-
-    init?(_ text: Substring) {
-        let numbers = text.split(separator: " ").compactMap { Int64($0) }
-        guard numbers.count == 4, numbers[0] <= numbers[1], numbers[2] <= numbers[3] else { return nil }
-        offsets = numbers[0]...numbers[1]
-        times = numbers[2]...numbers[3]
-    }
-
-    var text: String { "\(offsets.lowerBound) \(offsets.upperBound) \(times.lowerBound) \(times.upperBound)" }
-
-    /// Whether the row of the offset 0 was erased.
-    var hasFirst: Bool { offsets.lowerBound == 0 }
-
-    func covers(_ record: RecordMark) -> Bool {
-        offsets.contains(record.offset.rawValue) && record.time.map { times.contains($0.rawValue) } == true
     }
 }

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import LakeRows
+package import LakeTail
 internal import MyelinClient
 package import Primitives
 package import Tenancy
 
 // Where leader epochs do not tell how a log relates to the table, their records do.
 extension TablePositions {
-    /// That of the rows which are written now.
-    package var generation: Int { lost.generation }
-
     /// Nil if the topic has not lost the row's record.
     package func loss(of row: StoredRow) -> LostRows.Range? {
         lost.range(ofGeneration: row.generation, partition: row.partition, offset: row.offset)
@@ -28,15 +26,6 @@ extension TablePositions {
         }
         if let last, last.offset.next == window.offsets.upperBound { return resume(index, after: last) }
         move(index, to: window.offsets.upperBound)
-    }
-
-    /// The ranges whose records the log may have next: a mirror copies them again, or an earlier replica is elected.
-    package func returnable(to index: Int, logStart: Offset) -> [LostRows.Range] {
-        let next = self[index].offset
-        return lost.ranges.filter {
-            $0.partition == index && $0.to > max(next, logStart).rawValue
-                && ($0.from == next.rawValue || next <= logStart)
-        }
     }
 
     /// Passes over the records that the table has as lost rows, which are then lost no more.

@@ -6,6 +6,7 @@ internal import DerivedProtection
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import MyelinClient
 internal import Primitives

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import Derivation
 internal import Iceberg
 internal import LakeFiles
+internal import LakeTail
 internal import MyelinClient
 internal import ObjectStorage
 internal import Primitives

@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Derivation
 internal import DerivedProtection
+internal import LakeTail
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch

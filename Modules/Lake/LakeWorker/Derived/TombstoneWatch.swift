@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import LakeTail
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch

@@ -2,6 +2,7 @@
 
 internal import AdminClient
 package import AdminProtocol
+internal import LakeTail
 package import MaskedReading
 package import MyelinClient
 package import Primitives

@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import Primitives
 internal import RecordBatch

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import MyelinClient
 internal import Primitives

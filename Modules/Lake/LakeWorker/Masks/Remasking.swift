@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import MyelinClient
 internal import Primitives
@@ -69,7 +70,7 @@ struct Remasking {
             }
         } else if state == LakeMasking(), round.head.custody[owes: .masks], masks == round.head.maskedFields {
             // An earlier release has committed its learned masks before it applied them.
-            state.pendingLearnedMasks = table.masks(under: Intake.learnedMasksKey)
+            state.pendingLearnedMasks = table.masks(under: IcebergTable.learnedMasksKey)
         }
         try await round.write { $0.custody.masking = state }
     }
@@ -133,8 +134,8 @@ struct Remasking {
         guard masker.hasNewMasks else { return try await round.write(head: conclude) }
         // The columns go last, because a key is compared with their values. No file has a value in them any more.
         let summary = [
-            Intake.masksKey: masks.joined(separator: "\n"),
-            Intake.learnedMasksKey: masker.rows.learnedMasks.joined(separator: "\n"),
+            IcebergTable.masksKey: masks.joined(separator: "\n"),
+            IcebergTable.learnedMasksKey: masker.rows.learnedMasks.joined(separator: "\n"),
             Intake.visibleKeysKey: "\(round.head.custody.masking.visibleKeys == .allowed)",
         ]
         let change = TableChange(schema: masker.rows.remaining, summary: summary, forgetsHistory: true)

@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import Primitives
 internal import RecordPrivacy
@@ -38,9 +39,9 @@ final class TableMasker {
         async throws
     {
         let custody = round.head.custody
-        let known = Set(table.masks(under: Intake.learnedMasksKey)).subtracting(custody.masking.pendingLearnedMasks)
+        let known = Set(table.masks(under: IcebergTable.learnedMasksKey)).subtracting(custody.masking.pendingLearnedMasks)
         let obeyed = known.union(round.head.maskedFields)
-        let rows = try await round.rowMasker(masks, learned: round.learnedMasks(of: table, under: masks), table)
+        let rows = try await round.rowMasker(masks, learned: round.head.learnedMasks(of: table, under: masks), table)
         let wanted = Set(masks + rows.learnedMasks)
         let hidesKeys = custody.masking.visibleKeys == .ended && !wanted.isEmpty
         let isNew = hidesKeys || !wanted.isSubset(of: obeyed) || rows.remaining.fields != table.metadata.schema.fields
@@ -121,22 +122,7 @@ extension LakeMasking.Change {
     }
 }
 
-extension IcebergTable {
-    /// The list under this key of the summary, which all rows obey.
-    func masks(under key: String) -> [String] { summary[key]?.split(separator: "\n").map(String.init) ?? [] }
-}
-
 extension TableRound {
-    /// The learned masks with which a writer or masker begins. After a mask is removed, it learns them again.
-    func learnedMasks(of table: IcebergTable?, under masks: [String]) -> [String] {
-        let state = head.custody.masking
-        guard let table, Set(table.masks(under: Intake.masksKey)).isSubset(of: masks) else {
-            return state.pendingLearnedMasks
-        }
-        return table.masks(under: Intake.learnedMasksKey).filter { !state.withdrawnMasks.contains($0) }
-            + state.pendingLearnedMasks
-    }
-
     func rowMasker(_ masks: [String], learned: [String], _ table: IcebergTable) async throws -> RowMasker {
         while true {
             try await askRegistry(masking.resolve)
@@ -168,10 +154,7 @@ extension TableRound {
     /// If it leaves `masking` with questions, the caller drops its lines and makes another.
     func letterMasker(_ masks: [String: [String]], _ schema: IcebergSchema) async throws -> LetterMasker {
         try await askRegistry(masking.resolve)
-        let view = masking.view
-        return LetterMasker(
-            topic: topic.name, headers: DeadLetter.originHeaders, masks: masks, schema: schema, in: view.scope,
-            view.registry)
+        return LetterMasker(of: topic.name, masks: masks, schema: schema, masking)
     }
 }
 

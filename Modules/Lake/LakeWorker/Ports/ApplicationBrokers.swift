@@ -2,6 +2,7 @@
 
 package import KafkaProtocol
 package import KafkaRouting
+internal import LakeTail
 package import MyelinClient
 package import Primitives
 

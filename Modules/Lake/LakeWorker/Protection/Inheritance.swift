@@ -5,6 +5,7 @@ internal import AdminProtocol
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
+internal import LakeTail
 internal import MyelinClient
 internal import NodeRuntime
 internal import ObjectStorage
@@ -210,7 +211,7 @@ struct Inheritance {
         let hasSameHashes = [OwnColumn.keyHash, .subjectHashes].allSatisfy {
             $0.field(in: own.metadata.schema) == $0.field(in: source.metadata.schema)
         }
-        let hasSameMasks = [Intake.masksKey, Intake.learnedMasksKey].allSatisfy {
+        let hasSameMasks = [IcebergTable.masksKey, IcebergTable.learnedMasksKey].allSatisfy {
             Set(own.masks(under: $0)) == Set(source.masks(under: $0))
         }
         return hasSameHashes && hasSameMasks && own.hasVisibleKeys == source.hasVisibleKeys
@@ -229,10 +230,10 @@ struct Inheritance {
         summary[Self.originKey] = source.versionName
         if summary[Widening.versionKey] != nil { summary[Widening.versionKey] = source.isWidened ? "1" : "0" }
         let isMasked =
-            [Intake.masksKey, Intake.learnedMasksKey].contains { summary[$0]?.isEmpty == false }
+            [IcebergTable.masksKey, IcebergTable.learnedMasksKey].contains { summary[$0]?.isEmpty == false }
             || OwnColumn.subjectHashes.field(in: source.metadata.schema) != nil
         try await round.commit(TableChange(schema: source.metadata.schema, summary: summary), positions: positions) {
-            $0.maskedFields = summary[Intake.masksKey]?.split(separator: "\n").map(String.init) ?? []
+            $0.maskedFields = summary[IcebergTable.masksKey]?.split(separator: "\n").map(String.init) ?? []
             $0.lostRows = positions.lost.abridged
             $0.custody.noteCopied(below: positions.offsets, generation: positions.generation)
             TableProtection.noteCommit(in: &$0, isMasked: isMasked)

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
+internal import LakeTail
 internal import MyelinClient
 internal import ObjectStorage
 internal import Primitives

@@ -5,6 +5,7 @@ internal import AdminProtocol
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import Primitives
 internal import RecordPrivacy
@@ -24,11 +25,7 @@ struct TableIdentity {
 
     init(_ round: TableRound) { self.round = round }
 
-    /// A copy has the keys of its origins, and its owner cannot speak for those.
-    var showsKeys: Bool {
-        MaskedKeys(setting: round.setting(MaskedKeys.settingName)) == .visible
-            && CopyOrigin.list(round.setting(CopyOrigin.settingName)).isEmpty
-    }
+    var showsKeys: Bool { round.topic.showsKeys }
 
     /// Brings the head up to date. It must come before the head notes the table's first mask.
     func note(in head: inout LakeHead) {
@@ -48,11 +45,9 @@ struct TableIdentity {
 
     /// What the table's rows are hashed by. It ends the round if stored rows had to be hashed again.
     func load() async throws -> RowIdentity {
-        let source = SubjectReader.Source(Protection(reading: round.setting).subject, of: round.topic.name)
         let identity = RowIdentity(
-            secret: try await secret(), sources: source.map { [$0] } ?? [],
-            stampSecret: source == .header(ErasureSubject.stampHeaderName)
-                ? try await round.rows.read { try $0.derivedLineage.stampSecret() } : nil)
+            of: round.topic, secret: try await secret(),
+            stampSecret: try await round.rows.read { try $0.derivedLineage.stampSecret() })
         guard let table = try await round.table(), identity.isForeign(to: table.metadata.schema) else {
             return identity
         }

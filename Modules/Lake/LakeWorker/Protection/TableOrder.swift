@@ -5,6 +5,7 @@ internal import DerivedProtection
 internal import FoundationEssentials
 package import Iceberg
 package import LakeRows
+internal import LakeTail
 package import Primitives
 internal import RecordPrivacy
 package import SchemaRegistry

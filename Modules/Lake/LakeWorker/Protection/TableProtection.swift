@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import Primitives
 internal import ServiceSettings
 internal import Settings
@@ -38,9 +39,7 @@ struct TableProtection {
     init(_ round: TableRound) { self.round = round }
 
     /// The masked fields, under which the round reads. The portal may have a mask that the cluster has yet to get.
-    var masks: [String] {
-        Set(round.entry.topic.maskedFields + Protection(reading: round.setting).maskedFields).sorted()
-    }
+    var masks: [String] { round.topic.masks(with: round.entry.topic) }
 
     /// Notes what the files owe to the topic's protection, and tells the brokers of the table.
     func announce() async throws {
@@ -129,13 +128,13 @@ struct TableProtection {
     func hide(_ columns: MaskedColumns, learnedMasks: [String]) async throws {
         let learned = Set(learnedMasks + columns.names).sorted()
         if let table = try await round.table() { return try await owe(learnedMasks: learned, in: table) }
-        let summary = [Intake.learnedMasksKey: learned.joined(separator: "\n")]
+        let summary = [IcebergTable.learnedMasksKey: learned.joined(separator: "\n")]
         try await round.commit(TableChange(schema: columns.remaining, summary: summary)) { $0.custody.wasMasked = true }
     }
 
     /// Withholds the table for masks that its schemas have brought.
     func owe(learnedMasks: [String], in table: IcebergTable) async throws {
-        let new = Set(learnedMasks).subtracting(table.masks(under: Intake.learnedMasksKey))
+        let new = Set(learnedMasks).subtracting(table.masks(under: IcebergTable.learnedMasksKey))
         try await round.write { head in
             head.custody.masking.pendingLearnedMasks = new.union(head.custody.masking.pendingLearnedMasks).sorted()
             head.custody[owes: .masks] = true

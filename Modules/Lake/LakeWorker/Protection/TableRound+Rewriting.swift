@@ -5,6 +5,7 @@ internal import DuckDBProcess
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
+internal import LakeTail
 internal import ObjectStorage
 internal import Primitives
 internal import Tenancy

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeTail
 internal import Tenancy
 
 /// Passes a change of a topic's retention on to a table that inherits it.

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import MyelinClient
 internal import NodeRuntime
@@ -19,7 +20,6 @@ internal import WireProtocol
 struct Intake {
     /// A table is behind when it is this much older than its setting allows.
     private static let slackMilliseconds: Int64 = 10_000
-    static let masksKey = "myelin.masked-fields", learnedMasksKey = "myelin.learned-masks"
     /// Whether rows may have unchecked keys. A restored head can be older than those rows.
     static let visibleKeysKey = "myelin.visible-keys"
 
@@ -86,9 +86,9 @@ struct Intake {
 
     /// A new tag may hide no column, and yet a value in the keys, headers, maps or bytes of earlier rows.
     func requireRemasking(for learned: [String]) async throws {
-        guard !learned.isEmpty, let table = try await round.table() else { return }
-        let known = Set(table.masks(under: Self.learnedMasksKey) + round.head.custody.masking.pendingLearnedMasks)
-        guard !known.contains("*"), !known.union(round.head.maskedFields).isSuperset(of: learned) else { return }
+        guard !learned.isEmpty, let table = try await round.table(), !table.obeys(learned, under: round.head) else {
+            return
+        }
         try await TableProtection(round).owe(learnedMasks: learned, in: table)
         throw RoundEnd.unfinished
     }
@@ -97,11 +97,11 @@ struct Intake {
     func maskSummary(of writer: RowWriter, after base: IcebergTable) -> [String: String] {
         var learned = writer.learnedMasks
         if round.head.custody[owes: .masks] {
-            learned = base.masks(under: Self.learnedMasksKey).filter { learned.contains($0) || learned == ["*"] }
+            learned = base.masks(under: IcebergTable.learnedMasksKey).filter { learned.contains($0) || learned == ["*"] }
         }
         return [
-            Self.masksKey: round.head.maskedFields.joined(separator: "\n"),
-            Self.learnedMasksKey: learned.joined(separator: "\n"),
+            IcebergTable.masksKey: round.head.maskedFields.joined(separator: "\n"),
+            IcebergTable.learnedMasksKey: learned.joined(separator: "\n"),
             Self.visibleKeysKey: "\(round.head.custody.masking.visibleKeys != nil)",
         ]
     }
@@ -136,29 +136,12 @@ struct Intake {
             let table = try await round.table()
             // An earlier release may not have noted this, and the topic may get no further record.
             if let table { try await round.write { $0.noteCoverage(of: table) } }
-            let writer = RowWriter(
-                topic: round.topic.name, maskedFields: masks,
-                learnedMasks: round.learnedMasks(of: table, under: masks),
-                schema: table?.metadata.schema, lastColumnID: table?.metadata.lastColumnID ?? 0)
-            writer.withdraw(round.head.custody.masking.withdrawnMasks)
-            writer.watchedHeaders = DeadLetter.originHeaders.map { SharedBytes($0) }
+            let writer = RowWriter(of: round.topic.name, continuing: table, round.head, masks: masks)
             memory.cache.writer = (masks, writer)
         }
         guard let writer = memory.cache.writer?.value else { preconditionFailure("a table without a writer") }
-        let wish = Widening(round).wish
-        if wish.infers { writer.startInferring() }
-        writer.declare(wish.declared)
-        writer.keepsMaskedColumns = round.head.custody[owes: .masks]
-        writer.identity = identity
-        writer.knownColumns = round.setting(Protection.knownColumnsName) ?? ""
-        writer.showsKeys = round.head.custody.masking.visibleKeys == .allowed
-        writer.home = round.topic.schemaHome
-        while true {
-            let view = round.masking.view
-            try writer.prepare(in: view.scope, view.registry)
-            guard round.masking.hasQuestions else { break }
-            try await round.askRegistry(round.masking.resolve)
-        }
+        writer.follow(RowRules(of: round.topic, round.entry, identity: identity))
+        try await writer.prepare(round.masking) { try await round.askRegistry(round.masking.resolve) }
         memory.reading.registryPosition = round.masking.registry?.position
         return writer
     }

@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import NodeRuntime
 internal import Primitives
 internal import Tenancy

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeTail
 internal import Primitives
 
 /// What the reading of a table's topic keeps between its rounds.

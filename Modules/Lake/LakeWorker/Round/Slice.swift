@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import MyelinClient
 internal import Primitives
@@ -157,15 +158,9 @@ struct Slice {
             readByteCount += taken.reduce(0) { $0 + $1.bytes.count }
         }
         while !bytes.isEmpty {
-            let view = round.masking.view
-            let rows = try writer.write(
-                bytes, of: Int32(index), from: positions[index].offset, in: view.scope, view.registry,
-                isLatest: isLatest
-            ) { _ in true }
-            guard !round.masking.hasQuestions else {
-                try await round.askRegistry(round.masking.resolve)
-                continue
-            }
+            let rows = try await writer.write(
+                bytes, of: index, from: positions[index].offset, round.masking, isLatest: isLatest
+            ) { [round] in try await round.askRegistry(round.masking.resolve) }
             let days = rows.days.map(\.day)
             guard linesByDay.isEmpty || Set(linesByDay.keys).union(days).count <= Self.dayCountMax else { return false }
             daysByPartition[index, default: []].formUnion(days)

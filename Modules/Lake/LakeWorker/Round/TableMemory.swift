@@ -2,6 +2,7 @@
 
 internal import Iceberg
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import Primitives
 internal import Tenancy

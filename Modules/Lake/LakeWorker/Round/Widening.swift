@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
+internal import LakeTail
 internal import MaskedReading
 internal import NodeRuntime
 internal import Primitives
@@ -67,10 +68,7 @@ struct Widening {
     /// earlier rows may fit too. The next round begins the rewrite.
     func require(for writer: RowWriter) async throws {
         guard let table = try await round.table() else { return }
-        func hasFields(_ schema: IcebergSchema) -> Bool { schema.fields.contains { OwnColumn($0) == nil } }
-        let getsSchema =
-            !wish.infers && writer.hasJSONSchema && table.recordCount > 0 && !hasFields(table.metadata.schema)
-            && hasFields(writer.schema)
+        let getsSchema = !wish.infers && writer.bringsFirstColumns(to: table)
         guard getsSchema || writer.schema.dropsValues(of: table.metadata.schema) else { return }
         let pass = pass(on: table, to: writer.schema)
         if getsSchema { try applySchemas(in: pass) }
@@ -136,7 +134,7 @@ struct Widening {
         let rows = RowWidener(
             from: table.metadata.schema, to: schema, lastColumnID: table.metadata.lastColumnID,
             topic: round.topic.name, maskedFields: round.head.maskedFields,
-            learnedMasks: table.masks(under: Intake.learnedMasksKey).filter { !withdrawn.contains($0) },
+            learnedMasks: table.masks(under: IcebergTable.learnedMasksKey).filter { !withdrawn.contains($0) },
             infers: wish.infers, declared: wish.declared)
         rows.originHeaders = DeadLetter.originHeaders
         return Pass(on: table, wish: wish, rows: rows)

@@ -4,6 +4,7 @@ internal import DuckDBProcess
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
+internal import LakeTail
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives

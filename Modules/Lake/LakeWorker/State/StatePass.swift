@@ -3,6 +3,7 @@
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeFiles
+internal import LakeTail
 internal import MyelinClient
 internal import Primitives
 internal import ServiceSettings

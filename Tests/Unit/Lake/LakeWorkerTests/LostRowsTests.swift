@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminProtocol
+import LakeTail
 import LakeWorker
 import MyelinClient
 import Primitives

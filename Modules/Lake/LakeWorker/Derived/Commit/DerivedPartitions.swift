@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeTail
 internal import MyelinClient
 package import Primitives
 internal import RecordBatch

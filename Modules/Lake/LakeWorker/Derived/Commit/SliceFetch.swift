@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeTail
 package import MyelinClient
 package import Primitives
 internal import RecordBatch

@@ -61,6 +61,8 @@ struct DerivedPlanner: SubjectService {
     {
         _ = try await store.read { try $0.tenant(request.tenant, for: request.account, as: .developer) }
         do {
+            // Only a lake worker runs the query.
+            _ = try lakeService.requireAccess()
             let slot = try await sqlService.slot(in: request.cluster, for: request.account)
             defer { slot.release() }
             return try await use(bind(request, during: slot), slot)

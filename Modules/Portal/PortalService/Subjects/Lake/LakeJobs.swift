@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import LakeTail
 internal import Ledger
 internal import Primitives
 internal import RowStore
@@ -7,17 +8,21 @@ internal import Tenancy
 internal import Usage
 
 extension Job {
-    /// Deletes the cached files of tables that were dropped, withheld or rewritten, also while nobody queries.
+    /// Deletes the cached files of tables that were dropped, withheld or rewritten, and the tails of topics that have
+    /// had an erasure or a new mask, also while nobody queries.
     package static let tableCache = Job.repeating("table cache", seconds: 1, needs: .nothing) { worker in
         let region = worker.service.lake.access?.region
-        await worker.service.sql.state?.cache.review(at: worker.clock.uptime) { topic in
+        await worker.service.sql.state.cache.review(at: worker.clock.uptime) { topic in
             try? await worker.store.read { rows in
                 guard let entry = try rows.lake.entry(topic) else { return nil }
                 return try rows.lake.missingProtection(of: entry, inRegion: region) == nil ? entry : nil
             }
         }
+        await worker.service.sql.state.cache.tails.review(at: worker.clock.uptime) { editions in
+            (try? await worker.store.read { rows in try editions.filter { try $0.isCurrent(in: rows) } }) ?? []
+        }
     }
-    .woken(by: [.pending { $0.sql.state?.cache.isEmpty == false }])
+    .woken(by: [.pending { !$0.sql.state.cache.isEmpty }])
 
     /// Tells the owners of the tables that have stopped or are behind, and of those that have recovered.
     package static let tableNotices = Job("table notices", seconds: 3) { worker, _ in

@@ -29,9 +29,17 @@ package struct LakeAccess: Sendable {
         (self.location, self.store, self.settings, self.dataDirectory) = (location, store, settings, dataDirectory)
     }
 
+    static func require(_ access: LakeAccess?) throws -> LakeAccess {
+        guard let access else {
+            throw TenancyRefusal.conflict(
+                .notConfigured,
+                "this platform has no tables: an operator has to set myelin.lake.url, and run myelin-lake")
+        }
+        return access
+    }
+
     package var region: String? { settings.regionOfLake }
-    /// Where the portal's unnamed copies of files take their room.
-    var cacheFolder: String { dataDirectory + "/sql-cache" }
+    var cacheFolder: String { TableCache.folder(in: dataDirectory) }
     package var files: LakeStore { LakeStore(store: store, location: location) }
 
     /// What Iceberg's clients have to know of the bucket's server, under their own names.
@@ -54,14 +62,7 @@ package struct LakeService: SubjectService {
     /// Nil in a cluster without `myelin.lake.url`.
     package let access: LakeAccess?
 
-    package func requireAccess() throws -> LakeAccess {
-        guard let access else {
-            throw TenancyRefusal.conflict(
-                .notConfigured,
-                "this platform has no tables: an operator has to set myelin.lake.url, and run myelin-lake")
-        }
-        return access
-    }
+    package func requireAccess() throws -> LakeAccess { try LakeAccess.require(access) }
 
     /// The names of all tables that the account may read, as `namespace.name`, sorted. It reads no table's row.
     package func names(in environment: String?, namespace: String? = nil, for account: Account) async throws -> [String]
@@ -90,17 +91,8 @@ package struct LakeService: SubjectService {
             guard let entry = try rows.lake.entry(named: fullName, in: environment) else {
                 throw TenancyRefusal.notFound("table", name: fullName)
             }
-            guard try rows.lake.mayRead(entry.topic, account, at: rows.now) else {
-                throw TenancyRefusal.forbidden(needs: "access to topic '\(entry.topic.name)'")
-            }
-            if let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true, reading: mayRead)
-            {
-                throw TenancyRefusal.conflict(.withheld, "table '\(entry.table.fullName)' is withheld: \(reason)")
-            }
-            guard entry.head.metadataFile != nil else {
-                let cause = entry.head.reason.map { ": \($0)" } ?? ""
-                throw TenancyRefusal.conflict(.busy, "table '\(entry.table.fullName)' has no commit yet\(cause)")
-            }
+            try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead)
+            try entry.requireCommit()
             return entry
         }
     }
@@ -142,13 +134,13 @@ package struct LakeService: SubjectService {
         return result.adding(credentials?.json ?? [:]).text
     }
 
-    /// Puts the bytes that a query has read of each table on the bill. If that fails, the query is free.
-    package func meter(_ scans: [(LakeEntry, Int64)], by account: Account) async {
-        for (entry, _) in scans { recordService.grantReads.note(entry.topic, readBy: account, at: clock.now) }
+    /// Puts the bytes that a query has read of each topic on the bill. If that fails, the query is free.
+    package func meter(_ scans: [(OwnedTopic, Int64)], by account: Account) async {
+        for (topic, _) in scans { recordService.grantReads.note(topic, readBy: account, at: clock.now) }
         guard scans.contains(where: { $0.1 > 0 }) else { return }
         do {
             try await provisioner.store.change { draft in
-                for (entry, count) in scans { try draft.lake.meter(queried: count, of: entry.topic, by: account) }
+                for (topic, count) in scans { try draft.lake.meter(queried: count, of: topic, by: account) }
             }
         } catch {
             logger.info("a query is not metered: \(error)")
@@ -157,6 +149,12 @@ package struct LakeService: SubjectService {
 }
 
 extension LakeEntry {
+    func requireCommit() throws {
+        guard head.metadataFile == nil else { return }
+        let cause = head.reason.map { ": \($0)" } ?? ""
+        throw TenancyRefusal.conflict(.busy, "table '\(table.fullName)' has no commit yet\(cause)")
+    }
+
     /// Only the schema tells this, because the table's worker may still run version 0.6.0.
     func requireMigrated(_ schema: IcebergSchema) throws {
         guard let problem = schema.overflowProblem else { return }
@@ -165,15 +163,35 @@ extension LakeEntry {
 }
 
 extension StoredRows {
+    /// Refuses an account without access, and a table that is withheld.
+    func requireServed(
+        _ entry: LakeEntry, to account: Account, inRegion region: String?, reading mayRead: (String) -> Bool
+    ) throws {
+        guard try lake.mayRead(entry.topic, account, at: now) else {
+            throw TenancyRefusal.forbidden(needs: "access to topic '\(entry.topic.name)'")
+        }
+        if let reason = try lake.reasonToWithhold(entry, inRegion: region, isForReader: true, reading: mayRead) {
+            throw TenancyRefusal.conflict(.withheld, "table '\(entry.table.fullName)' is withheld: \(reason)")
+        }
+    }
+
     /// The `LakeName` rows of the topics for which `Lake.mayRead` holds.
     func namesTable(readableBy account: Account) throws -> RowCondition {
         guard !account.isPlatformAdmin else { return .always }
-        let granted = try readyGrants(heldBy: account).filter { $0.operation == .read }
-        let topics = granted.map { OwnedTopic.id($0.environment, $0.topic) }
-        let isOwn = try belongs(toTenantOf: account)
+        let (topics, isOwn) = (try topics(grantedTo: account), try belongs(toTenantOf: account))
         return .any([
             .reference("topic", to: OwnedTopic.kind, isOwn), .member("topic", among: topics),
             .reference("currentOf", to: OwnedTopic.kind, isOwn), .member("currentOf", among: topics),
         ])
+    }
+
+    /// The `OwnedTopic` rows for which `Lake.mayRead` holds.
+    func isTopic(readableBy account: Account) throws -> RowCondition {
+        guard !account.isPlatformAdmin else { return .always }
+        return .any([try belongs(toTenantOf: account), .id(among: try topics(grantedTo: account))])
+    }
+
+    private func topics(grantedTo account: Account) throws -> [String] {
+        try readyGrants(heldBy: account).filter { $0.operation == .read }.map { OwnedTopic.id($0.environment, $0.topic) }
     }
 }

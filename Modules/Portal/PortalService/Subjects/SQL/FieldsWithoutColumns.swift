@@ -3,7 +3,6 @@
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
-internal import Tenancy
 
 /// Keeps a query from silently lacking the top-level fields that an inferring table has only in `_value`.
 struct FieldsWithoutColumns {
@@ -13,9 +12,9 @@ struct FieldsWithoutColumns {
     private let isFull: Bool
 
     /// Nil if the table has no such field, since each would give its row an error.
-    init?(of entry: LakeEntry, _ schema: IcebergSchema) {
-        guard OwnColumn.hasInferredColumns(schema), entry.head.errorCount > 0 else { return nil }
-        table = entry.table.fullName
+    init?(of table: String, _ schema: IcebergSchema, errorCount: Int64) {
+        guard OwnColumn.hasInferredColumns(schema), errorCount > 0 else { return nil }
+        self.table = table
         columns = schema.fields.filter { OwnColumn($0) == nil }.map(\.name)
         isFull = ColumnCoverage.isFull(schema)
     }

@@ -3,10 +3,13 @@
 internal import Derivation
 internal import DuckDBProcess
 internal import Iceberg
+internal import LakeRows
+internal import LakeTail
 internal import Logging
 internal import PortalAPI
 internal import Primitives
 package import Tenancy
+internal import Text
 internal import Transport
 
 /// The account may not read a table that its query names.
@@ -19,142 +22,200 @@ struct QueryTables: Sendable {
     /// The parts of the tables that one plan needs.
     struct Lent {
         let tables: [TableName: LocalTable]
-        fileprivate let selections: [TableCache.Selection]
+        /// For each source, the bytes of those files and of its tail's records.
+        fileprivate let byteCounts: [Int64]
     }
 
-    fileprivate struct Source {
-        let name: TableName
-        let entry: LakeEntry
-        let table: IcebergTable
-    }
-
-    fileprivate let sources: [Source]
+    fileprivate let sources: [QueriedTopic]
     fileprivate let service: SQLService
     fileprivate let cluster: ClusterEnvironment
     fileprivate let account: Account
+    /// A time before any tail was read.
+    fileprivate let start: Timestamp
     /// An uptime.
     fileprivate let end: Duration
 
-    var schemas: [TableName: IcebergSchema] { named(\.table.metadata.schema) }
+    var schemas: [TableName: IcebergSchema] { named(\.schema) }
     /// Whether a column of JSON can have text that is not JSON.
-    var hasText: Bool {
-        sources.contains { $0.entry.table.infersColumns == true && $0.entry.head.hasRawValues == true }
-    }
+    var hasText: Bool { sources.contains(where: \.hasText) }
     /// Whatever has seen these tables has to end once `SQLService.isCurrent` denies one of these.
-    var editions: Set<TableCache.Edition> { Set(sources.map { TableCache.Edition($0.entry) }) }
+    var editions: Set<TableCache.Edition> { Set(sources.flatMap(\.editions)) }
 
     private var lacking: [FieldsWithoutColumns] {
-        sources.compactMap { FieldsWithoutColumns(of: $0.entry, $0.table.metadata.schema) }
+        sources.compactMap { FieldsWithoutColumns(of: $0.name.description, $0.schema, errorCount: $0.errorCount) }
     }
 
     func refusals(for query: Query) -> ColumnRefusals {
         let tables = named {
-            ColumnRefusals.Table(
-                topic: $0.entry.topic.name, schema: query.aliases.hidingColumns(of: $0.table.metadata.schema))
+            ColumnRefusals.Table(topic: $0.topic.name, schema: query.aliases.hidingColumns(of: $0.schema))
         }
         return ColumnRefusals(tables: tables, coversCiphertext: true)
     }
 
     func lend(by plan: QueryPlan, for loan: TableCache.Loan) async throws -> Lent {
         let cache = try service.requireState().cache
-        let selections = sources.map { TableCache.Selection(from: $0.table, of: $0.entry, named: $0.name, by: plan) }
-        let local = try await service.fetching(until: end, in: cluster) {
-            try await cache.lend(selections, for: loan, at: service.clock.uptime)
+        var (tables, byteCounts) = ([TableName: LocalTable](), [Int64]())
+        for source in sources {
+            if let omitted = source.omitted, plan.needs(omitted, of: source.name, schema: source.schema) {
+                throw try service.refusal(ofLong: source, recordCount: nil, isBounded: false)
+            }
         }
-        return Lent(tables: Dictionary(uniqueKeysWithValues: zip(sources.map(\.name), local)), selections: selections)
+        let selections = sources.map { source in
+            source.filled.flatMap { entry in
+                source.table.map { TableCache.Selection(from: $0, of: entry, named: source.name, by: plan) }
+            }
+        }
+        var local: [LocalTable] = []
+        if case let wanted = selections.compactMap(\.self), !wanted.isEmpty {
+            local = try await service.fetching(until: end, in: cluster) {
+                try await cache.lend(wanted, for: loan, at: service.clock.uptime)
+            }
+        }
+        for (source, selection) in zip(sources, selections) {
+            var table = selection == nil ? LocalTable(schema: source.schema, files: []) : local.removeFirst()
+            if let tail = source.tail {
+                table = table.adding(
+                    tail.files, openLines: tail.openLines, as: tail.columns.schema, stored: tail.columns.stored,
+                    omitted: source.omitted)
+            }
+            tables[source.name] = table
+            byteCounts.append((selection?.byteCount ?? 0) + Int64(source.tail?.byteCount ?? 0))
+        }
+        return Lent(tables: tables, byteCounts: byteCounts)
     }
 
     /// Bills the account, also if the caller's task is cancelled.
     func meter(_ lent: Lent) async {
-        let scans = lent.selections.map { ($0.entry, $0.byteCount) }
+        let scans = Array(zip(sources.map(\.topic), lent.byteCounts))
         await Task { await service.lakeService.meter(scans, by: account) }.value
     }
 
     /// Refuses after an erasure, a mask or a revocation.
-    func requireUnchanged() async throws { try await service.requireUnchanged(sources.map(\.entry), for: account) }
+    func requireUnchanged() async throws {
+        try await service.requireUnchanged(sources.compactMap(\.filled), for: account)
+        for source in sources {
+            guard let edition = source.tail?.edition, try await !service.isCurrent([.tail(edition)], for: account) else {
+                continue
+            }
+            let isReader = try await service.store.read { try $0.lake.mayRead(source.topic, account, at: $0.now) }
+            guard isReader else { throw TableDenied(topic: source.topic) }
+            throw TenancyRefusal.conflict(
+                .busy, "topic '\(source.topic.name)' has had an erasure or another mask meanwhile: ask again")
+        }
+    }
 
     /// DuckDB's error for a query, with what the tables can add to it.
     func explain(_ cause: String, of text: String) -> String {
-        let entries = sources.map(\.entry)
         if cause.hasPrefix("Binder Error"),
-            let empty = entries.first(where: { $0.table.infersColumns == true && $0.head.recordCount == 0 })
+            let empty = sources.first(where: { OwnColumn.infersColumns($0.schema) && $0.recordCount == 0 })
         {
-            return "\(empty.table.fullName) has no rows yet, and gets its columns from the first ones. \(cause)"
+            return "\(empty.name) has no rows yet, and gets its columns from the first ones. \(cause)"
         }
-        for topic in entries.map(\.topic) {
+        for topic in sources.map(\.topic) {
             guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
             return "'\(mask)' is masked in '\(topic.name)', so its table lacks it. \(cause)"
         }
         let advice =
             (ColumnRefusals.isAboutMissingColumn(cause) ? lacking.map(\.advice) : [])
-            + sources.compactMap {
-                TypeAdvice.advice(for: cause, of: text, on: $0.entry.table, $0.table.metadata.schema)
-            }
+            + sources.compactMap { TypeAdvice.advice(for: cause, of: text, on: $0.topic.name, $0.schema) }
         return ([cause] + advice.prefix(1)).joined(separator: " ")
     }
 
     func summaries(of lent: Lent) -> [QueryAnswer.Source] {
-        lent.selections.map { selection in
-            let entry = selection.entry
-            return .init(
-                name: entry.table.fullName, topic: entry.topic.name,
-                completeUntil: entry.completeUntil.map(Moment.init), records: entry.head.recordCount,
-                sizeBytes: entry.head.byteCount, scannedBytes: selection.byteCount)
+        zip(sources, lent.byteCounts).map { source, byteCount in
+            .init(
+                name: source.name.description, topic: source.topic.name,
+                completeUntil: (source.tail == nil ? source.entry?.completeUntil : start).map(Moment.init),
+                records: source.recordCount,
+                sizeBytes: (source.filled?.head.byteCount ?? 0) + Int64(source.tail?.byteCount ?? 0),
+                scannedBytes: byteCount)
         }
     }
 
     func warnings(about check: ColumnCheck, giving columns: [String]) throws -> [String] {
-        sources.compactMap { source in source.entry.head.errorWarning.map { "\(source.entry.table.fullName): \($0)" } }
-            + (try lacking.compactMap { try $0.warning(about: check, giving: columns) })
+        var warnings: [String] = []
+        for source in sources {
+            if let delay = source.delay, let time = source.entry?.completeUntil {
+                warnings.append(
+                    "\(source.name): The answer is complete only until \(Moment(time).text), because \(delay).")
+            }
+            guard source.errorCount > 0 else { continue }
+            warnings.append(
+                "\(source.name): \(Wording.count(source.errorCount, "record was", plural: "records were")) not read in "
+                    + "full. See _partition, _offset and _error where _error is not null.")
+        }
+        return warnings + (try lacking.compactMap { try $0.warning(about: check, giving: columns) })
     }
 
-    private func named<Value>(_ value: (Source) -> Value) -> [TableName: Value] {
+    private func named<Value>(_ value: (QueriedTopic) -> Value) -> [TableName: Value] {
         Dictionary(uniqueKeysWithValues: sources.map { ($0.name, value($0)) })
     }
 }
 
 extension SQLService {
-    package func columns(of table: String, in environment: String?, for account: Account) async throws
-        -> [TableColumn]
-    {
-        let entry = try await lakeService.served(table, in: environment, to: account) { _ in false }
-        return TableColumn.all(in: try await lakeService.metadata(of: entry).schema, masks: entry.topic.maskedFields)
-    }
-
     /// - Parameter resources: Gets the topics for the audit log, also those that the account may not read.
     func tables(
         of query: Query, during slot: QuerySlot, in cluster: ClusterEnvironment, for account: Account,
         noting resources: inout [String]
     ) async throws -> QueryTables {
-        let (cache, mayRead) = (try requireState().cache, query.columnCheck.columnFilter)
-        var entries: [LakeEntry] = []
+        let start = clock.now
+        let opener = TopicOpener(
+            service: self, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
+            mayRead: query.columnCheck.columnFilter)
+        var sources: [QueriedTopic] = []
         for name in query.tables {
-            if let entry = try await store.read({ try $0.lake.entry(named: name.description, in: cluster.name) }) {
-                resources.append("topic:\(entry.topic.name)")
+            do { sources.append(try await opener.find(name)) } catch {
+                let entry = try await store.read { try $0.lake.entry(named: name.description, in: cluster.name) }
+                if let topic = entry?.topic ?? (error as? TableDenied)?.topic { resources.append("topic:\(topic.name)") }
+                throw error
             }
-            entries.append(try await served(name.description, in: cluster.name, to: account, reading: mayRead))
+            resources += sources.suffix(1).map { "topic:\($0.topic.name)" }
         }
-        // The check after the query sees what this finds.
-        if !entries.isEmpty { try await recordService.confirm(entries.map(\.topic.name), in: cluster) }
-        var sources: [QueryTables.Source] = []
-        for (name, entry) in zip(query.tables, entries) {
-            let table = try await fetching(until: slot.end, in: cluster) {
-                try await cache.table(of: entry, at: clock.uptime)
+        if !sources.isEmpty { try await recordService.confirm(sources.map(\.topic.name), in: cluster) }
+        var sampled: [Int] = []
+        for (index, source) in sources.enumerated() {
+            let (begun, isSample) = try await opener.begin(opener.find(source.name, known: source.topic))
+            sources[index] = begun
+            if isSample { sampled.append(index) }
+        }
+        func tables() -> QueryTables {
+            QueryTables(sources: sources, service: self, cluster: cluster, account: account, start: start, end: slot.end)
+        }
+        guard !sampled.isEmpty else { return tables() }
+        // A sample may lack a column that the query names, so this plan's error counts only if nothing else helps.
+        var (plan, mistake) = (QueryPlan(), DuckDBFault?.none)
+        do throws(DuckDBFault) {
+            plan = try await query.plan(on: tables().schemas, limits: slot.limits(rowCountMax: 1, byteCountMax: 1 << 20))
+        } catch {
+            guard case .refused = error else { throw error }
+            mistake = error
+        }
+        for index in sampled {
+            do {
+                sources[index] = try await opener.finish(sources[index], since: sources[index].earliestTime(in: plan))
+            } catch TenancyRefusal.invalid where mistake != nil {
+                throw mistake ?? .cancelled
             }
-            sources.append(.init(name: name, entry: entry, table: table))
         }
-        return QueryTables(sources: sources, service: self, cluster: cluster, account: account, end: slot.end)
+        return tables()
     }
 
     /// Whether the account may read all these now, and none has had an erasure or a new mask.
     func isCurrent(_ editions: Set<TableCache.Edition>, for account: Account) async throws -> Bool {
-        let region = try lakeService.requireAccess().region
+        let region = lakeService.access?.region
         return try await store.read { rows in
             try editions.allSatisfy { edition in
-                let history = try rows.lake.entry(edition.topic)
-                guard let entry = edition.isCurrentState ? history?.currentState : history else { return false }
-                return try TableCache.Edition(entry) == edition && rows.lake.mayRead(entry.topic, account, at: rows.now)
-                    && rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false } == nil
+                switch edition {
+                case .tail(let tail):
+                    guard let topic = try rows.find(OwnedTopic.self, tail.topic) else { return false }
+                    return try tail.isCurrent(in: rows) && rows.lake.mayRead(topic, account, at: rows.now)
+                case .files(let files):
+                    let history = try rows.lake.entry(files.topic)
+                    guard let entry = files.isCurrentState ? history?.currentState : history else { return false }
+                    let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false }
+                    return try TableCache.Edition(entry) == edition && reason == nil
+                        && rows.lake.mayRead(entry.topic, account, at: rows.now)
+                }
             }
         }
     }
@@ -172,7 +233,7 @@ extension SQLService {
                 selections.append(TableCache.Selection(from: table, of: entry, named: name, by: QueryPlan()))
             }
             let local = try await cache.lend(selections, for: loan, at: clock.uptime)
-            await lakeService.meter(selections.map { ($0.entry, $0.byteCount) }, by: account)
+            await lakeService.meter(selections.map { ($0.entry.topic, $0.byteCount) }, by: account)
             return Dictionary(uniqueKeysWithValues: zip(entries.keys, local))
         }
     }
@@ -198,19 +259,10 @@ extension SQLService {
         } catch TenancyRefusal.forbidden(let needs) {
             let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
             throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
-        } catch TenancyRefusal.notFound(let what, _) {
-            // A client may have created the topic a moment ago.
-            try await provisioner.catalog(name, in: self.environment(environment))
-            let missing = try await store.read { try MissingTable(named: name, in: environment, for: account, $0) }
-            throw missing ?? TenancyRefusal.notFound(what, name: name)
-        } catch TenancyRefusal.conflict(.busy, let message) {
-            let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
-            throw entry.map { UnfilledTable(topic: $0.topic, message: message) }
-                ?? TenancyRefusal.conflict(.busy, message)
         }
     }
 
-    fileprivate func fetching<Value: Sendable>(
+    func fetching<Value: Sendable>(
         until end: Duration, in cluster: ClusterEnvironment, _ fetch: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         do {

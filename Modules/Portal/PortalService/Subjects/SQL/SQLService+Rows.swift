@@ -33,7 +33,7 @@ extension SQLService {
 
     func spool(for account: Account) throws -> ResultSpool {
         ResultSpool(
-            in: try lakeService.requireAccess().cacheFolder, sharing: try requireState().exports, for: account.email)
+            in: state.cache.folder, sharing: try requireState().exports, for: account.email)
     }
 
     private func rows(of outcome: Outcome) throws -> QueryRows {

@@ -30,7 +30,7 @@ extension SQLService {
         of kind: SessionPool.Kind, in cluster: ClusterEnvironment, for account: Account,
         _ body: (SessionPool.Member, QuerySlot, Account) async throws -> Value
     ) async throws -> Value {
-        let (pool, folder) = (try requireState().sessions, try lakeService.requireAccess().cacheFolder)
+        let (pool, folder) = (try requireState().sessions, state.cache.folder)
         let slot = try await slot(in: cluster, for: account)
         defer { slot.release() }
         var account = account
@@ -69,7 +69,7 @@ extension Job {
     /// Ends DuckDB's idle sessions, and the sessions and spools that have what their account may no longer read.
     package static let sqlSessions = Job.repeating("SQL sessions", seconds: 1, needs: .nothing) { worker in
         let sql = worker.service.sql
-        await sql.state?.sessions.review(at: worker.clock.uptime, mayKeep: sql.mayKeep)
+        await sql.state.sessions.review(at: worker.clock.uptime, mayKeep: sql.mayKeep)
     }
-    .woken(by: [.pending { $0.sql.state?.sessions.isEmpty == false }])
+    .woken(by: [.pending { !$0.sql.state.sessions.isEmpty }])
 }

@@ -16,7 +16,7 @@ internal import Transport
 ///
 /// - SeeAlso: docs/guides/sql.md
 package struct SQLService: SubjectService {
-    /// What a portal with a lake keeps between queries.
+    /// What a portal keeps between queries.
     struct State {
         let turns: QueryTurns
         let sessions: SessionPool
@@ -24,13 +24,13 @@ package struct SQLService: SubjectService {
         let exports: ResultSpool.Room
         let processorCount = ProcessLimits.current().processorCount
 
-        init(_ access: LakeAccess, logger: Logger) {
-            turns = QueryTurns(countMax: access.settings[.sqlConcurrency])
-            sessions = SessionPool(idleCountMax: access.settings[.sqlSessionCountMax])
-            cache = TableCache(access)
-            exports = ResultSpool.Room(byteCountMax: access.settings[.sqlCacheBytes])
+        init(_ access: LakeAccess?, settings: BrokerSettings, dataDirectory: String, logger: Logger) {
+            turns = QueryTurns(countMax: settings[.sqlConcurrency])
+            sessions = SessionPool(idleCountMax: settings[.sqlSessionCountMax])
+            cache = TableCache(access, settings: settings, dataDirectory: dataDirectory)
+            exports = ResultSpool.Room(byteCountMax: settings[.sqlCacheBytes])
             guard let gap = SQLSandbox.gap else { return }
-            if access.settings.requiresSQLSandbox {
+            if settings.requiresSQLSandbox {
                 logger.error("the portal refuses SQL queries, because its sandbox lacks \(gap)")
             } else {
                 logger.warning("DuckDB runs in a sandbox that lacks \(gap)")
@@ -64,11 +64,11 @@ package struct SQLService: SubjectService {
     package let context: ServiceContext
     @Given var lakeService: LakeService
     @Given var recordService: RecordService
-    let state: State?
+    let state: State
 
-    /// How long a query may take with all that it waits for; 0 without a lake.
-    package var timeoutMilliseconds: Int { lakeService.access?.settings[.sqlTimeoutMilliseconds] ?? 0 }
-    var rowCountMax: Int { lakeService.access?.settings[.sqlRowCountMax] ?? 0 }
+    /// How long a query may take with all that it waits for.
+    package var timeoutMilliseconds: Int { state.cache.settings[.sqlTimeoutMilliseconds] }
+    var rowCountMax: Int { state.cache.settings[.sqlRowCountMax] }
 
     /// The first rows of a query, as many as `myelin.sql.max.rows` allows.
     ///
@@ -124,7 +124,7 @@ package struct SQLService: SubjectService {
         if text.utf8.count < 100,
             text.lowercased().split(whereSeparator: { $0.isWhitespace || $0 == ";" }) == ["show", "tables"]
         {
-            let names = try await lakeService.names(in: cluster.name, for: account)
+            let names = try await self.names(in: cluster.name, for: account)
             var byteCount = 0
             let shown = names.prefix(rowCountMax).prefix {
                 byteCount += $0.utf8.count + 5
@@ -205,8 +205,8 @@ package struct SQLService: SubjectService {
     }
 
     func requireState() throws -> State {
-        let settings = try lakeService.requireAccess().settings
-        guard let state, settings[.sqlConcurrency] > 0 else {
+        let settings = state.cache.settings
+        guard settings[.sqlConcurrency] > 0 else {
             throw TenancyRefusal.conflict(
                 .notConfigured, "this portal answers no SQL, because myelin.sql.concurrency is 0")
         }
@@ -222,7 +222,7 @@ package struct SQLService: SubjectService {
     /// Waits for a turn to run DuckDB. The caller has to release it.
     func slot(in cluster: ClusterEnvironment, for account: Account) async throws -> QuerySlot {
         let state = try requireState()
-        let settings = try lakeService.requireAccess().settings
+        let settings = state.cache.settings
         let duckDB = try DuckDB(setting: settings[.duckDBPath], requiresSandbox: settings.requiresSQLSandbox)
         let timeout = Duration.milliseconds(timeoutMilliseconds)
         let end = clock.uptime + timeout

@@ -3,6 +3,7 @@
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeFiles
+internal import LakeTail
 internal import ObjectStorage
 internal import Primitives
 internal import ServiceSettings
@@ -29,8 +30,15 @@ final class TableCache: Sendable {
         init(_ cause: String) { self.cause = cause }
     }
 
-    /// A table between two erasures or new masks.
-    struct Edition: Hashable {
+    /// The files of a table, or the tail of a topic, between two erasures or new masks.
+    enum Edition: Hashable {
+        case files(FileEdition)
+        case tail(TailEdition)
+
+        init(_ entry: LakeEntry) { self = .files(FileEdition(entry)) }
+    }
+
+    struct FileEdition: Hashable {
         let topic, uuid: String
         let isCurrentState: Bool
         let purgeCount: Int
@@ -62,7 +70,7 @@ final class TableCache: Sendable {
     }
 
     private struct Copy {
-        let edition: Edition
+        let edition: FileEdition
         let file: DataFile
         var usedAt: Duration
         var loans: [Loan] = []
@@ -76,7 +84,7 @@ final class TableCache: Sendable {
         /// By the file's URL.
         var copies: [String: Copy] = [:]
         /// The versions that were read last, so that a query reads only new manifests.
-        var tables: [Edition: (table: IcebergTable, usedAt: Duration)] = [:]
+        var tables: [FileEdition: (table: IcebergTable, usedAt: Duration)] = [:]
         /// Freeing a file takes time, so that happens outside the lock.
         var dropped: [Copy] = []
 
@@ -95,17 +103,35 @@ final class TableCache: Sendable {
     private static let disk = WorkLane(queueLength: 2_048, timeLimit: .seconds(3_600))
     private static let idleLife = Duration.seconds(3_600)
 
-    private let access: LakeAccess
+    /// They take up to a quarter of the room.
+    let tails: Tails
+    /// Lists of columns read tails without a query's turn, so they take turns among themselves.
+    let columnLists = Turn()
+    let names = TopicNames()
+    /// Those of the portal's process.
+    let settings: BrokerSettings
+    /// Where the portal's unnamed files take their room.
+    let folder: String
+    private let access: LakeAccess?
     private let contents = Mutex(Contents())
 
-    init(_ access: LakeAccess) { self.access = access }
+    /// - Parameter access: Nil for a portal without a lake, which reads only topics.
+    init(_ access: LakeAccess?, settings: BrokerSettings, dataDirectory: String) {
+        self.access = access
+        self.settings = settings
+        folder = Self.folder(in: dataDirectory)
+        tails = Tails(recordCountMax: settings[.sqlTailRecordCountMax], fileByteCountMax: settings[.sqlCacheBytes] / 4)
+    }
+
+    static func folder(in dataDirectory: String) -> String { dataDirectory + "/sql-cache" }
 
     /// The folder in which a query finds the table's files, with a slash at its end; nil if it gets copies.
     func folder(of entry: LakeEntry) -> String? {
-        if case .folder(let root) = access.location { "\(root)/\(entry.head.folder)" } else { nil }
+        if case .folder(let root)? = access?.location { "\(root)/\(entry.head.folder)" } else { nil }
     }
 
     func lend(_ tables: [Selection], for loan: Loan, at now: Duration) async throws -> [LocalTable] {
+        let access = try LakeAccess.require(access)
         for table in tables {
             // The portal's grant is for the table's folder, whatever a manifest in the bucket says.
             let names = try table.files.map { try access.files.name(of: $0.path) }
@@ -121,7 +147,7 @@ final class TableCache: Sendable {
             }
         }
         let wanted = tables.flatMap { table in
-            table.files.map { Copy(edition: Edition(table.entry), file: $0, usedAt: now) }
+            table.files.map { Copy(edition: FileEdition(table.entry), file: $0, usedAt: now) }
         }
         let copies = try reserve(wanted, for: loan)
         freeDropped()
@@ -133,7 +159,8 @@ final class TableCache: Sendable {
     }
 
     func table(of entry: LakeEntry, at now: Duration) async throws -> IcebergTable {
-        let (edition, url) = (Edition(entry), access.files.url(of: entry.head.metadataFile ?? ""))
+        let access = try LakeAccess.require(access)
+        let (edition, url) = (FileEdition(entry), access.files.url(of: entry.head.metadataFile ?? ""))
         let table = try await access.files.table(at: url, reusing: contents.withLock { $0.tables[edition]?.table })
         try entry.requireMigrated(table.metadata.schema)
         contents.withLock { contents in
@@ -149,7 +176,7 @@ final class TableCache: Sendable {
 
     /// Returns the copies by their files' URLs.
     private func reserve(_ wanted: [Copy], for loan: Loan) throws -> [String: Copy] {
-        let (capacity, need) = (access.settings[.sqlCacheBytes], wanted.reduce(0) { $0 + $1.file.byteCount })
+        let (capacity, need) = (settings[.sqlCacheBytes], wanted.reduce(0) { $0 + $1.file.byteCount })
         guard need <= capacity else {
             let rule =
                 "needs \(need >> 20) MiB of files, and this portal has room for \(capacity >> 20) MiB "
@@ -163,6 +190,7 @@ final class TableCache: Sendable {
                 + "(a quarter of its limit of open files). \(Self.advice)"
             throw TenancyRefusal.invalid(field: "query", rule, validValue: "")
         }
+        let tailByteCount = tails.fileByteCount
         return try contents.withLock { contents in
             var (all, lent) = (contents.copies, [String: Copy]())
             for new in wanted {
@@ -173,7 +201,8 @@ final class TableCache: Sendable {
             }
             var (excess, evicted) = (all.values.reduce(-capacity) { $0 + $1.file.byteCount }, Set<String>())
             var isFull: Bool { excess > 0 || all.count - evicted.count > countMax }
-            for copy in all.values.filter(\.runningLoans.isEmpty).sorted(by: { $0.usedAt < $1.usedAt }) where isFull {
+            for copy in all.values.filter(\.runningLoans.isEmpty).sorted(by: { $0.usedAt < $1.usedAt })
+            where isFull || excess + tailByteCount > 0 {
                 excess -= copy.file.byteCount
                 evicted.insert(copy.file.path)
             }
@@ -194,9 +223,9 @@ final class TableCache: Sendable {
                 }
                 (count, byteCount) = (count + 1, byteCount + copy.file.byteCount)
                 group.addTask { [self] in
-                    let bytes = try await access.files.read(copy.file)
+                    let bytes = try await LakeAccess.require(access).files.read(copy.file)
                     let local = try await Self.disk.run(within: .record) { _ in
-                        try UnnamedFile(bytes, in: self.access.cacheFolder)
+                        try UnnamedFile(bytes, in: self.folder)
                     }
                     // A copy that was dropped on its way lasts only as long as its query.
                     contents.withLock { $0.copies[copy.file.path]?.local = local }
@@ -209,7 +238,9 @@ final class TableCache: Sendable {
     }
 
     /// Whether `review` has nothing to look at.
-    var isEmpty: Bool { contents.withLock { $0.copies.isEmpty && $0.tables.isEmpty && $0.dropped.isEmpty } }
+    var isEmpty: Bool {
+        tails.isEmpty && contents.withLock { $0.copies.isEmpty && $0.tables.isEmpty && $0.dropped.isEmpty }
+    }
 
     private func freeDropped() { _ = contents.withLock { exchange(&$0.dropped, with: []) } }
 
@@ -217,7 +248,7 @@ final class TableCache: Sendable {
     func review(at now: Duration, _ look: (String) async -> LakeEntry?) async {
         for edition in contents.withLock({ Set($0.copies.values.map(\.edition)).union($0.tables.keys) }) {
             let entry = await look(edition.topic)
-            let isOver = (edition.isCurrentState ? entry?.currentState : entry).map(Edition.init) != edition
+            let isOver = (edition.isCurrentState ? entry?.currentState : entry).map(FileEdition.init) != edition
             // The portal may be in another region than the lake, so it keeps such a table only for a query.
             let life = entry?.topic.residency == nil ? Self.idleLife : .zero
             contents.withLock { contents in

@@ -2,7 +2,6 @@
 
 internal import Iceberg
 internal import LakeRows
-internal import Tenancy
 
 /// The remedy for a query that has failed on a type that inference has chosen.
 enum TypeAdvice {
@@ -10,7 +9,7 @@ enum TypeAdvice {
 
     /// - Parameter error: DuckDB's message.
     /// - Returns: Nil unless the query names an inferred column whose type may have caused the error.
-    static func advice(for error: String, of query: String, on table: LakeTable, _ schema: IcebergSchema) -> String? {
+    static func advice(for error: String, of query: String, on topic: String, _ schema: IcebergSchema) -> String? {
         guard OwnColumn.hasInferredColumns(schema) else { return nil }
         // The later lines list DuckDB's candidates, with all kinds of types.
         let cause = error.prefix { $0 != "\n" }.lowercased()
@@ -41,7 +40,7 @@ enum TypeAdvice {
             ? "is text unless all its values have one other type"
             : "has as many decimal places as its finest value needs"
         return "An inferred column, such as \(paths.joined(separator: " or ")), \(reason). To declare its type, run "
-            + "'myelin table create \(table.topic) --column \(paths.count == 1 ? first : "NAME"):TYPE'. "
+            + "'myelin table create \(topic) --column \(paths.count == 1 ? first : "NAME"):TYPE'. "
             + "Values that do not fit that type are then null."
     }
 }

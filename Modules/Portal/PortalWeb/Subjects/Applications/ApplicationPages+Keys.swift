@@ -84,7 +84,7 @@ extension ApplicationPages {
             // The key is shown only once, so the page must not depend on the cluster's answer.
             let view = try? await service.topics.topic(topic, in: environment.name, readers: false, for: account)
             snippets = await self.snippets(to: [.write], view ?? entry, as: client, offersCurl: true, for: account)
-            if snippets[0].writesPlainJSON, service.lake.access != nil {
+            if snippets[0].writesPlainJSON {
                 queryHref = SQLPages(self).href(querying: entry, Snippets.query(on:))
             }
         }

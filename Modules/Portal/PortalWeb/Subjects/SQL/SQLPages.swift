@@ -60,10 +60,6 @@ struct SQLPages: SubjectPages {
         _ visit: Visit, problem: String? = nil, _ notes: [any PageContent] = [], result: QueryResultView? = nil
     ) async throws -> PageAnswer {
         var head = PageHead(heading: "SQL")
-        guard service.lake.access != nil else {
-            let sentence = "An operator has to set myelin.lake.url, and run myelin-lake."
-            return .page(PageView(head, at: .sql, [EmptyState(.sql, "This platform has no SQL", text: sentence)]))
-        }
         let environment = try service.environment(visit.environment).name
         head.note = "DuckDB dialect · times in UTC · queries may be audited"
         head.controls = QueryControls().html
@@ -74,7 +70,7 @@ struct SQLPages: SubjectPages {
             }
             head.choice = Switch("Environment", links)
         }
-        let names = try await service.lake.names(in: environment, for: visit.account)
+        let names = try await service.sql.names(in: environment, for: visit.account)
         let query = visit.values.filled("query") ?? names.first.map(Self.sample) ?? ""
         // The editor's script asks only for the names.
         let open = visit.refreshedPart == nil ? await columns(ofTablesIn: query, among: names, visit) : [:]

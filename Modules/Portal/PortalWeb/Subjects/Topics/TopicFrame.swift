@@ -125,7 +125,7 @@ struct TopicFrame {
         if view.mayEdit, view.mirror == nil, !topic.tenant.isEmpty, service.environments.count > 1 {
             buttons.append(PageLink("Promote", href(TopicPath.promotion(of: topic.name))))
         }
-        if view.showsRecords, view.storage == nil, service.lake.access != nil {
+        if view.showsRecords, view.storage == nil {
             buttons.append(PageLink("Query", SQLPages(pages).href(querying: view), icon: .sql))
         }
         if let request = waitingRequest, details?.role == .admin { buttons.insert(request, at: 0) }

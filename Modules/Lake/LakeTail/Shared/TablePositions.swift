@@ -78,7 +78,19 @@ package struct TablePositions: Equatable, Sendable {
         partitions[index].epochs = []
     }
 
-    func erasedSpan(of index: Int) -> ErasedSpan? { partitions[index].erased }
+    /// That of the rows which are written now.
+    package var generation: Int { lost.generation }
+
+    /// The ranges whose records the log may have next: a mirror copies them again, or an earlier replica is elected.
+    package func returnable(to index: Int, logStart: Offset) -> [LostRows.Range] {
+        let next = self[index].offset
+        return lost.ranges.filter {
+            $0.partition == index && $0.to > max(next, logStart).rawValue
+                && ($0.from == next.rawValue || next <= logStart)
+        }
+    }
+
+    package func erasedSpan(of index: Int) -> ErasedSpan? { partitions[index].erased }
 
     package mutating func noteErased(_ offset: Offset, of index: Int, at time: Timestamp) {
         guard partitions.indices.contains(index) else { return }

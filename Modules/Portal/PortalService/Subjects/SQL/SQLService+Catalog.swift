@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+package import Iceberg
+internal import LakeTail
+internal import ServiceSettings
+internal import Settings
+package import Tenancy
+
+// What an account can query, for the editor and for the catalogs of SQL tools.
+extension SQLService {
+    /// All tables and topics that the account may read, as `namespace.name`, sorted. It asks no broker.
+    package func names(in environment: String?, for account: Account) async throws -> [String] {
+        let (cluster, names) = (try self.environment(environment), state.cache.names)
+        let topics = try await store.read { try names.all(in: cluster.name, for: account, $0) }
+        return (try await lakeService.names(in: environment, for: account) + topics).sorted()
+    }
+
+    package func columns(of table: String, in environment: String?, for account: Account) async throws
+        -> [TableColumn]
+    {
+        let source = try await source(named: table, in: environment, for: account)
+        return TableColumn.all(in: source.schema, masks: source.topic.maskedFields)
+    }
+
+    /// The columns that a query of one of the `names` has now, with `_value` wherever the table stores it.
+    ///
+    /// It reads the topic's tail, which later queries then need not do. If that is too long, the columns are those of
+    /// the table and of the topic's latest records. It takes no query's turn.
+    package func schema(of table: String, in environment: String?, for account: Account) async throws -> IcebergSchema {
+        try await source(named: table, in: environment, for: account).schema
+    }
+
+    private func source(named table: String, in environment: String?, for account: Account) async throws
+        -> QueriedTopic
+    {
+        let (cluster, cache) = (try self.environment(environment), try requireState().cache)
+        let parts = table.lowercased().split(separator: ".", maxSplits: 1).map(String.init)
+        guard parts.count == 2 else { throw TenancyRefusal.notFound("table", name: table) }
+        let opener = TopicOpener(
+            service: self, cluster: cluster, account: account,
+            duckDB: try DuckDB(setting: cache.settings[.duckDBPath], requiresSandbox: cache.settings.requiresSQLSandbox),
+            end: clock.uptime + .milliseconds(timeoutMilliseconds), mayRead: { _ in false })
+        let found: QueriedTopic
+        do { found = try await opener.find(TableName(namespace: parts[0], name: parts[1])) } catch let denial as TableDenied {
+            throw TenancyRefusal.forbidden(needs: "access to topic '\(denial.topic.name)'")
+        }
+        return try await cache.columnLists.run {
+            do {
+                do { return try await opener.open(found, .whole(), isExact: false) } catch TailRefusal.tooLong {
+                    return try await opener.open(found, .sample, isExact: false)
+                }
+            } catch TailRefusal.tooLong where found.filled == nil {
+                throw try refusal(ofLong: found, recordCount: nil, isBounded: false)
+            } catch let error where found.filled != nil && (error is ClusterTrouble || error is TailRefusal) {
+                return try await opener.withTable(found)
+            }
+        }
+    }
+}

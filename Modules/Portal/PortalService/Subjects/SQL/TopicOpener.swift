@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeTail
+internal import MyelinClient
+internal import PortalAPI
+internal import Primitives
+internal import ServiceSettings
+internal import Settings
+internal import Tenancy
+internal import WireProtocol
+
+/// Opens the topics that an account names, with their tables and their tails.
+///
+/// - SeeAlso: docs/contributing/decisions/0095-tail.md
+struct TopicOpener: Sendable {
+    /// A query that would have to read more is first planned, because it may need only the latest records.
+    private static let unplannedCountMax: Int64 = 20_000
+    private static let commitPause = Duration.milliseconds(50)
+
+    let service: SQLService
+    let cluster: ClusterEnvironment
+    let account: Account
+    let duckDB: DuckDB
+    /// An uptime.
+    let end: Duration
+    /// Whether the caller may read a top-level column.
+    let mayRead: @Sendable (String) -> Bool
+
+    private var clock: PortalClock { service.clock }
+
+    /// The rows of a name, without its table's files or its tail.
+    ///
+    /// - Parameter known: Saves the search for a topic without a table.
+    /// - Throws: `TableDenied`, `MissingTable`, or `TenancyRefusal` if it is unknown or withheld.
+    func find(_ name: TableName, known: OwnedTopic? = nil) async throws -> QueriedTopic {
+        if let found = try await look(for: name, known: known) { return found }
+        // A client may have created the topic a moment ago.
+        let spellings = [LakeName.identifier(name.description), name.name]
+        let lengths = Set(spellings.map(\.utf8.count))
+        let listed = try? await cluster.ask { try await $0.listTopics().topics.map(\.name) }
+        for topic in listed ?? [] where lengths.contains(topic.utf8.count) {
+            if spellings.contains(LakeName.identifier(topic)) { try await service.provisioner.catalog(topic, in: cluster) }
+        }
+        guard let found = try await look(for: name, known: nil) else {
+            throw TenancyRefusal.notFound("table", name: name.description)
+        }
+        return found
+    }
+
+    private func look(for name: TableName, known: OwnedTopic?) async throws -> QueriedTopic? {
+        let region = service.lakeService.access?.region
+        return try await service.store.read { rows in
+            let entry = try rows.lake.entry(named: name.description, in: cluster.name)
+            var topic = entry?.topic
+            if topic == nil, let known, try rows.lake.table(of: known) == nil {
+                topic = try rows.find(OwnedTopic.self, known.id)
+            }
+            guard let topic = try topic ?? TopicNames.topic(named: name.description, in: cluster.name, rows) else {
+                return nil
+            }
+            guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
+            if let entry { try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead) }
+            if entry?.isCurrentState == true { try entry?.requireCommit() }
+            return QueriedTopic(name: name, topic: topic, entry: entry)
+        }
+    }
+
+    /// Adds the table's version and the tail, unless that has so many unread records that a plan should come first.
+    /// It then has a sample for its columns, and `isSample` is set.
+    func begin(_ found: QueriedTopic) async throws -> (source: QueriedTopic, isSample: Bool) {
+        do { return (try await open(found, .whole(unreadCountMax: Self.unplannedCountMax)), false) } catch TailRefusal.tooLong {
+            do { return (try await open(found, .sample, isExact: false), true) } catch TailRefusal.tooLong {
+                return (try await finish(found, since: nil), false)
+            }
+        }
+    }
+
+    /// Adds the table's version and the tail, or says why the table answers alone.
+    func finish(_ found: QueriedTopic, since: Timestamp?) async throws -> QueriedTopic {
+        do { return try await open(found, since.map(TailRange.since) ?? .whole()) } catch TailRefusal.tooLong(let count) {
+            guard let entry = found.filled, entry.completeUntil != nil else {
+                throw try service.refusal(ofLong: found, recordCount: count, isBounded: since != nil)
+            }
+            // The answer does not depend on it.
+            try? await service.store.change { try $0.demandCommit(of: entry.head.id) }
+            var alone = try await withTable(found)
+            alone.delay = "the table is further behind its topic than a query reads (myelin.sql.tail.records)"
+            return alone
+        }
+    }
+
+    /// - Parameter isExact: Whether the caller reads the rows, and not only their columns.
+    /// - Throws: Of `TailRefusal`, only `tooLong`.
+    func open(_ found: QueriedTopic, _ range: TailRange, isExact: Bool = true) async throws -> QueriedTopic {
+        var source = found
+        while true {
+            source = try await withTable(source)
+            guard source.entry?.isCurrentState != true else { return source }
+            let obstacle: String
+            do {
+                let tail = try await self.tail(range, of: source)
+                source.tail = tail
+                guard isExact, let unsettled = try unsettledColumn(in: tail, of: source) else { return source }
+                obstacle = "new records have changed the type of its column \(unsettled)"
+            } catch TailRefusal.tableLacksMask {
+                obstacle = "its topic has a new mask"
+            } catch TailRefusal.tableIsApart(let cause), TailRefusal.waiting(let cause) {
+                guard source.filled?.completeUntil != nil else { throw unreadable(source, because: cause) }
+                source.delay = cause
+                return source
+            } catch TailRefusal.unreadable(let cause) {
+                throw unreadable(source, because: cause)
+            }
+            source = try await nextVersion(of: source, because: obstacle)
+        }
+    }
+
+    func withTable(_ found: QueriedTopic) async throws -> QueriedTopic {
+        var source = QueriedTopic(name: found.name, topic: found.topic, entry: found.entry, table: found.table)
+        guard source.table == nil, let entry = source.filled else { return source }
+        let cache = try service.requireState().cache
+        source.table = try await service.fetching(until: end, in: cluster) {
+            try await cache.table(of: entry, at: clock.uptime)
+        }
+        return source
+    }
+
+    private func tail(_ range: TailRange, of source: QueriedTopic) async throws -> TailRows {
+        let (cache, store) = (try service.requireState().cache, service.store)
+        var table: TailSource.Table?
+        if let entry = source.entry { table = try await store.read { try TailSource.Table(entry, $0) } }
+        table?.committed = source.table
+        let parquet = ParquetFiles(
+            duckDB, in: cache.folder, memoryBytes: cache.settings[.sqlMemoryBytes],
+            timeoutMilliseconds: service.timeoutMilliseconds)
+        let origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) { origins in
+            try await store.read { try TailEdition(ofTopic: source.topic.id, origins: origins, $0) }
+        }
+        return try await firstToEnd {
+            do { return try await cache.tails.rows(range, of: origin, at: clock.uptime) } catch is ClientError {
+                throw TailRefusal.unreadable("its brokers do not tell its offsets")
+            }
+        } _: {
+            try await clock.sleep(for: end - clock.uptime)
+            throw TailRefusal.unreadable("its records were not read in time; the next query continues with that")
+        }
+    }
+
+    /// A column that the caller may read, and that only the table's worker can get right.
+    private func unsettledColumn(in tail: TailRows, of source: QueriedTopic) throws -> String? {
+        let split = tail.columns.splits.first { $0.contains { mayRead(String($0.prefix { $0 != "." })) } }
+        guard let split, source.table == nil else { return split?.first ?? tail.columns.unsettled.filter(mayRead).min() }
+        throw TenancyRefusal.conflict(
+            .withheld,
+            "a field of '\(source.topic.name)' has had several types, so its values are split between the columns "
+                + "\(split.joined(separator: " and ")). Leave those out, or run 'myelin table create "
+                + "\(source.topic.name)' and accept that flaw")
+    }
+
+    /// Asks the table's worker to read now, and waits for its commit.
+    private func nextVersion(of source: QueriedTopic, because obstacle: String) async throws -> QueriedTopic {
+        let refusal = TenancyRefusal.conflict(
+            .busy, "table '\(source.name)' has to be rewritten first, because \(obstacle): ask again later")
+        guard let entry = source.entry else { throw refusal }
+        try await service.store.change { try $0.demandCommit(of: entry.head.id) }
+        while clock.uptime + Self.commitPause < end {
+            let next = try await find(source.name, known: source.topic)
+            guard let now = next.entry, now.head.metadataFile == entry.head.metadataFile,
+                now.head.maskedFields == entry.head.maskedFields
+            else { return next }
+            guard now.lease?.isLive(at: clock.now) == true, now.head.state != .stopped else { break }
+            try await clock.sleep(for: Self.commitPause)
+        }
+        throw refusal
+    }
+
+    private func unreadable(_ source: QueriedTopic, because cause: String) -> ClusterTrouble {
+        .unable(environment: cluster.name, because: "SQL does not get the records of '\(source.topic.name)': \(cause)")
+    }
+}
+
+extension SQLService {
+    func refusal(ofLong source: QueriedTopic, recordCount: Int64?, isBounded: Bool) throws -> TenancyRefusal {
+        let limit = try requireState().cache.settings[.sqlTailRecordCountMax]
+        let size = recordCount.map { "up to \($0) records" } ?? "too many records"
+        let (lack, remedy) =
+            source.entry == nil
+            ? ("no table", "run 'myelin table create \(source.topic.name)'")
+            : ("a table that lacks them", "wait until the table is filled")
+        let rule =
+            "reads \(source.name), which has \(size)\(isBounded ? " in that period" : "") and \(lack). A query reads "
+            + "at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB from a topic. "
+            + "Bound _timestamp\(isBounded ? " more closely" : ""), as in WHERE _timestamp >= now() - INTERVAL 1 HOUR, "
+            + "or \(remedy)"
+        return .invalid(field: "query", rule, validValue: "")
+    }
+}
