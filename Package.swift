@@ -396,6 +396,7 @@ let lake: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Settings", "SchemaRegistry",
             "RecordPrivacy", "Tenancy", "MyelinClient", "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess",
+            "DerivedProtection",
         ]),
     module(
         "LakeWorker", .off,

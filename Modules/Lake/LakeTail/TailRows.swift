@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import DuckDBProcess
-package import Iceberg
 package import Primitives
 
 /// The rows of a topic's records after those of its table, or of all its records if there is no table.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
+internal import DerivedProtection
 package import Iceberg
 package import LakeRows
 package import MaskedReading

@@ -41,7 +41,7 @@ struct TopicOpener: Sendable {
         // A client may have created the topic a moment ago.
         let spellings = [LakeName.identifier(name.description), name.name]
         let lengths = Set(spellings.map(\.utf8.count))
-        let listed = try? await cluster.ask { try await $0.listTopics().topics.map(\.name) }
+        let listed = try? await cluster.ask { try await $0.topics().map(\.name) }
         for topic in listed ?? [] where lengths.contains(topic.utf8.count) {
             if spellings.contains(LakeName.identifier(topic)) { try await service.provisioner.catalog(topic, in: cluster) }
         }
