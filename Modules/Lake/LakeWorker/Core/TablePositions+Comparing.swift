@@ -3,7 +3,7 @@
 package import LakeRows
 package import LakeTail
 internal import MyelinClient
-package import Primitives
+internal import Primitives
 package import Tenancy
 
 // Where leader epochs do not tell how a log relates to the table, their records do.
