@@ -83,7 +83,8 @@ final class TailReader {
     init(_ basis: Basis, from starts: [Offset], since: Timestamp?, edition: TailEdition) {
         (self.basis, self.starts, self.since, firstEdition) = (basis, starts, since, edition)
         firstPositions = starts.indices.map {
-            starts[$0] == basis.positions[$0].offset ? basis.positions[$0] : ReadPosition(offset: starts[$0], epoch: .none)
+            starts[$0] == basis.positions[$0].offset
+                ? basis.positions[$0] : ReadPosition(offset: starts[$0], epoch: .none)
         }
         positions = firstPositions
     }
@@ -121,12 +122,14 @@ final class TailReader {
     }
 
     private func snapshot(of source: TailSource) -> TailRows {
-        let schema = (buffer.recordCount > 0 ? nil : basis.committed) ?? writer?.rows.schema ?? IcebergSchema(fields: [])
+        let schema =
+            (buffer.recordCount > 0 ? nil : basis.committed) ?? writer?.rows.schema ?? IcebergSchema(fields: [])
         if columns?.schema != schema {
             let table = source.table?.committed.flatMap { $0.recordCount > 0 ? $0 : nil }
             let fills = table.map { table in
                 basis.rules.infers
-                    ? !OwnColumn.infersColumns(table.metadata.schema) : writer?.rows.bringsFirstColumns(to: table) == true
+                    ? !OwnColumn.infersColumns(table.metadata.schema)
+                    : writer?.rows.bringsFirstColumns(to: table) == true
             }
             columns = CombinedColumns(schema, after: table?.metadata.schema, fillsNewColumns: fills == true)
         }
@@ -146,10 +149,14 @@ final class TailReader {
     private func verifyEpochs(_ look: TopicLook, _ source: TailSource) async throws {
         for index in positions.indices where positions[index].offset > look.ends[index] { throw divergence(of: index) }
         let epochs = look.partitions.map(\.leaderEpoch)
-        let changed = positions.indices.filter { positions[$0].epoch != epochs[$0] && verifiedEpochs?[$0] != epochs[$0] }
+        let changed = positions.indices.filter {
+            positions[$0].epoch != epochs[$0] && verifiedEpochs?[$0] != epochs[$0]
+        }
         let doubtful = changed.filter { positions[$0].epoch != .none }
         // Without an epoch, no leader can tell.
-        if verifiedEpochs != nil, changed.contains(where: { !doubtful.contains($0) && positions[$0] != basis.positions[$0] }) {
+        if verifiedEpochs != nil,
+            changed.contains(where: { !doubtful.contains($0) && positions[$0] != basis.positions[$0] })
+        {
             throw Outdated()
         }
         if !doubtful.isEmpty { _ = try await fetch(doubtful, look, source, byteCountMax: 0) }
@@ -203,7 +210,8 @@ final class TailReader {
                 let isEpochKnown = last?.nextOffset == end
                 let target = !isCut ? next : isEpochKnown ? cut : ReadPosition(offset: end, epoch: .none)
                 guard try await add(Array(wanted), of: index, endingAt: target, by: writer, source) else { break }
-                guard buffer.recordCount <= recordCountMax, max(buffer.readByteCount, buffer.fileByteCount) <= Self.byteCountMax
+                guard buffer.recordCount <= recordCountMax,
+                    max(buffer.readByteCount, buffer.fileByteCount) <= Self.byteCountMax
                 else { throw TailRefusal.tooLong(recordCount: nil) }
             }
             emptyCount = positions == before && writer.rows.wideningCount == wideningCount ? emptyCount + 1 : 0
@@ -236,7 +244,9 @@ final class TailReader {
             buffer.lines += lines
             buffer.recordCount += rows.recordCount
             buffer.errorCount += rows.errorCount
-            if rows.nextOffset > next { positions[index] = ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none) }
+            if rows.nextOffset > next {
+                positions[index] = ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none)
+            }
             if isSurveying || writer.rows.wideningCount != wideningCount {
                 buffer.lines = []
             } else if buffer.lines.count > TailBuffer.pendingByteCountMax {

@@ -79,7 +79,8 @@ package struct TailEdition: Hashable, Sendable {
         maskedFields = row.maskedFields
         residency = row.residency
         let own = try rows.all(Erasure.self, where: "topic", is: row.name).filter { $0.environment == row.environment }
-        let open = try rows.all(Erasure.self, matching: ["environment": row.environment, "state": "open"], atMost: .max)
+        let open = try rows.all(
+            Erasure.self, matching: ["environment": row.environment, "state": "open"], atMost: .max)
         erasures = Set((own + open.filter { $0.copies?.contains(row.name) == true }).map(\.order))
         for origin in origins {
             letterMasks[origin] = try rows.topics.masksOfDeadLetters(from: origin, in: row.environment)

@@ -63,5 +63,7 @@ struct TopicLook: Sendable {
     func partition(_ index: Int) -> TopicPartition { TopicPartition(topic: topic.name, partition: .init(Int32(index))) }
 
     /// The number of offsets from these on.
-    func distance(from starts: [Offset]) -> Int64 { zip(starts, ends).reduce(0) { $0 + max(0, $1.1.distance(from: $1.0)) } }
+    func distance(from starts: [Offset]) -> Int64 {
+        zip(starts, ends).reduce(0) { $0 + max(0, $1.1.distance(from: $1.0)) }
+    }
 }

@@ -71,7 +71,9 @@ final class TopicTail: @unchecked Sendable {
             if count > recordCountMax, !look.topic.isCompacted { return .tooLong(recordCount: count) }
             let isAll = starts == look.partitions.map(\.logStartOffset) && count > 0
             if isAll, look.byteCount > TailReader.byteCountMax { return .tooLong(recordCount: nil) }
-            guard let overflow, overflow.topicID == basis.topicID, look.byteCount >= overflow.logByteCount else { return nil }
+            guard let overflow, overflow.topicID == basis.topicID, look.byteCount >= overflow.logByteCount else {
+                return nil
+            }
             return zip(starts, overflow.starts).allSatisfy(<=) ? .tooLong(recordCount: nil) : nil
         }
         var (starts, since) = (basis.positions.offsets, Timestamp?.none)
@@ -86,7 +88,9 @@ final class TopicTail: @unchecked Sendable {
         case .since(let time):
             if let known, known.since ?? time <= time, excess(from: known.starts) == nil { return known }
             let found = try await source.brokers.offsets(of: starts.indices.map(look.partition), at: .at(time))
-            let first = starts.indices.map { max(starts[$0], min(found[look.partition($0)] ?? Offset(.max), look.ends[$0])) }
+            let first = starts.indices.map {
+                max(starts[$0], min(found[look.partition($0)] ?? Offset(.max), look.ends[$0]))
+            }
             if first != starts { (starts, since) = (first, time) }
             if let excess = excess(from: starts) { throw excess }
         case .sample:

@@ -40,7 +40,8 @@ extension RowWriter {
         of topic: String, continuing table: IcebergTable?, _ head: LakeHead?, masks: [String], learned: [String] = []
     ) {
         self.init(
-            topic: topic, maskedFields: masks, learnedMasks: (head?.learnedMasks(of: table, under: masks) ?? []) + learned,
+            topic: topic, maskedFields: masks,
+            learnedMasks: (head?.learnedMasks(of: table, under: masks) ?? []) + learned,
             schema: table?.metadata.schema, lastColumnID: table?.metadata.lastColumnID ?? 0)
         withdraw(head?.custody.masking.withdrawnMasks ?? [])
         watchedHeaders = DeadLetter.originHeaders.map { SharedBytes($0) }
@@ -100,9 +101,12 @@ extension RowIdentity {
 
 extension LetterMasker {
     /// If it leaves `masking` with questions, the caller drops its lines, resolves them, and makes another.
-    package convenience init(of topic: String, masks: [String: [String]], schema: IcebergSchema, _ masking: TopicMasking) {
+    package convenience init(
+        of topic: String, masks: [String: [String]], schema: IcebergSchema, _ masking: TopicMasking
+    ) {
         let view = masking.view
         self.init(
-            topic: topic, headers: DeadLetter.originHeaders, masks: masks, schema: schema, in: view.scope, view.registry)
+            topic: topic, headers: DeadLetter.originHeaders, masks: masks, schema: schema, in: view.scope, view.registry
+        )
     }
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import LakeTail
 internal import NodeRuntime
 internal import Primitives
 internal import ServiceSettings

@@ -5,7 +5,6 @@ internal import AdminProtocol
 internal import ClusterSecurity
 internal import KafkaProtocol
 internal import KafkaRouting
-internal import LakeTail
 internal import MyelinClient
 internal import Primitives
 internal import Transport

@@ -2,7 +2,6 @@
 
 internal import AdminClient
 package import AdminProtocol
-internal import LakeTail
 package import MaskedReading
 package import MyelinClient
 package import Primitives

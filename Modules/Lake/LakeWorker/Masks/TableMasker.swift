@@ -39,7 +39,8 @@ final class TableMasker {
         async throws
     {
         let custody = round.head.custody
-        let known = Set(table.masks(under: IcebergTable.learnedMasksKey)).subtracting(custody.masking.pendingLearnedMasks)
+        let known = Set(table.masks(under: IcebergTable.learnedMasksKey)).subtracting(
+            custody.masking.pendingLearnedMasks)
         let obeyed = known.union(round.head.maskedFields)
         let rows = try await round.rowMasker(masks, learned: round.head.learnedMasks(of: table, under: masks), table)
         let wanted = Set(masks + rows.learnedMasks)

@@ -2,7 +2,6 @@
 
 package import KafkaProtocol
 package import KafkaRouting
-internal import LakeTail
 package import MyelinClient
 package import Primitives
 

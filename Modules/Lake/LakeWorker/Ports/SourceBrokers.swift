@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
-internal import LakeTail
 package import MaskedReading
 package import MyelinClient
 package import Primitives

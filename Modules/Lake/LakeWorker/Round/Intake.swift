@@ -97,7 +97,9 @@ struct Intake {
     func maskSummary(of writer: RowWriter, after base: IcebergTable) -> [String: String] {
         var learned = writer.learnedMasks
         if round.head.custody[owes: .masks] {
-            learned = base.masks(under: IcebergTable.learnedMasksKey).filter { learned.contains($0) || learned == ["*"] }
+            learned = base.masks(under: IcebergTable.learnedMasksKey).filter {
+                learned.contains($0) || learned == ["*"]
+            }
         }
         return [
             IcebergTable.masksKey: round.head.maskedFields.joined(separator: "\n"),

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import LakeTail
 internal import MyelinClient
 package import Primitives
 internal import RecordBatch

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import LakeTail
 package import MyelinClient
 package import Primitives
 internal import RecordBatch

@@ -192,6 +192,8 @@ extension StoredRows {
     }
 
     private func topics(grantedTo account: Account) throws -> [String] {
-        try readyGrants(heldBy: account).filter { $0.operation == .read }.map { OwnedTopic.id($0.environment, $0.topic) }
+        try readyGrants(heldBy: account).filter { $0.operation == .read }.map {
+            OwnedTopic.id($0.environment, $0.topic)
+        }
     }
 }

@@ -24,7 +24,8 @@ struct ClusterTails: TailBrokers {
 
     func offsets(of partitions: [TopicPartition], at place: OffsetPlace) async throws -> [TopicPartition: Offset] {
         try await cluster.client.offsets(
-            of: partitions, at: place, isolationLevel: .readCommitted, withinMilliseconds: cluster.clock.milliseconds(of: .call))
+            of: partitions, at: place, isolationLevel: .readCommitted,
+            withinMilliseconds: cluster.clock.milliseconds(of: .call))
     }
 
     func continuations(of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int)

@@ -94,7 +94,8 @@ struct QueryTables: Sendable {
     func requireUnchanged() async throws {
         try await service.requireUnchanged(sources.compactMap(\.filled), for: account)
         for source in sources {
-            guard let edition = source.tail?.edition, try await !service.isCurrent([.tail(edition)], for: account) else {
+            guard let edition = source.tail?.edition, try await !service.isCurrent([.tail(edition)], for: account)
+            else {
                 continue
             }
             let isReader = try await service.store.read { try $0.lake.mayRead(source.topic, account, at: $0.now) }
@@ -166,7 +167,9 @@ extension SQLService {
         for name in query.tables {
             do { sources.append(try await opener.find(name)) } catch {
                 let entry = try await store.read { try $0.lake.entry(named: name.description, in: cluster.name) }
-                if let topic = entry?.topic ?? (error as? TableDenied)?.topic { resources.append("topic:\(topic.name)") }
+                if let topic = entry?.topic ?? (error as? TableDenied)?.topic {
+                    resources.append("topic:\(topic.name)")
+                }
                 throw error
             }
             resources += sources.suffix(1).map { "topic:\($0.topic.name)" }
@@ -179,13 +182,15 @@ extension SQLService {
             if isSample { sampled.append(index) }
         }
         func tables() -> QueryTables {
-            QueryTables(sources: sources, service: self, cluster: cluster, account: account, start: start, end: slot.end)
+            QueryTables(
+                sources: sources, service: self, cluster: cluster, account: account, start: start, end: slot.end)
         }
         guard !sampled.isEmpty else { return tables() }
         // A sample may lack a column that the query names, so this plan's error counts only if nothing else helps.
         var (plan, mistake) = (QueryPlan(), DuckDBFault?.none)
         do throws(DuckDBFault) {
-            plan = try await query.plan(on: tables().schemas, limits: slot.limits(rowCountMax: 1, byteCountMax: 1 << 20))
+            plan = try await query.plan(
+                on: tables().schemas, limits: slot.limits(rowCountMax: 1, byteCountMax: 1 << 20))
         } catch {
             guard case .refused = error else { throw error }
             mistake = error
@@ -212,7 +217,8 @@ extension SQLService {
                 case .files(let files):
                     let history = try rows.lake.entry(files.topic)
                     guard let entry = files.isCurrentState ? history?.currentState : history else { return false }
-                    let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false }
+                    let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false
+                    }
                     return try TableCache.Edition(entry) == edition && reason == nil
                         && rows.lake.mayRead(entry.topic, account, at: rows.now)
                 }

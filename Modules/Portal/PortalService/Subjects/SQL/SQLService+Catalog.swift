@@ -39,10 +39,13 @@ extension SQLService {
         guard parts.count == 2 else { throw TenancyRefusal.notFound("table", name: table) }
         let opener = TopicOpener(
             service: self, cluster: cluster, account: account,
-            duckDB: try DuckDB(setting: cache.settings[.duckDBPath], requiresSandbox: cache.settings.requiresSQLSandbox),
+            duckDB: try DuckDB(
+                setting: cache.settings[.duckDBPath], requiresSandbox: cache.settings.requiresSQLSandbox),
             end: clock.uptime + .milliseconds(timeoutMilliseconds), mayRead: { _ in false })
         let found: QueriedTopic
-        do { found = try await opener.find(TableName(namespace: parts[0], name: parts[1])) } catch let denial as TableDenied {
+        do { found = try await opener.find(TableName(namespace: parts[0], name: parts[1])) } catch let denial
+            as TableDenied
+        {
             throw TenancyRefusal.forbidden(needs: "access to topic '\(denial.topic.name)'")
         }
         return try await cache.columnLists.run {

@@ -43,7 +43,9 @@ struct TopicOpener: Sendable {
         let lengths = Set(spellings.map(\.utf8.count))
         let listed = try? await cluster.ask { try await $0.topics().map(\.name) }
         for topic in listed ?? [] where lengths.contains(topic.utf8.count) {
-            if spellings.contains(LakeName.identifier(topic)) { try await service.provisioner.catalog(topic, in: cluster) }
+            if spellings.contains(LakeName.identifier(topic)) {
+                try await service.provisioner.catalog(topic, in: cluster)
+            }
         }
         guard let found = try await look(for: name, known: nil) else {
             throw TenancyRefusal.notFound("table", name: name.description)
@@ -72,7 +74,9 @@ struct TopicOpener: Sendable {
     /// Adds the table's version and the tail, unless that has so many unread records that a plan should come first.
     /// It then has a sample for its columns, and `isSample` is set.
     func begin(_ found: QueriedTopic) async throws -> (source: QueriedTopic, isSample: Bool) {
-        do { return (try await open(found, .whole(unreadCountMax: Self.unplannedCountMax)), false) } catch TailRefusal.tooLong {
+        do { return (try await open(found, .whole(unreadCountMax: Self.unplannedCountMax)), false) } catch TailRefusal
+            .tooLong
+        {
             do { return (try await open(found, .sample, isExact: false), true) } catch TailRefusal.tooLong {
                 return (try await finish(found, since: nil), false)
             }
@@ -81,7 +85,8 @@ struct TopicOpener: Sendable {
 
     /// Adds the table's version and the tail, or says why the table answers alone.
     func finish(_ found: QueriedTopic, since: Timestamp?) async throws -> QueriedTopic {
-        do { return try await open(found, since.map(TailRange.since) ?? .whole()) } catch TailRefusal.tooLong(let count) {
+        do { return try await open(found, since.map(TailRange.since) ?? .whole()) } catch TailRefusal.tooLong(let count)
+        {
             guard let entry = found.filled, entry.completeUntil != nil else {
                 throw try service.refusal(ofLong: found, recordCount: count, isBounded: since != nil)
             }
@@ -137,7 +142,8 @@ struct TopicOpener: Sendable {
         let parquet = ParquetFiles(
             duckDB, in: cache.folder, memoryBytes: cache.settings[.sqlMemoryBytes],
             timeoutMilliseconds: service.timeoutMilliseconds)
-        let origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) { origins in
+        let origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) {
+            origins in
             try await store.read { try TailEdition(ofTopic: source.topic.id, origins: origins, $0) }
         }
         return try await firstToEnd {
@@ -153,7 +159,9 @@ struct TopicOpener: Sendable {
     /// A column that the caller may read, and that only the table's worker can get right.
     private func unsettledColumn(in tail: TailRows, of source: QueriedTopic) throws -> String? {
         let split = tail.columns.splits.first { $0.contains { mayRead(String($0.prefix { $0 != "." })) } }
-        guard let split, source.table == nil else { return split?.first ?? tail.columns.unsettled.filter(mayRead).min() }
+        guard let split, source.table == nil else {
+            return split?.first ?? tail.columns.unsettled.filter(mayRead).min()
+        }
         throw TenancyRefusal.conflict(
             .withheld,
             "a field of '\(source.topic.name)' has had several types, so its values are split between the columns "
