@@ -56,6 +56,11 @@ public struct LocalTable: Sendable {
     ///   - shown: The schema without the columns that the query hides.
     ///   - linesPath: A file into which the caller has written `openLines`; nil if there are none.
     func rows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
+        InfiniteTimes(in: shown).restored(in: storedRows(as: shown, withLinesAt: linesPath))
+    }
+
+    /// Like `rows`, with the values as the files have them.
+    func storedRows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
         precondition((linesPath == nil) == (openLines == nil), "a table's open lines and their file do not match")
         var parts: [String] = []
         if let narrower {
@@ -69,6 +74,6 @@ public struct LocalTable: Sendable {
             let lineBytesMax = max(openLines.count, 64 << 10)
             parts.append("(\(SQL.rows(ofLines: linesPath, as: shown.fields, lineBytesMax: lineBytesMax)))")
         }
-        return InfiniteTimes(in: shown).restored(in: QueriedTable(shown).rows(of: parts))
+        return QueriedTable(shown).union(of: parts)
     }
 }

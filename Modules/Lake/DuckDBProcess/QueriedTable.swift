@@ -26,7 +26,7 @@ struct QueriedTable {
     }
 
     /// One table with `fields`, of the rows of all these tables.
-    func rows(of parts: [String]) -> String {
+    func union(of parts: [String]) -> String {
         guard fields != stored || parts.count > 1 else { return parts[0] }
         let columns = fields.map { SQL.name($0.name) }.joined(separator: ",")
         return "(\(parts.map { "SELECT \(columns) FROM \($0)" }.joined(separator: " UNION ALL ")))"

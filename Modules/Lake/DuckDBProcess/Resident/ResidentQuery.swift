@@ -81,7 +81,7 @@ package final class ResidentQuery: Sendable {
                 return .failed(kind: "Mismatch Type", message: "a column has a wider type than before")
             }
             let casts = used.map { "\(SQL.name($0.name))::\(SQL.type($0.type)) AS \(SQL.name($0.name))" }
-            let files = queried.rows(of: local.files)
+            let files = local.storedRows(as: local.schema, withLinesAt: nil)
             rows = "SELECT \(casts.isEmpty ? "true" : casts.joined(separator: ",")) FROM \(files)"
         }
         let usedIDs = Set(used.map(\.id))

@@ -85,7 +85,7 @@ extension DerivedService {
         guard now?.topicID == before.topicID, now?.maskedFields == before.maskedFields else {
             throw TenancyRefusal.conflict(.busy, "topic '\(before.name)' was changed meanwhile: ask again")
         }
-        try await planner.sqlService.requireUnchanged(bound.lookups.values, for: request.account)
+        try await planner.sqlService.tableAccess.requireUnchanged(bound.lookups.values, for: request.account)
     }
 
     private func warnings(about slice: DerivedSlice, of bound: BoundQuery) -> [String] {

@@ -5,12 +5,10 @@ internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
 internal import LakeTail
-internal import Logging
 internal import PortalAPI
 internal import Primitives
 package import Tenancy
 internal import Text
-internal import Transport
 
 /// The account may not read a table that its query names.
 package struct TableDenied: Error {
@@ -27,7 +25,7 @@ struct QueryTables: Sendable {
     }
 
     fileprivate let sources: [QueriedTopic]
-    fileprivate let service: SQLService
+    fileprivate let access: TableAccess
     fileprivate let cluster: ClusterEnvironment
     fileprivate let account: Account
     /// A time before any tail was read.
@@ -53,11 +51,10 @@ struct QueryTables: Sendable {
     }
 
     func lend(by plan: QueryPlan, for loan: TableCache.Loan) async throws -> Lent {
-        let cache = try service.requireState().cache
         var (tables, byteCounts) = ([TableName: LocalTable](), [Int64]())
         for source in sources {
             if let omitted = source.omitted, plan.needs(omitted, of: source.name, schema: source.schema) {
-                throw try service.refusal(ofLong: source, recordCount: nil, isBounded: false)
+                throw access.refusal(ofLong: source, recordCount: nil, isBounded: false)
             }
         }
         let selections = sources.map { source in
@@ -67,8 +64,8 @@ struct QueryTables: Sendable {
         }
         var local: [LocalTable] = []
         if case let wanted = selections.compactMap(\.self), !wanted.isEmpty {
-            local = try await service.fetching(until: end, in: cluster) {
-                try await cache.lend(wanted, for: loan, at: service.clock.uptime)
+            local = try await access.fetching(until: end, in: cluster) {
+                try await access.cache.lend(wanted, for: loan, at: access.clock.uptime)
             }
         }
         for (source, selection) in zip(sources, selections) {
@@ -87,18 +84,18 @@ struct QueryTables: Sendable {
     /// Bills the account, also if the caller's task is cancelled.
     func meter(_ lent: Lent) async {
         let scans = Array(zip(sources.map(\.topic), lent.byteCounts))
-        await Task { await service.lakeService.meter(scans, by: account) }.value
+        await Task { await access.lakeService.meter(scans, by: account) }.value
     }
 
     /// Refuses after an erasure, a mask or a revocation.
     func requireUnchanged() async throws {
-        try await service.requireUnchanged(sources.compactMap(\.filled), for: account)
+        try await access.requireUnchanged(sources.compactMap(\.filled), for: account)
         for source in sources {
-            guard let edition = source.tail?.edition, try await !service.isCurrent([.tail(edition)], for: account)
+            guard let edition = source.tail?.edition, try await !access.isCurrent([.tail(edition)], for: account)
             else {
                 continue
             }
-            let isReader = try await service.store.read { try $0.lake.mayRead(source.topic, account, at: $0.now) }
+            let isReader = try await access.store.read { try $0.lake.mayRead(source.topic, account, at: $0.now) }
             guard isReader else { throw TableDenied(topic: source.topic) }
             throw TenancyRefusal.conflict(
                 .busy, "topic '\(source.topic.name)' has had an erasure or another mask meanwhile: ask again")
@@ -154,6 +151,8 @@ struct QueryTables: Sendable {
 }
 
 extension SQLService {
+    var tableAccess: TableAccess { TableAccess(lakeService: lakeService, cache: state.cache) }
+
     /// - Parameter resources: Gets the topics for the audit log, also those that the account may not read.
     func tables(
         of query: Query, during slot: QuerySlot, in cluster: ClusterEnvironment, for account: Account,
@@ -161,7 +160,7 @@ extension SQLService {
     ) async throws -> QueryTables {
         let start = clock.now
         let opener = TopicOpener(
-            service: self, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
+            access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
             mayRead: query.columnCheck.columnFilter)
         var sources: [QueriedTopic] = []
         for name in query.tables {
@@ -183,7 +182,7 @@ extension SQLService {
         }
         func tables() -> QueryTables {
             QueryTables(
-                sources: sources, service: self, cluster: cluster, account: account, start: start, end: slot.end)
+                sources: sources, access: tableAccess, cluster: cluster, account: account, start: start, end: slot.end)
         }
         guard !sampled.isEmpty else { return tables() }
         // A sample may lack a column that the query names, so this plan's error counts only if nothing else helps.
@@ -207,23 +206,7 @@ extension SQLService {
 
     /// Whether the account may read all these now, and none has had an erasure or a new mask.
     func isCurrent(_ editions: Set<TableCache.Edition>, for account: Account) async throws -> Bool {
-        let region = lakeService.access?.region
-        return try await store.read { rows in
-            try editions.allSatisfy { edition in
-                switch edition {
-                case .tail(let tail):
-                    guard let topic = try rows.find(OwnedTopic.self, tail.topic) else { return false }
-                    return try tail.isCurrent(in: rows) && rows.lake.mayRead(topic, account, at: rows.now)
-                case .files(let files):
-                    let history = try rows.lake.entry(files.topic)
-                    guard let entry = files.isCurrentState ? history?.currentState : history else { return false }
-                    let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false
-                    }
-                    return try TableCache.Edition(entry) == edition && reason == nil
-                        && rows.lake.mayRead(entry.topic, account, at: rows.now)
-                }
-            }
-        }
+        try await tableAccess.isCurrent(editions, for: account)
     }
 
     /// All files of tables that are served, until the loan ends. The account pays for them as for a query.
@@ -232,7 +215,7 @@ extension SQLService {
         in cluster: ClusterEnvironment, to account: Account
     ) async throws -> [TableName: LocalTable] {
         let cache = try requireState().cache
-        return try await fetching(until: slot.end, in: cluster) {
+        return try await tableAccess.fetching(until: slot.end, in: cluster) {
             var selections: [TableCache.Selection] = []
             for (name, entry) in entries {
                 let table = try await cache.table(of: entry, at: clock.uptime)
@@ -241,47 +224,6 @@ extension SQLService {
             let local = try await cache.lend(selections, for: loan, at: clock.uptime)
             await lakeService.meter(selections.map { ($0.entry.topic, $0.byteCount) }, by: account)
             return Dictionary(uniqueKeysWithValues: zip(entries.keys, local))
-        }
-    }
-
-    /// Refuses if a table has had an erasure, a mask or a revocation since it was served.
-    func requireUnchanged(_ entries: some Sequence<LakeEntry>, for account: Account) async throws {
-        for entry in entries {
-            // The flaws of single columns were checked for the version that was read.
-            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account) { _ in false }
-            guard TableCache.Edition(now) == TableCache.Edition(entry) else {
-                throw TenancyRefusal.conflict(
-                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
-            }
-        }
-    }
-
-    private func served(
-        _ name: String, in environment: String, to account: Account,
-        reading mayRead: @escaping @Sendable (String) -> Bool
-    ) async throws -> LakeEntry {
-        do {
-            return try await lakeService.served(name, in: environment, to: account, reading: mayRead)
-        } catch TenancyRefusal.forbidden(let needs) {
-            let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
-            throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
-        }
-    }
-
-    func fetching<Value: Sendable>(
-        until end: Duration, in cluster: ClusterEnvironment, _ fetch: @escaping @Sendable () async throws -> Value
-    ) async throws -> Value {
-        do {
-            return try await firstToEnd(fetch) {
-                try await clock.sleep(for: end - clock.uptime)
-                throw TableCache.Trouble(
-                    "the tables' files were not fetched in time; the next query continues with that")
-            }
-        } catch let error where !(error is TenancyRefusal) && !Task.isCancelled {
-            // A store's fault names paths and servers, which are for operators.
-            if !(error is TableCache.Trouble) { logger.warning("a query did not get its files: \(error)") }
-            let cause = (error as? TableCache.Trouble)?.cause ?? "the lake does not give the tables' files"
-            throw ClusterTrouble.unable(environment: cluster.name, because: cause)
         }
     }
 }

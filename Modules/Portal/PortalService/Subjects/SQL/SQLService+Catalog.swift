@@ -38,7 +38,7 @@ extension SQLService {
         let parts = table.lowercased().split(separator: ".", maxSplits: 1).map(String.init)
         guard parts.count == 2 else { throw TenancyRefusal.notFound("table", name: table) }
         let opener = TopicOpener(
-            service: self, cluster: cluster, account: account,
+            access: tableAccess, cluster: cluster, account: account,
             duckDB: try DuckDB(
                 setting: cache.settings[.duckDBPath], requiresSandbox: cache.settings.requiresSQLSandbox),
             end: clock.uptime + .milliseconds(timeoutMilliseconds), mayRead: { _ in false })
@@ -54,7 +54,7 @@ extension SQLService {
                     return try await opener.open(found, .sample, isExact: false)
                 }
             } catch TailRefusal.tooLong where found.filled == nil {
-                throw try refusal(ofLong: found, recordCount: nil, isBounded: false)
+                throw tableAccess.refusal(ofLong: found, recordCount: nil, isBounded: false)
             } catch let error where found.filled != nil && (error is ClusterTrouble || error is TailRefusal) {
                 return try await opener.withTable(found)
             }

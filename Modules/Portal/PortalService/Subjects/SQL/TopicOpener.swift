@@ -21,7 +21,7 @@ struct TopicOpener: Sendable {
     private static let unplannedCountMax: Int64 = 20_000
     private static let commitPause = Duration.milliseconds(50)
 
-    let service: SQLService
+    let access: TableAccess
     let cluster: ClusterEnvironment
     let account: Account
     let duckDB: DuckDB
@@ -30,7 +30,7 @@ struct TopicOpener: Sendable {
     /// Whether the caller may read a top-level column.
     let mayRead: @Sendable (String) -> Bool
 
-    private var clock: PortalClock { service.clock }
+    private var clock: PortalClock { access.clock }
 
     /// The rows of a name, without its table's files or its tail.
     ///
@@ -44,7 +44,7 @@ struct TopicOpener: Sendable {
         let listed = try? await cluster.ask { try await $0.topics().map(\.name) }
         for topic in listed ?? [] where lengths.contains(topic.utf8.count) {
             if spellings.contains(LakeName.identifier(topic)) {
-                try await service.provisioner.catalog(topic, in: cluster)
+                try await access.lakeService.provisioner.catalog(topic, in: cluster)
             }
         }
         guard let found = try await look(for: name, known: nil) else {
@@ -54,8 +54,8 @@ struct TopicOpener: Sendable {
     }
 
     private func look(for name: TableName, known: OwnedTopic?) async throws -> QueriedTopic? {
-        let region = service.lakeService.access?.region
-        return try await service.store.read { rows in
+        let region = access.lakeService.access?.region
+        return try await access.store.read { rows in
             let entry = try rows.lake.entry(named: name.description, in: cluster.name)
             var topic = entry?.topic
             if topic == nil, let known, try rows.lake.table(of: known) == nil {
@@ -88,10 +88,10 @@ struct TopicOpener: Sendable {
         do { return try await open(found, since.map(TailRange.since) ?? .whole()) } catch TailRefusal.tooLong(let count)
         {
             guard let entry = found.filled, entry.completeUntil != nil else {
-                throw try service.refusal(ofLong: found, recordCount: count, isBounded: since != nil)
+                throw access.refusal(ofLong: found, recordCount: count, isBounded: since != nil)
             }
             // The answer does not depend on it.
-            try? await service.store.change { try $0.demandCommit(of: entry.head.id) }
+            try? await access.store.change { try $0.demandCommit(of: entry.head.id) }
             var alone = try await withTable(found)
             alone.delay = "the table is further behind its topic than a query reads (myelin.sql.tail.records)"
             return alone
@@ -127,21 +127,21 @@ struct TopicOpener: Sendable {
     func withTable(_ found: QueriedTopic) async throws -> QueriedTopic {
         var source = QueriedTopic(name: found.name, topic: found.topic, entry: found.entry, table: found.table)
         guard source.table == nil, let entry = source.filled else { return source }
-        let cache = try service.requireState().cache
-        source.table = try await service.fetching(until: end, in: cluster) {
+        let cache = access.cache
+        source.table = try await access.fetching(until: end, in: cluster) {
             try await cache.table(of: entry, at: clock.uptime)
         }
         return source
     }
 
     private func tail(_ range: TailRange, of source: QueriedTopic) async throws -> TailRows {
-        let (cache, store) = (try service.requireState().cache, service.store)
+        let (cache, store) = (access.cache, access.store)
         var table: TailSource.Table?
         if let entry = source.entry { table = try await store.read { try TailSource.Table(entry, $0) } }
         table?.committed = source.table
         let parquet = ParquetFiles(
             duckDB, in: cache.folder, memoryBytes: cache.settings[.sqlMemoryBytes],
-            timeoutMilliseconds: service.timeoutMilliseconds)
+            timeoutMilliseconds: cache.settings[.sqlTimeoutMilliseconds])
         let origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) {
             origins in
             try await store.read { try TailEdition(ofTopic: source.topic.id, origins: origins, $0) }
@@ -174,7 +174,7 @@ struct TopicOpener: Sendable {
         let refusal = TenancyRefusal.conflict(
             .busy, "table '\(source.name)' has to be rewritten first, because \(obstacle): ask again later")
         guard let entry = source.entry else { throw refusal }
-        try await service.store.change { try $0.demandCommit(of: entry.head.id) }
+        try await access.store.change { try $0.demandCommit(of: entry.head.id) }
         while clock.uptime + Self.commitPause < end {
             let next = try await find(source.name, known: source.topic)
             guard let now = next.entry, now.head.metadataFile == entry.head.metadataFile,
@@ -188,22 +188,5 @@ struct TopicOpener: Sendable {
 
     private func unreadable(_ source: QueriedTopic, because cause: String) -> ClusterTrouble {
         .unable(environment: cluster.name, because: "SQL does not get the records of '\(source.topic.name)': \(cause)")
-    }
-}
-
-extension SQLService {
-    func refusal(ofLong source: QueriedTopic, recordCount: Int64?, isBounded: Bool) throws -> TenancyRefusal {
-        let limit = try requireState().cache.settings[.sqlTailRecordCountMax]
-        let size = recordCount.map { "up to \($0) records" } ?? "too many records"
-        let (lack, remedy) =
-            source.entry == nil
-            ? ("no table", "run 'myelin table create \(source.topic.name)'")
-            : ("a table that lacks them", "wait until the table is filled")
-        let rule =
-            "reads \(source.name), which has \(size)\(isBounded ? " in that period" : "") and \(lack). A query reads "
-            + "at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB from a topic. "
-            + "Bound _timestamp\(isBounded ? " more closely" : ""), as in WHERE _timestamp >= now() - INTERVAL 1 HOUR, "
-            + "or \(remedy)"
-        return .invalid(field: "query", rule, validValue: "")
     }
 }

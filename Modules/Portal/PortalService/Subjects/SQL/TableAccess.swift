@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import LakeTail
+internal import Logging
+internal import ServiceSettings
+internal import Settings
+internal import Tenancy
+
+/// What queries need for their tables and tails while they run, and for as long as their results are kept.
+struct TableAccess: Sendable {
+    let lakeService: LakeService
+    let cache: TableCache
+
+    var store: TenancyStore { lakeService.store }
+    var clock: PortalClock { lakeService.clock }
+
+    /// Whether the account may read all these now, and none has had an erasure or a new mask.
+    func isCurrent(_ editions: Set<TableCache.Edition>, for account: Account) async throws -> Bool {
+        let region = lakeService.access?.region
+        return try await store.read { rows in
+            try editions.allSatisfy { edition in
+                switch edition {
+                case .tail(let tail):
+                    guard let topic = try rows.find(OwnedTopic.self, tail.topic) else { return false }
+                    return try tail.isCurrent(in: rows) && rows.lake.mayRead(topic, account, at: rows.now)
+                case .files(let files):
+                    let history = try rows.lake.entry(files.topic)
+                    guard let entry = files.isCurrentState ? history?.currentState : history else { return false }
+                    let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false
+                    }
+                    return try TableCache.Edition(entry) == edition && reason == nil
+                        && rows.lake.mayRead(entry.topic, account, at: rows.now)
+                }
+            }
+        }
+    }
+
+    /// Refuses if a table has had an erasure, a mask or a revocation since it was served.
+    func requireUnchanged(_ entries: some Sequence<LakeEntry>, for account: Account) async throws {
+        for entry in entries {
+            // The flaws of single columns were checked for the version that was read.
+            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account) { _ in false }
+            guard TableCache.Edition(now) == TableCache.Edition(entry) else {
+                throw TenancyRefusal.conflict(
+                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
+            }
+        }
+    }
+
+    private func served(
+        _ name: String, in environment: String, to account: Account,
+        reading mayRead: @escaping @Sendable (String) -> Bool
+    ) async throws -> LakeEntry {
+        do {
+            return try await lakeService.served(name, in: environment, to: account, reading: mayRead)
+        } catch TenancyRefusal.forbidden(let needs) {
+            let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
+            throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
+        }
+    }
+
+    func fetching<Value: Sendable>(
+        until end: Duration, in cluster: ClusterEnvironment, _ fetch: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        do {
+            return try await firstToEnd(fetch) {
+                try await clock.sleep(for: end - clock.uptime)
+                throw TableCache.Trouble(
+                    "the tables' files were not fetched in time; the next query continues with that")
+            }
+        } catch let error where !(error is TenancyRefusal) && !Task.isCancelled {
+            // A store's fault names paths and servers, which are for operators.
+            if !(error is TableCache.Trouble) { lakeService.logger.warning("a query did not get its files: \(error)") }
+            let cause = (error as? TableCache.Trouble)?.cause ?? "the lake does not give the tables' files"
+            throw ClusterTrouble.unable(environment: cluster.name, because: cause)
+        }
+    }
+
+    func refusal(ofLong source: QueriedTopic, recordCount: Int64?, isBounded: Bool) -> TenancyRefusal {
+        let limit = cache.settings[.sqlTailRecordCountMax]
+        let size = recordCount.map { "up to \($0) records" } ?? "too many records"
+        let (lack, remedy) =
+            source.entry == nil
+            ? ("no table", "run 'myelin table create \(source.topic.name)'")
+            : ("a table that lacks them", "wait until the table is filled")
+        let rule =
+            "reads \(source.name), which has \(size)\(isBounded ? " in that period" : "") and \(lack). A query reads "
+            + "at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB from a topic. "
+            + "Bound _timestamp\(isBounded ? " more closely" : ""), as in WHERE _timestamp >= now() - INTERVAL 1 HOUR, "
+            + "or \(remedy)"
+        return .invalid(field: "query", rule, validValue: "")
+    }
+}
