@@ -610,11 +610,12 @@ let encryption: [Target] = [
 ]
 
 let postgres: [Target] = [
-    module("PostgresProtocol", .on, []),
+    module("PostgresProtocol", .on, ["Primitives", "Text", "ResultRows"]),
     module(
         "PostgresPortal", .off,
         [
             "Text", "Tenancy", "PortalService", "PortalWeb", "PostgresProtocol",
+            "Primitives", "Settings", "ServiceSettings", "Transport", "ResultRows", "PortalAPI", "Logging", "NIOCore",
         ]),
 ]
 

@@ -58,6 +58,13 @@ struct Standalone: AsyncParsableCommand {
     var portalPort: UInt16?
 
     @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp(
+            "Port for SQL tools such as psql (default: 9432, or any free one where that is taken; -1: none).",
+            valueName: "port"))
+    var sqlPort: Int?
+
+    @Option(
         help: ArgumentHelp(
             "Port for Kafka clients that log in, as applications of the portal do (default: any free one, and the same after restarts).",
             valueName: "port"))
@@ -162,6 +169,10 @@ struct Standalone: AsyncParsableCommand {
         if !noPortal, settings[.rpcEncryption] != .required {
             let portal = preflight.attempt { try PortalSettings(settings, cluster: "", dataDirectory: "") }
             preflight.note(portal?.tls)
+            preflight.checkPorts([
+                "myelin.portal.port": settings[.portalPort],
+                "myelin.portal.sql.port": PortalSettings.chosenSQLPort(in: settings),
+            ])
             preflight.checkPipelineFiles(settings)
             preflight.attempt { try Self.lakeTools(settings, in: settings.dataDirectory ?? "", log: .silent) }
         }
@@ -180,6 +191,7 @@ struct Standalone: AsyncParsableCommand {
         do {
             return try await PortalProcess.start(settings, log: log)
         } catch let fault as ListenerFault {
+            if case .portInUse(let address) = fault, address.port != settings.port { throw fault }
             guard mayMove else { throw fault }
             log.logger.notice("\(fault): the portal takes a free port")
             var settings = settings
@@ -200,6 +212,7 @@ struct Standalone: AsyncParsableCommand {
             "log.dirs": temporaryPath ?? data, "myelin.rpc.port": rpcPort?.description,
             "myelin.admin.port": adminPort?.description,
             "myelin.registry.port": registryPort?.description, "myelin.portal.port": portalPort?.description,
+            "myelin.portal.sql.port": sqlPort?.description,
         ])
         if kafkaPort != nil, configuration.isInKafkasForm("listeners") {
             throw UsageError("--kafka-port and Kafka's listeners are both given: name the port in listeners")

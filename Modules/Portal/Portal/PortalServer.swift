@@ -16,6 +16,7 @@ public import Transport
 /// A portal with its listener: the API under `/api/v1`, pages everywhere else.
 public struct PortalServer: Sendable {
     private let listener: HTTPListener
+    private let featureListeners: [any FeatureListener]
     private let store: TenancyStore
     private let service: SelfService
     private let work: Task<Void, Never>
@@ -65,6 +66,18 @@ public struct PortalServer: Sendable {
                 service: service, subjects: Subject.all, address: settings.address,
                 proxies: settings.trustedProxies, banner: settings.banner, demo: settings.demo)
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
+            var featureListeners: [any FeatureListener] = []
+            do {
+                for feature in settings.process == nil ? [] : service.features {
+                    guard let opened = try await feature.listen(on: settings.host, tls: settings.tls, core: service)
+                    else { continue }
+                    featureListeners.append(opened)
+                }
+            } catch {
+                for opened in featureListeners { await opened.shutDown() }
+                await listener.shutDown()
+                throw error
+            }
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
             messenger.portal = address
             let worker = PortalWorker(service: service)
@@ -73,7 +86,8 @@ public struct PortalServer: Sendable {
                 + [Job.provisioning(Subject.all.flatMap(\.provisionedRows))]
                 + Subject.all.flatMap(\.jobs)
             return PortalServer(
-                listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })
+                listener: listener, featureListeners: featureListeners, store: store, service: service,
+                work: Task { await worker.run(jobs) })
         } catch {
             await store.close()
             for environment in environments { await environment.close() }
@@ -102,13 +116,16 @@ public struct PortalServer: Sendable {
     package func protectTeams() async throws { try await service.protectTeams() }
 
     public func status() async -> PortalStatus {
-        await PortalStatus(of: store, in: service.environments.map(\.name))
+        var status = await PortalStatus(of: store, in: service.environments.map(\.name))
+        for listener in featureListeners { status.connectionCounts[listener.name] = listener.connectionCount }
+        return status
     }
 
     /// Each tenant's cost of the running month and its budget, in the Prometheus text format.
     public var costMetrics: String { service.ledger.metrics.text }
 
     public func stop() async {
+        for listener in featureListeners { await listener.shutDown() }
         await listener.shutDown()
         work.cancel()
         await work.value

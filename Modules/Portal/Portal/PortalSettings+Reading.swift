@@ -9,6 +9,9 @@ public import Settings
 public import Transport
 
 extension PortalSettings {
+    /// Nil for the default port, which gives way to any other use of it, and for 0 and -1.
+    package static func chosenSQLPort(in settings: BrokerSettings) -> Int? { settings.chosenSQLPort }
+
     /// Reads the portal's settings from those of its process.
     ///
     /// - Parameters:

@@ -23,5 +23,11 @@ extension PortalStatus {
         ).readingSeries { status, series in
             for (notice, count) in status.failingFlowCounts { series.add(count, notice) }
         },
+        Metric(
+            "myelin_portal_connections", .gauge, .one, ["port"], seriesCountMax: 10,
+            help: "Clients that have logged in at a port of the portal other than that of HTTP, such as `sql`."
+        ).readingSeries { status, series in
+            for (port, count) in status.connectionCounts { series.add(count, port) }
+        },
     ]
 }

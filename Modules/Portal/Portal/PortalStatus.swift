@@ -16,6 +16,8 @@ public struct PortalStatus: Sendable {
     public private(set) var unattendedTableCounts: [String: Int] = [:]
     /// The connectors, derived topics and tables that are failing, by the type of their notice.
     public private(set) var failingFlowCounts: [String: Int] = [:]
+    /// The clients that have logged in at the port of a feature, by its name.
+    var connectionCounts: [String: Int] = [:]
 
     init(of store: TenancyStore, in environments: [String]) async {
         do {

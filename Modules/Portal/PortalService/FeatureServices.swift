@@ -2,6 +2,7 @@
 
 package import Settings
 package import Tenancy
+package import Transport
 
 /// The services of a portal feature. Its routes, pages and jobs get them as `service[TheirType.self]`.
 package protocol FeatureServices: Sendable {
@@ -22,6 +23,11 @@ package protocol FeatureServices: Sendable {
     ///
     /// - Throws: If the feature cannot work with `core.settings`. The portal then does not start.
     init(core: SelfService) throws
+
+    /// Opens a port of the feature's own, before the portal is ready. The portal shuts it down first when it stops.
+    ///
+    /// - Parameter tls: Has the portal's certificate; nil if there is none.
+    func listen(on host: String, tls: TLSContext?, core: SelfService) async throws -> (any FeatureListener)?
 }
 
 extension FeatureServices {
@@ -32,4 +38,8 @@ extension FeatureServices {
 
     package var usageRowKinds: [String] { [] }
     package var tokenVerifier: (any TokenVerifier)? { nil }
+
+    package func listen(on host: String, tls: TLSContext?, core: SelfService) async throws -> (any FeatureListener)? {
+        nil
+    }
 }

@@ -61,7 +61,10 @@ package struct PortalProcess: Server {
     /// Checks the settings and the files that they name, for `--check`.
     package static func check(_ settings: BrokerSettings) throws {
         var preflight = Preflight(settings, role: .portal)
-        preflight.checkPorts(["myelin.portal.port": settings[.portalPort], "myelin.admin.port": settings[.adminPort]])
+        preflight.checkPorts([
+            "myelin.portal.port": settings[.portalPort], "myelin.portal.sql.port": PortalSettings.chosenSQLPort(in: settings),
+            "myelin.admin.port": settings[.adminPort],
+        ])
         let portal = preflight.attempt {
             try PortalSettings(settings, cluster: PortalIdentity.cluster(in: settings), dataDirectory: "")
         }

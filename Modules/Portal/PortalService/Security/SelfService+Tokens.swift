@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 package import Tenancy
 
 extension SelfService {
@@ -15,7 +16,7 @@ extension SelfService {
 
     /// Who may query with the user name and the password of a SQL tool.
     ///
-    /// A connection outlasts revocations, so it has to pass the holder to `AccountService.recheck` for each query.
+    /// A connection outlasts revocations, so it has to ask again for each query.
     /// - Parameter user: A person's address, or the team of a token for SQL.
     /// - Throws: `CredentialRefusal`, whose text is for the client; `ClusterTrouble` if the portal cannot decide now.
     package func sqlHolder(user: String, token: String) async throws -> Holder {
@@ -28,6 +29,29 @@ extension SelfService {
             throw CredentialRefusal("the user of this token is \(account.sqlUser)")
         }
         return holder
+    }
+
+    /// Like `sqlHolder`, for a new connection. The audit log gets the attempt, and failures make the client wait.
+    package func logInForSQL(user: String, token: String, from host: String) async throws -> Holder {
+        let claimed = Account.id(of: String(String.UnicodeScalarView(user.unicodeScalars.prefix(200))))
+        // A dashboard that keeps trying an old token must not keep its author from signing in with a password.
+        let guess = AccountService.Guess(guesser: "sql \(claimed) \(host)", sharers: ["sql \(host)"])
+        var action = PortalAction(host: host, action: "Login", outcome: .failed)
+        action.detail = "SQL port"
+        let (result, facts) = await RequestTrail.following {
+            try accounts.admit(guess)
+            await catchUp()
+            return try await sqlHolder(user: user, token: token)
+        }
+        // People paste their token in place of the user, too.
+        action.person = facts.account?.email ?? facts.claimedEmail ?? (claimed.contains("@") ? claimed : "")
+        action.personID = facts.account.map { "\($0.email)/\($0.createdAt.rawValue)" } ?? ""
+        switch result {
+        case .success: action.outcome = .done
+        case .failure(let error): if error is CredentialRefusal { accounts.countFailure(of: guess) }
+        }
+        await auditLog.write(action)
+        return try result.get()
     }
 }
 

@@ -5,7 +5,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import MyelinClient
 internal import NIOCore
-internal import PortalAPI
+package import PortalAPI
 internal import PortalService
 internal import SchemaRegistry
 internal import RowStore
@@ -17,7 +17,7 @@ internal import WireProtocol
 
 /// An error with the HTTP response that reports it.
 package struct Problem: Error {
-    private(set) var details: ProblemDetails
+    package private(set) var details: ProblemDetails
     private(set) var headers: [String: String]
 
     /// - Parameter code: By default, that of the status.

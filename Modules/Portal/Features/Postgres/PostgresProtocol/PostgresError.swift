@@ -9,6 +9,7 @@ package struct SQLState: Hashable, Sendable {
     package static let warning = SQLState("01000")
     package static let protocolViolation = SQLState("08P01")
     package static let featureNotSupported = SQLState("0A000")
+    package static let numericValueOutOfRange = SQLState("22003")
     package static let datetimeFieldOverflow = SQLState("22008")
     package static let characterNotInRepertoire = SQLState("22021")
     package static let invalidParameterValue = SQLState("22023")
@@ -26,6 +27,7 @@ package struct SQLState: Hashable, Sendable {
     package static let undefinedColumn = SQLState("42703")
     package static let undefinedFunction = SQLState("42883")
     package static let undefinedTable = SQLState("42P01")
+    package static let undefinedParameter = SQLState("42P02")
     package static let duplicateCursor = SQLState("42P03")
     package static let duplicatePreparedStatement = SQLState("42P05")
     package static let tooManyConnections = SQLState("53300")
@@ -44,6 +46,8 @@ package struct PostgresError: Error, Hashable, Sendable {
     package var hint: String?
     /// The place in the text that the client sent, in Unicode scalars from 1.
     package var position: Int?
+    /// The function of PostgreSQL that reports such an error. Some drivers decide by it whether they try again.
+    package var routine: String?
     /// Whether the connection ends after it.
     package var isFatal = false
 

@@ -42,18 +42,35 @@ package struct AccountService: SubjectService {
 
     private func holder(of email: String, password: String, from host: String) async throws -> Account? {
         try await requirePasswords()
-        let guesser = "\(email) \(host)"
-        try state.guesses.check(guesser, at: clock.instant)
-        for name in [email, host] { try state.failures.check(name, at: clock.instant) }
+        let guess = Guess(guesser: "\(email) \(host)", sharers: [email, host])
+        try admit(guess)
         let account = try await store.read { try $0.find(Account.self, email) }
         guard try await state.passwords.matches(password, account?.passwordHash), let account, !account.isDisabled
         else {
-            state.guesses.count(guesser, at: clock.instant)
-            for name in [email, host] { state.failures.count(name, at: clock.instant) }
+            countFailure(of: guess)
             return nil
         }
         RequestTrail.note(account)
         return account
+    }
+
+    /// The names under which a failed sign-in counts.
+    struct Guess {
+        /// Has to wait after a few failures.
+        let guesser: String
+        /// Names that many people can share. They have to wait after many failures.
+        let sharers: [String]
+    }
+
+    /// - Throws: `TooManyUses` after too many failures.
+    func admit(_ guess: Guess) throws {
+        try state.guesses.check(guess.guesser, at: clock.instant)
+        for name in guess.sharers { try state.failures.check(name, at: clock.instant) }
+    }
+
+    func countFailure(of guess: Guess) {
+        state.guesses.count(guess.guesser, at: clock.instant)
+        for name in guess.sharers { state.failures.count(name, at: clock.instant) }
     }
 
     /// The account of a user whom the identity provider authenticated. It is created at the first sign-in.
