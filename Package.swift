@@ -422,6 +422,12 @@ let lake: [Target] = [
     tests("DerivedProtection", ["Text", "Settings", "SchemaRegistry", "Tenancy", "Iceberg", "DerivedProtection"]),
     tests("DuckDBProcess", ["Text", "Iceberg", "ResultRows", "DuckDBProcess", "TestDuckDB"]),
     tests(
+        "LakeTail",
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Tenancy",
+            "MyelinClient", "MaskedReading", "Iceberg", "DuckDBProcess", "LakeTail", "TestDuckDB",
+        ]),
+    tests(
         "LakeWorker",
         [
             "Primitives", "Text", "WireProtocol", "AdminProtocol", "Tenancy", "SchemaRegistry", "MyelinClient",

@@ -261,7 +261,8 @@ def test_other_teams_do_not_get_the_subjects_that_were_written_without_stamps() 
         assert "example.com" not in str(reader.team.get(f"topics/{sales.topic}/records")["items"])
         query = {"query": f"SELECT _key, _headers::TEXT FROM {sales.topic}"}
         answered(shop.account.call("PUT", f"topics/{sales.topic}/table", {"lagSeconds": 1}))
-        ((key, headers),) = until(lambda: reader.team.account.post("sql", query).json().get("rows"), "the table has the record")
+        until(lambda: shop.get(f"topics/{sales.topic}/table")["records"], "the table has the record")
+        ((key, headers),) = until(lambda: reader.team.account.post("sql", query).json().get("rows"), "the table is served")
         assert key == "opaque" and "example.com" not in headers
         assert erase(portal, orders.topic, "ann@example.com") == [] and committed(sales.reader, sales.topic) == []
 

@@ -87,7 +87,8 @@ def test_clear_text_under_an_encrypting_schema_is_not_called_ciphertext(portal: 
 def test_a_table_keeps_the_ciphertext_and_labels_its_column(portal: Portal, payments: Payments) -> None:
     (number,), account, topic = payments.write(1), payments.team.account, payments.topic
     answered(account.call("PUT", f"topics/{topic}/table", {"lagSeconds": 1}))
-    rows = until(lambda: account.post("sql", {"query": f"SELECT card FROM {topic}"}).json().get("rows"))
+    until(lambda: payments.team.get(f"topics/{topic}/table")["records"])
+    rows = answered(account.post("sql", {"query": f"SELECT card FROM {topic}"}))["rows"]
     assert {"card": rows[0][0]} == json.loads(payments.team.get(f"topics/{topic}/records")["items"][0]["value"])
     refusal = answered(account.post("sql", {"query": f"SELECT 1 FROM {topic} WHERE card = '{number}'"}), 422)
     assert "'card' is encrypted, so the query sees only its ciphertext" in refusal["detail"]

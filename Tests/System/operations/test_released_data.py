@@ -354,7 +354,9 @@ def sums_of_sales(analyst: Account, row_count: int) -> list[int]:
         return analyst.post("sql", {"query": "select count(*), sum(cents) from shop.sales"})
 
     def sums() -> list[int] | None:
-        rows = ask().json().get("rows")
+        # SQL would also count the records that only the topic has.
+        is_filled = analyst.get("topics/shop.sales/table").json().get("records", 0) >= row_count
+        rows = is_filled and ask().json().get("rows")
         return list(map(int, rows[0])) if rows and int(rows[0][0]) >= row_count else None
     return until(sums, f"the table has {row_count} rows", lambda: ask().text)
 

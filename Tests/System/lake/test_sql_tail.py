@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A query sees every record that was committed before it began, with a table or without one."""
+
+import json
+import random
+from contextlib import ExitStack, closing
+from decimal import Decimal
+
+import pytest
+
+from harness.lake.schemas import Story
+from harness.lake.workers import PROMPT, Table, Worker, produce, sql
+from harness.marks import long
+from harness.portal.api import Portal
+from harness.portal.tenant_clients import Team, answered
+from harness.producer import Producer
+from harness.waiting import PATIENCE, until
+
+RECORD_COUNT_MAX = 2_000
+PORTAL_SETTINGS = PROMPT | {"myelin.sql.tail.records": RECORD_COUNT_MAX, "myelin.sql.timeout.ms": 120_000}
+DAY = 86_400
+VALUES = [1, -7, 2.5, 1e-20, 2**63, "n/a", "2027-01-05", "2027-01-05T08:00:00Z", True, None, [1], [0.5], {"a": 1}, {"a": "x"}]
+
+
+def rows(team, query):
+    answer = sql(team.account, query)
+    assert "warnings" not in answer, answer["warnings"]
+    return answer["rows"]
+
+
+def everything(team, name):
+    """The columns that do not depend on a table's secret, with their types and values."""
+    answer = team.account.post("sql", {"query": f"FROM {name} ORDER BY _partition, _offset"}).json(parse_float=Decimal)
+    assert "rows" in answer, answer
+    columns = {name: (kind, values) for name, kind, *values in zip(answer["columns"], answer["types"], *answer["rows"], strict=True)}
+    return {name: column for name, column in columns.items() if name not in ("_key_hash", "_subject_hashes")}, answer.get("warnings")
+
+
+def test_each_count_has_the_record_before_it_without_a_table_and_across_commits(portal):
+    team, count = Team(portal, "shop"), 0
+    topic, producer = team.topic("orders", partitions=3), Producer(portal.node.client)
+
+    def write_and_count():
+        nonlocal count
+        count += 1
+        producer.produce(topic, json.dumps({"n": count}), partition=count % 3)
+        assert producer.flush(PATIENCE) == 0
+        assert rows(team, f"SELECT count(*), sum(n) FROM {topic}") == [[count, count * (count + 1) // 2]]
+
+    assert rows(team, f"SELECT count(*) FROM {topic}") == [[0]] and rows(team, "SHOW TABLES") == [[topic]]
+    for _ in range(5):
+        write_and_count()
+    assert sql(team.account, f"FROM {topic}")["tables"][0]["scannedBytes"] > 0
+    sql(Team(portal, "other").account, f"FROM {topic}", 403)
+    table, sizes = Table(team.account, topic, infer=True), {0}
+    until(lambda: write_and_count() or sizes.add(table.describe()["records"]) or len(sizes) > 2)
+
+
+def test_a_tail_that_widens_a_column_of_the_table_gives_exact_answers(portal):
+    team = Team(portal, "shop")
+    topic = team.topic("prices", partitions=1)
+    produce(portal.node.bootstrap, topic, ['{"id": 1, "n": 9007199254740993, "box": {"n": 1}}'])
+    table = Table(team.account, topic, lag_seconds=DAY, infer=True)
+    table.until(records=1)
+    produce(portal.node.bootstrap, topic, ['{"id": 2, "n": 0.5, "box": {"n": 0.5}}'])
+    assert rows(team, f"SELECT sum(n)::VARCHAR, sum(box.n)::DOUBLE FROM {topic}") == [["9007199254740993.5000", 1.5]]
+    produce(portal.node.bootstrap, topic, ['{"id": 3, "n": "n/a"}'])
+    assert rows(team, f"SELECT sum(id) FROM {topic}") == [[6]] and table.describe()["records"] == 1
+    # Only the worker can give the earlier rows their text.
+    assert rows(team, f"SELECT n FROM {topic} ORDER BY id") == [["9007199254740993"], ["0.5"], ["n/a"]]
+    assert "is text" in sql(team.account, f"SELECT max(n) FROM {topic}", 422)["detail"]
+
+
+def test_a_long_topic_needs_a_bound_or_a_table_and_a_table_far_behind_says_so(portal):
+    team, count = Team(portal, "shop"), RECORD_COUNT_MAX + 1
+    topic = team.topic("clicks", partitions=2)
+    produce(portal.node.bootstrap, topic, count * ['{"n": 0}'], timestamp=1_700_000_000_000)
+    produce(portal.node.bootstrap, topic, ['{"n": 1}', '{"n": 2}'])
+    refusal = sql(team.account, f"SELECT count(*) FROM {topic}", 422)["detail"]
+    assert "Bound _timestamp" in refusal and f"myelin table create {topic}" in refusal
+    assert rows(team, f"SELECT sum(n), count(*) FROM {topic} WHERE _timestamp > now() - INTERVAL 1 HOUR") == [[3, 2]]
+    sql(team.account, f"SELECT count(*) FROM {topic} WHERE _timestamp > now() - INTERVAL 1 HOUR OR n = 0", 422)
+    table = Table(team.account, topic, lag_seconds=DAY, infer=True)
+    table.until(state="current", records=count + 2)
+    produce(portal.node.bootstrap, topic, count * ['{"n": 0}'])
+    answer = sql(team.account, f"SELECT count(*) FROM {topic}")
+    assert answer["rows"] == [[count + 2]] and "complete only until" in answer["warnings"][0]
+    table.until(records=2 * count + 2)
+
+
+def test_a_name_means_one_topic_or_none(portal):
+    team = Team(portal, "shop")
+    first, name = team.topic("a-b"), f"{team.name}.a_b"
+    produce(portal.node.bootstrap, first, ['{"n": 1}'])
+    assert rows(team, f"SELECT n FROM {name}") == [[1]]
+    second = team.topic("a_b")
+    produce(portal.node.bootstrap, second, ['{"n": 2}'])
+    assert first in sql(team.account, f"FROM {name}", 409)["detail"] and rows(team, "SHOW TABLES") == []
+    Table(team.account, second, infer=True)
+    assert rows(team, f"SELECT n FROM {name}") == [[2]]
+
+
+def test_dead_letters_have_the_present_masks_of_their_origin(portal):
+    team = Team(portal, "shop")
+    origin, letters = team.topic("orders"), team.topic("letters")
+    produce(portal.node.bootstrap, letters, ['{"email": "ann@example.org"}'], headers={"__connect.errors.topic": origin})
+    assert "ann@" in str(rows(team, f"FROM {letters}"))
+    answered(team.account.call("PATCH", f"topics/{origin}", {"maskedFields": ["email"]}))
+    assert "ann@" not in str(sql(team.account, f"FROM {letters}"))
+
+
+@pytest.mark.parametrize("seed", [1, *long(2, 3, 4, 5)])
+def test_the_tail_gives_what_the_table_gives_later(portal, seed):
+    team, chance, node = Team(portal, "shop"), random.Random(seed), portal.node
+    plain, masked, avro = (team.topic(name, partitions=1) for name in ("plain", "masked", "avro"))
+    answered(team.account.call("PATCH", f"topics/{masked}", {"maskedFields": ["email"]}))
+    story = Story(seed, "avro")
+    producer = Producer(node.client | {"transactional.id": team.name})
+    producer.init_transactions(PATIENCE)
+    kinds, count = {f"f{number}": chance.sample(VALUES, 2) for number in range(12)}, 0
+    for step in range(4):
+        commits = step != 1
+        producer.begin_transaction()
+        for _ in range(5):
+            record = {name: chance.choice(values[:step // 2 + 1]) for name, values in kinds.items()} | {"email": "ann@example.org"}
+            value = json.dumps(record) if chance.random() < 0.9 else "no JSON"
+            for topic in (plain, masked):
+                producer.produce(topic, value, "ann@example.org", headers={"to": "ann@example.org"})
+        assert producer.flush(PATIENCE) == 0
+        producer.commit_transaction(PATIENCE) if commits else producer.abort_transaction(PATIENCE)
+        count += 5 * commits
+        # The markers follow the answer to the producer.
+        for topic in (plain, masked):
+            until(lambda topic=topic, count=count: sql(team.account, f"SELECT count(*) FROM {topic}")["rows"] == [[count]])
+    story.produce(node.bootstrap, node.registry, avro, 0)
+    for topic in (plain, masked, avro):
+        from_tail = everything(team, topic)
+        assert topic != masked or "ann@" not in str(from_tail)
+        Table(team.account, topic, infer=topic != avro).until(state="current", records=len(from_tail[0]["_offset"][1]))
+        assert everything(team, topic) == from_tail
+
+
+@pytest.mark.long
+def test_a_thousand_counts_are_right_across_commits_compaction_an_erasure_and_a_killed_worker():
+    with ExitStack() as stack:
+        portal = stack.enter_context(closing(Portal(**{"myelin.lake.concurrency": 0, "log.cleaner.backoff.ms": 500})))
+        worker, node = stack.enter_context(closing(Worker(portal.node, PROMPT))).start(), portal.node
+        team, producer = Team(portal, "shop"), Producer(node.client)
+        settings = {"myelin.erasure.subject": "key", "cleanup.policy": "compact"}
+        tabled, bare = topics = [team.topic(name, partitions=2, settings=settings) for name in ("tabled", "bare")]
+        table = Table(team.account, tabled, infer=True)
+        expected = {topic: [] for topic in topics}
+
+        def write(number, key):
+            for topic in topics:
+                producer.produce(topic, json.dumps({"n": number}), key, partition=number % 2)
+                expected[topic].append(number)
+            assert producer.flush(PATIENCE) == 0
+
+        def check(topic):
+            assert rows(team, f"SELECT count(*), sum(n) FROM {topic}") == [[len(expected[topic]), sum(expected[topic])]]
+
+        def compact():
+            """A table keeps the record that compaction replaces."""
+            write(2_002, "person2")
+            table.until(records=len(expected[tabled]))
+            for topic in topics:
+                node.myelin("topic", "alter", topic, "--set=segment.ms=100", "--set=min.cleanable.dirty.ratio=0.01", "--yes")
+
+            def is_compacted():
+                write(number := 4_000 + 2 * len(expected[bare]), f"person{number}")
+                return all('{"n": 2}' not in node.myelin("topic", "consume", topic).stdout for topic in topics)
+
+            until(is_compacted)
+            expected[bare].remove(2)
+            for topic in topics:
+                node.myelin("topic", "alter", topic, "--set=segment.ms=86400000", "--yes")
+
+        for number in range(1_000):
+            write(number, f"person{number}")
+            if number == 250:
+                compact()
+            if number == 500:
+                for topic in topics:
+                    order = answered(team.account.post("erasures", {"topic": topic, "subjects": ["person499"]}), 202)
+                    expected[topic].remove(499)
+                    until(lambda order=order: team.get(f"erasures/{order['id']}")["stage"] == "certified")
+                table.until(state="current")
+            if number == 700:
+                worker.kill()
+            if number == 850:
+                worker.start()
+            for topic in topics:
+                check(topic)
+        table.until(records=len(expected[tabled]))
+        check(tabled)
