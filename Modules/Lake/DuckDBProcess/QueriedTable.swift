@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Iceberg
+package import Iceberg
 
 /// A table as queries see it, with the data first.
 struct QueriedTable {
@@ -31,4 +31,9 @@ struct QueriedTable {
         let columns = fields.map { SQL.name($0.name) }.joined(separator: ",")
         return "(\(parts.map { "SELECT \(columns) FROM \($0)" }.joined(separator: " UNION ALL ")))"
     }
+}
+
+extension IcebergSchema {
+    /// Its columns in the order of `SELECT *`.
+    package var queriedFields: [IcebergField] { QueriedTable(self).fields }
 }

@@ -49,8 +49,8 @@ public final class Query: Sendable {
     {
         guard syntax.maySkipFiles, !tables.isEmpty else { return QueryPlan() }
         let plan = Mutex(QueryPlan())
-        let reader = LineReader(byteCountMax: 0, beginsWithPlan: true) { [tables] line in
-            plan.withLock { $0 = QueryPlan(line, of: tables) }
+        let reader = LineReader(byteCountMax: 0, beginsWithPlan: true) { [tables, session] line in
+            plan.withLock { $0 = QueryPlan(line, of: tables, isUTC: session.timeZone == nil) }
             return true
         }
         do {
@@ -68,11 +68,12 @@ public final class Query: Sendable {
     /// Runs the query where only `tables` have names, and no file can be written.
     ///
     /// - Parameters:
+    ///   - definitions: Trusted statements without line breaks, which create further names for this query.
     ///   - toleratesText: Whether `->>` gives null for text that is not JSON.
     ///   - spool: Gets the rows in place of the result. The limit of rows then acts as a `LIMIT`, and cuts nothing off.
     public func run(
-        on tables: [TableName: LocalTable], toleratesText: Bool = false, into spool: ResultSpool? = nil,
-        limits: QueryLimits
+        on tables: [TableName: LocalTable], after definitions: [String] = [], toleratesText: Bool = false,
+        into spool: ResultSpool? = nil, limits: QueryLimits
     ) async throws(DuckDBFault) -> QueryResult {
         // The path of an unnamed file must not pass to another file while the query reads it.
         defer { withExtendedLifetime(tables) {} }
@@ -81,7 +82,7 @@ public final class Query: Sendable {
             session.eraseLines()
             if syntax.outlastsTransaction { session.endProcess() }
         }
-        var statements: [String] = []
+        var statements = definitions
         var restoration: [String] = []
         // A transaction has one `now()`, so the plan that is made in it holds for the query.
         let skipsFiles = tables.values.contains { !$0.skipped.isEmpty }
@@ -104,13 +105,14 @@ public final class Query: Sendable {
         // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
         statements += [printer.header, spool == nil ? printer.rows : ShellInput.streaming(printer.rows)]
         let awaitsPlan = Atomic(skipsFiles)
+        let isUTC = session.timeZone == nil
         let reader = LineReader(
             byteCountMax: limits.byteCountMax, beginsWithPlan: skipsFiles,
             lineBytesMax: spool == nil ? .max : ResultSpool.rowByteCountMax,
             singleLineCount: spool == nil ? .max : skipsFiles ? 2 : 1
         ) { line in
             guard awaitsPlan.exchange(false, ordering: .relaxed) else { return try printer.add(line) }
-            let plan = QueryPlan(line, of: Array(tables.keys))
+            let plan = QueryPlan(line, of: Array(tables.keys), isUTC: isUTC)
             for (name, table) in tables
             where table.skipped.contains(where: { plan.needs($0, of: name, schema: table.schema) }) {
                 throw DuckDBFault.planOutdated

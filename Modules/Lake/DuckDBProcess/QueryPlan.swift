@@ -25,12 +25,14 @@ public struct QueryPlan: Sendable {
 
     /// The condition of each scan; nil if the query may need all files.
     private var scans: [TableName: [TimeCondition]]?
+    private var isUTC = true
 
     /// A plan that needs all files.
     public init() {}
 
     /// - Parameter line: What the `statements` print.
-    init(_ line: [UInt8], of tables: [TableName]) {
+    init(_ line: [UInt8], of tables: [TableName], isUTC: Bool) {
+        self.isUTC = isUTC
         guard let plans = try? JSONValue(parsing: line, depthMax: 200).list("plans"), plans.count == 1 else { return }
         scans = Dictionary(uniqueKeysWithValues: tables.map { ($0, []) })
         collect(plans[0])
@@ -39,7 +41,7 @@ public struct QueryPlan: Sendable {
     public func needs(_ file: DataFile, of table: TableName, schema: IcebergSchema) -> Bool {
         guard let conditions = scans?[table] else { return true }
         guard let times = file.times(in: schema) else { return !conditions.isEmpty }
-        return conditions.contains { $0.admits(times) }
+        return conditions.contains { $0.admits(times, isUTC: isUTC) }
     }
 
     /// They create the tables, print one line, and fail if the query is wrong. `restoration` has to follow.

@@ -22,7 +22,7 @@ enum ShellInput {
             "preserve_insertion_order=\(!writesFile)",
             "allowed_paths=\(list(readable.filter { !$0.hasSuffix("/") } + [standardOutput]))",
             "allowed_directories=\(list(readable.filter { $0.hasSuffix("/") }))", "enable_external_access=false",
-            "allowed_configs=['disabled_optimizers','threads']",
+            "allowed_configs=['disabled_optimizers','threads','TimeZone']",
         ]
         // This locks the settings, and switches off the shell's own commands for files and programs.
         return try lines(settings.map { "SET " + $0 }) + ".safe_mode\n"

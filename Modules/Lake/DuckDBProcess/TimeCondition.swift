@@ -5,7 +5,7 @@ import Text
 /// What a filter demands of `_timestamp`. It may admit more times than the filter does, and never fewer.
 indirect enum TimeCondition: Sendable {
     /// A value that never falls while `_timestamp` rises.
-    enum Operand: Sendable { case time, startOfDay }
+    enum Operand: Sendable { case time, localTime, startOfDay }
 
     case always
     /// In microseconds since 1970.
@@ -13,20 +13,25 @@ indirect enum TimeCondition: Sendable {
     case all([TimeCondition]), any([TimeCondition])
 
     private static let dayMicroseconds: Int64 = 86_400_000_000
-    /// The two are the same, because every query runs in UTC.
+    /// More than the time in any zone differs from UTC, also after a cast to a date and back.
+    private static let zoneMarginMicroseconds = 2 * dayMicroseconds
     private static let timeTypes: [JSONValue?] = ["TIMESTAMP", "TIMESTAMP WITH TIME ZONE"]
 
-    func admits(_ times: ClosedRange<Int64>) -> Bool {
+    /// - Parameter isUTC: Whether the query runs in UTC, so that its local times are those of `_timestamp`.
+    func admits(_ times: ClosedRange<Int64>, isUTC: Bool) -> Bool {
+        let margin = isUTC ? 0 : Self.zoneMarginMicroseconds
+        let local = times.lowerBound.clampedMinus(margin)...times.upperBound.clampedPlus(margin)
         func startOfDay(_ time: Int64) -> Int64 {
             time.floorDivided(by: Self.dayMicroseconds).quotient.clampedTimes(Self.dayMicroseconds)
         }
         return switch self {
         case .always: true
         case .within(.time, let range): range.overlaps(times)
+        case .within(.localTime, let range): range.overlaps(local)
         case .within(.startOfDay, let range):
-            range.overlaps(startOfDay(times.lowerBound)...startOfDay(times.upperBound))
-        case .all(let parts): parts.allSatisfy { $0.admits(times) }
-        case .any(let parts): parts.contains { $0.admits(times) }
+            range.overlaps(startOfDay(local.lowerBound)...startOfDay(local.upperBound))
+        case .all(let parts): parts.allSatisfy { $0.admits(times, isUTC: isUTC) }
+        case .any(let parts): parts.contains { $0.admits(times, isUTC: isUTC) }
         }
     }
 
@@ -75,7 +80,8 @@ indirect enum TimeCondition: Sendable {
             let inner = operand(child, columns: columns)
         else { return nil }
         let type = expression["return_type"]?["id"]
-        return type == "DATE" ? .startOfDay : timeTypes.contains(type) ? inner : nil
+        guard timeTypes.contains(type) else { return type == "DATE" ? .startOfDay : nil }
+        return inner == .time ? .localTime : inner
     }
 
     private static func comparing(_ operand: Operand, _ kind: JSONValue?, with constant: JSONValue?) -> Self {

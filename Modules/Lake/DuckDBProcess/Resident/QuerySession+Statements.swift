@@ -1,34 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package import Text
-
-/// For callers that have tables of their own in the session, and check their queries themselves.
-extension QuerySession {
-    /// Runs trusted statements, which print nothing and have no line break. Their effect lasts as long as `note`.
-    package func setUp(_ statements: [String], limits: QueryLimits) async throws(DuckDBFault) {
-        do {
-            let reader = LineReader(byteCountMax: .max) { _ in true }
-            try await send(ShellInput.line(statements), limits: limits, into: reader)
-        } catch {
-            // Some of them may have run.
-            endProcess()
-            throw error as? DuckDBFault ?? .failed((error as? Script.Failure)?.text ?? "\(error)")
-        }
-    }
-
-    /// What `json_serialize_sql` returns for a text, which has to be one SELECT. Nothing else about it is checked.
-    package func syntaxTree(of text: String, limits: QueryLimits) async throws(DuckDBFault) -> JSONValue {
-        let source = try await parse(text, limits: limits)
-        _ = try source.statement()
-        return source.tree
-    }
-
-    /// Runs a SELECT whose `syntaxTree` the caller has checked.
-    package func select(_ text: String, limits: QueryLimits) async throws(DuckDBFault) -> QueryResult {
-        let printer = ResultPrinter(of: text, rowCountMax: limits.rowCountMax)
-        let source = QuerySource(text: text, tree: .null)
-        return try await result(of: [printer.header, printer.rows], readBy: printer, about: source, limits: limits)
-    }
-}
+import Text
 
 extension QuerySession {
     /// The tree may be that of an error.

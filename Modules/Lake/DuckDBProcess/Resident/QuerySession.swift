@@ -22,10 +22,11 @@ public final class QuerySession: Sendable {
         /// For the lines of tables that are in no file.
         var scratchFiles: [UnnamedFile] = []
         var filledScratchCount = 0
-        var note: (any Sendable)?
+        var timeZone: String?
         var isRevoked = false
+        var startCount = 0
 
-        mutating func endProcess() { (process, note) = (nil, nil) }
+        mutating func endProcess() { process = nil }
     }
 
     /// What a new process gets of its predecessor's files, beside those that its query needs.
@@ -41,12 +42,14 @@ public final class QuerySession: Sendable {
         (self.duckDB, self.scratchFolder) = (duckDB, scratchFolder)
     }
 
-    /// The caller's record of what `setUp` has told the process. It is nil again when that process has ended.
-    package var note: (any Sendable)? {
-        get { state.withLock { $0.note } }
-        set { state.withLock { $0.note = $0.process == nil ? nil : newValue } }
+    /// That of the next queries, as DuckDB calls it; nil for UTC.
+    public var timeZone: String? {
+        get { state.withLock { $0.timeZone } }
+        set { state.withLock { $0.timeZone = newValue } }
     }
 
+    /// How many processes it has started.
+    package var startCount: Int { state.withLock { $0.startCount } }
     public var isRevoked: Bool { state.withLock { $0.isRevoked } }
 
     /// Ends the process for good. The running call and all later ones fail as cancelled.
@@ -128,12 +131,17 @@ public final class QuerySession: Sendable {
     func run(_ statements: [String], restoring restoration: [String] = [], limits: QueryLimits, into reader: LineReader)
         async throws
     {
+        var (statements, restoration) = (statements, restoration)
+        if let timeZone {
+            statements.insert("SET TimeZone=\(SQL.literal(timeZone))", at: 0)
+            restoration.append("SET TimeZone='UTC'")
+        }
         let input = try "BEGIN;\n" + ShellInput.line(statements) + ShellInput.line(["ROLLBACK"] + restoration)
         try await send(input, limits: limits, into: reader)
     }
 
     /// - Parameter input: Lines of `ShellInput`.
-    func send(_ input: String, limits: QueryLimits, into reader: LineReader) async throws {
+    private func send(_ input: String, limits: QueryLimits, into reader: LineReader) async throws {
         let (process, inherited) = try process(for: limits)
         var isUsable = false
         defer {
@@ -171,6 +179,7 @@ public final class QuerySession: Sendable {
                 duckDB, readable: state.paths + inherited.map(\.path), memoryBytes: limits.memoryBytes,
                 threadCount: limits.threadCount)
             state.process = process
+            state.startCount += 1
             return (process, inherited)
         }
     }

@@ -37,7 +37,7 @@ extension ClusterEnvironment {
 /// The result of `work`, unless `limit` ends first. The other one is cancelled.
 ///
 /// A task group would wait for the cancelled one, and a client that is opening a connection does not stop for that.
-func firstToEnd<Value: Sendable>(
+package func firstToEnd<Value: Sendable>(
     _ work: @escaping @Sendable () async throws -> Value, _ limit: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
     let (results, continuation) = AsyncThrowingStream.makeStream(of: Value.self)

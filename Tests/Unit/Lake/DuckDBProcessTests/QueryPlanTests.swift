@@ -30,6 +30,21 @@ struct QueryPlanTests {
         #expect(Self.files.filter { plan.needs($0, of: Self.name, schema: Self.schema) }.map(\.day) == days)
     }
 
+    @Test(
+        "in another time zone, a local day or time also needs the files of the days around it",
+        arguments: [
+            ("_timestamp::DATE = '2020-01-03'", 2), ("_timestamp::TIMESTAMP >= '2020-01-03 05:00:00'", 2),
+            ("_timestamp >= '2020-01-03 05:00:00'", 2), ("_timestamp >= '2020-01-03 10:00:00'", 3),
+        ])
+    func timeZone(filter: String, firstDay: Int) async throws {
+        let session = QuerySession(try Fixture().duckDB)
+        session.timeZone = "Asia/Tokyo"
+        let query = try await Query(checking: "FROM s.t WHERE \(filter)", in: session, limits: Fixture.limits)
+        let plan = try await query.plan(on: [Self.name: Self.schema], limits: Fixture.limits)
+        let days = Self.files.filter { plan.needs($0, of: Self.name, schema: Self.schema) }.map(\.day)
+        #expect(days.contains(firstDay) && (filter.contains("::") || days.dropFirst().first == firstDay))
+    }
+
     @Test("a query gives no answer without a file that it needs at the time of its run")
     func outdated() async throws {
         let query = try await Query(

@@ -29,13 +29,13 @@ struct QuerySessionTests {
             .run(on: tables, toleratesText: true, into: spool, limits: limits).rows
     }
 
-    /// A note lasts as long as its process.
     private func keepsProcess(through work: () async throws -> Void) async throws -> Bool {
         try await run("SELECT 1")
-        session.note = true
+        let startCount = session.startCount
         try await work()
         session.endProcessIfUnfit()
-        return session.note != nil
+        try await run("SELECT 1")
+        return session.startCount == startCount
     }
 
     private func copy(of id: Int) async throws -> LocalTable {
@@ -63,11 +63,13 @@ struct QuerySessionTests {
                 #expect(try spool.read()?.values() == [[1], [2]])
             }
             let left = """
-                SELECT current_setting('disabled_optimizers'), count(*) FROM (SELECT view_name FROM duckdb_views
-                UNION ALL SELECT table_name FROM duckdb_tables UNION ALL SELECT name FROM duckdb_variables()
+                CREATE TEMP TABLE rest AS \
+                SELECT current_setting('disabled_optimizers'), count(*) FROM (SELECT view_name FROM duckdb_views \
+                UNION ALL SELECT table_name FROM duckdb_tables UNION ALL SELECT name FROM duckdb_variables() \
                 UNION ALL SELECT function_name FROM duckdb_functions() WHERE NOT internal)
                 """
-            #expect(try await session.select(left, limits: Fixture.limits).rows == [["", 0]])
+            let query = try await Query(checking: "FROM temp.rest", in: session, limits: Fixture.limits)
+            #expect(try await query.run(on: [:], after: [left], limits: Fixture.limits).rows == [["", 0]])
         }
         #expect(isKept)
     }
@@ -129,14 +131,19 @@ struct QuerySessionTests {
         #expect(count == (rest.isEmpty ? 200_000 : 400_000))
     }
 
-    @Test("a set-up lasts, and a failed one leaves nothing")
-    func setUp() async throws {
-        try await session.setUp(["CREATE TABLE names AS SELECT 'a' AS name"], limits: Fixture.limits)
-        #expect(try await session.select("FROM names", limits: Fixture.limits).rows == [["a"]])
-        await #expect(throws: DuckDBFault.self) {
-            try await session.syntaxTree(of: "DROP TABLE names", limits: Fixture.limits)
+    @Test("definitions and a time zone end with their query")
+    func definitions() async throws {
+        func rows(of text: String, after definitions: [String] = []) async throws -> [[JSONValue]] {
+            try await Query(checking: text, in: session, limits: Fixture.limits)
+                .run(on: [:], after: definitions, limits: Fixture.limits).rows
         }
-        await #expect(throws: DuckDBFault.self) { try await session.setUp(["FROM nowhere"], limits: Fixture.limits) }
-        await #expect(throws: DuckDBFault.self) { try await session.select("FROM names", limits: Fixture.limits) }
+        #expect(try await rows(of: "FROM temp.names", after: ["CREATE TEMP TABLE names AS SELECT 'a'"]) == [["a"]])
+        await #expect(throws: DuckDBFault.self) { try await rows(of: "FROM temp.names") }
+        let day = "SELECT (TIMESTAMPTZ '2027-01-05 23:30:00Z')::DATE"
+        session.timeZone = "Europe/Rome"
+        #expect(try await rows(of: day) == [["2027-01-06"]])
+        await #expect(throws: DuckDBFault.self) { try await rows(of: "SELECT error('fails')") }
+        session.timeZone = nil
+        #expect(try await rows(of: day) == [["2027-01-05"]])
     }
 }

@@ -7,11 +7,45 @@ package import Tenancy
 extension SQLService {
     /// All rows of a query, or a refusal if they exceed a limit.
     ///
-    /// - Parameter host: The address of the client, for the audit log.
-    package func rows(of text: String, in environment: String?, for account: Account, from host: String) async throws
+    /// - Parameters:
+    ///   - host: The address of the client, for the audit log.
+    ///   - timeZone: As DuckDB calls it; nil for UTC.
+    package func rows(
+        of text: String, in environment: String?, for account: Account, from host: String, timeZone: String? = nil
+    ) async throws
         -> QueryRows
     {
-        try rows(of: await runAudited(NewQuery(query: text), in: environment, as: .rows, for: account, from: host))
+        try rows(
+            of: await runAudited(
+                NewQuery(query: text), in: environment, as: .rows, for: account, from: host, timeZone: timeZone))
+    }
+
+    /// The rows of a query that reads no topic, but only tables that the caller defines for it.
+    ///
+    /// - Parameters:
+    ///   - definitions: Trusted statements without line breaks. What they create ends with the query.
+    ///   - tables: Those of them that the query may name, as `namespace.name`.
+    ///   - isDescription: Whether the caller needs only the columns.
+    package func rows(
+        of text: String, after definitions: [String], reading tables: Set<String>, isDescription: Bool,
+        in environment: String?, for account: Account, timeZone: String?
+    ) async throws -> QueryRows {
+        try await withCatalogSession(in: environment, for: account, timeZone: timeZone) { session, timeLeft in
+            let query = try await Query(checking: text, in: session, limits: timeLeft())
+            if let other = query.tables.first(where: { !tables.contains($0.description) }) {
+                throw DuckDBFault.refused("there is no table \(other.description.prefix(200)) in the catalog")
+            }
+            let spool = try spool(for: account)
+            var limits = timeLeft()
+            (limits.rowCountMax, limits.byteCountMax) = (
+                isDescription ? 0 : .max, try requireState().exports.byteCountMaxOfAccount
+            )
+            let result = try await query.run(on: [:], after: definitions, into: spool, limits: limits)
+            guard !result.isCutOff else {
+                throw DuckDBFault.refused("it has more rows than myelin.sql.cache.bytes holds")
+            }
+            return QueryRows(columns: result.columns, types: result.types, warnings: [], spool: spool, clock: clock) {}
+        }
     }
 
     /// Like `rows`, as CSV.

@@ -7,14 +7,16 @@ package import Tenancy
 extension SQLService {
     /// Lends the account's session for PostgreSQL's catalog, which can open no file, under a turn like any query's.
     ///
-    /// - Parameter body: Gets the limits with the time that is left, for all rows up to `answerByteCountMax`. It has to
-    ///   set up a session whose `note` is nil. Its `DuckDBFault` becomes the refusal that a query would get.
+    /// - Parameter body: Gets the limits with the time that is left, for all rows up to `answerByteCountMax`. Its
+    ///   `DuckDBFault` becomes the refusal that a query would get.
     package func withCatalogSession<Value>(
-        in environment: String?, for account: Account, _ body: (QuerySession, () -> QueryLimits) async throws -> Value
+        in environment: String?, for account: Account, timeZone: String? = nil,
+        _ body: (QuerySession, () -> QueryLimits) async throws -> Value
     ) async throws -> Value {
         let cluster = try self.environment(environment)
         do {
-            return try await withSession(of: .catalog, in: cluster, for: account) { member, slot, _ in
+            return try await withSession(of: .catalog, in: cluster, for: account, timeZone: timeZone) {
+                member, slot, _ in
                 try await body(member.session) { slot.limits(rowCountMax: .max, byteCountMax: Self.answerByteCountMax) }
             }
         } catch let fault as DuckDBFault {
@@ -27,7 +29,7 @@ extension SQLService {
     /// A session also ends for a table that only an earlier query has read. `body` then runs again in another one, with
     /// the account as it is now, and within the same time limit.
     func withSession<Value>(
-        of kind: SessionPool.Kind, in cluster: ClusterEnvironment, for account: Account,
+        of kind: SessionPool.Kind, in cluster: ClusterEnvironment, for account: Account, timeZone: String? = nil,
         _ body: (SessionPool.Member, QuerySlot, Account) async throws -> Value
     ) async throws -> Value {
         let (pool, folder) = (try requireState().sessions, state.cache.folder)
@@ -42,6 +44,7 @@ extension SQLService {
                 member.session.revoke()
             }
             member.session.endProcessIfUnfit()
+            member.session.timeZone = timeZone
             do {
                 return try await body(member, slot, account)
             } catch DuckDBFault.cancelled where member.session.isRevoked && !Task.isCancelled {

@@ -83,14 +83,17 @@ package struct SQLService: SubjectService {
 
     /// Writes the query to the audit log however it ends.
     func runAudited(
-        _ query: NewQuery, in environment: String?, as form: Form, for account: Account, from host: String
+        _ query: NewQuery, in environment: String?, as form: Form, for account: Account, from host: String,
+        timeZone: String? = nil
     ) async throws -> Outcome {
         let cluster = try self.environment(environment)
         var action = PortalAction(host: host, action: "Query", outcome: .failed)
         (action.person, action.personID) = (account.email, "\(account.email)/\(account.createdAt.rawValue)")
         let result: Result<Outcome, any Error>
         do {
-            result = .success(try await run(query, in: cluster, as: form, for: account, noting: &action.resources))
+            result = .success(
+                try await run(query, in: cluster, as: form, for: account, timeZone: timeZone, noting: &action.resources)
+            )
             action.outcome = .done
         } catch {
             result = .failure((error as? DuckDBFault).map { refusal(for: $0, in: cluster) } ?? error)
@@ -106,7 +109,7 @@ package struct SQLService: SubjectService {
     }
 
     private func run(
-        _ new: NewQuery, in cluster: ClusterEnvironment, as form: Form, for account: Account,
+        _ new: NewQuery, in cluster: ClusterEnvironment, as form: Form, for account: Account, timeZone: String?,
         noting resources: inout [String]
     ) async throws -> Outcome {
         let state = try requireState()
@@ -138,7 +141,8 @@ package struct SQLService: SubjectService {
             spool?.finish(with: RowBatch(answer.rows, columnCount: 1))
             return Outcome(answer: answer, spool: spool)
         }
-        return try await withSession(of: .tables, in: cluster, for: account) { member, slot, account in
+        return try await withSession(of: .tables, in: cluster, for: account, timeZone: timeZone) {
+            member, slot, account in
             resources = []
             return try await run(
                 text, in: cluster, as: form, for: account, by: member, during: slot, since: start, noting: &resources

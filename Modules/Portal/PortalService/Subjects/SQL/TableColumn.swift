@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import DuckDBProcess
 internal import Iceberg
 internal import LakeRows
 
@@ -17,7 +18,7 @@ package struct TableColumn: Sendable {
 
     static func all(in schema: IcebergSchema, masks: [String]) -> [TableColumn] {
         let masked = masks.map { TableColumn(path: [$0], type: nil) }
-        let columns = flattened(schema.fields, in: []).filter { !masks.contains($0.path.joined(separator: ".")) }
+        let columns = flattened(schema.queriedFields, in: []).filter { !masks.contains($0.path.joined(separator: ".")) }
         return columns + masked
     }
 

@@ -66,7 +66,8 @@ struct SQLSessionTests {
             let first = try await session(of: bob, in: portal)
             let result = try await sql.withCatalogSession(in: nil, for: bob) { session, limits in
                 first.revoke()
-                return try await session.select("SELECT 1", limits: limits())
+                return try await Query(checking: "SELECT 1", in: session, limits: limits()).run(
+                    on: [:], limits: limits())
             }
             #expect(result.rows.count == 1)
             await #expect(throws: TenancyRefusal.self) {
@@ -77,7 +78,8 @@ struct SQLSessionTests {
                         draft.put(disabled)
                     }
                     try await portal.run(.sqlSessions)
-                    return try await session.select("SELECT 1", limits: limits())
+                    return try await Query(checking: "SELECT 1", in: session, limits: limits()).run(
+                        on: [:], limits: limits())
                 }
             }
         }
