@@ -622,7 +622,7 @@ let postgres: [Target] = [
         [
             "Text", "Tenancy", "PortalService", "PortalWeb", "PostgresProtocol",
             "Primitives", "Settings", "ServiceSettings", "Transport", "ResultRows", "PortalAPI", "Logging", "NIOCore",
-        ]),
+        ], embed: ["Catalog/catalog.sql"]),
 ]
 
 /// The portal's features. Each has a folder with its modules, as in `Modules/Portal/Features/Connect`.

@@ -78,10 +78,21 @@ extension Connection {
 
     func execute(_ cursor: Cursor, rowCountMax: Int?) async throws {
         guard cursor.prepared.statement != nil else { return stream.send(.emptyQuery) }
-        var rowCount = 0
+        var (rowCount, tag) = (0, "SELECT")
         if let columns = try await run(cursor) {
             try requireDescribedTypes(columns, of: cursor)
-            let encoder = RowEncoder(columns: columns, formats: try cursor.formats.each(of: columns.count))
+            let formats = try cursor.formats.each(of: columns.count)
+            let encoder = RowEncoder(columns: columns, formats: formats)
+            var (cursor, rowCountMax, suspends) = (cursor, rowCountMax, true)
+            if case .fetch(let name, let count) = cursor.outcome?.cursorCommand {
+                guard count <= rowCountMax ?? .max else {
+                    throw PostgresError(.featureNotSupported, "an Execute message cannot ask for a part of a FETCH")
+                }
+                (cursor, rowCountMax, suspends, tag) = (try objects.cursor(name), count, false, "FETCH")
+            }
+            guard exchange(&cursor.unsentFormats, with: formats) == formats || cursor.unsent.count == 0 else {
+                throw PostgresError(.featureNotSupported, "all rows of a cursor have to be fetched in the same format")
+            }
             if cursor.unsent.count > 0 { try await cursor.outcome?.rows?.requireUnchanged() }
             while rowCount < rowCountMax ?? .max {
                 if cursor.unsent.count == 0 {
@@ -94,11 +105,13 @@ extension Connection {
                 try await stream.send(part)
                 rowCount += part.count
             }
-            if rowCount == rowCountMax { return stream.send(.portalSuspended) }
+            if rowCount == rowCountMax {
+                return stream.send(suspends ? .portalSuspended : .commandComplete(tag: "FETCH \(rowCount)"))
+            }
             // That frees the result, although the portal may stay open for the rest of a transaction.
             cursor.outcome?.rows = ResultRows(columns: columns, rows: [])
         }
-        stream.send(.commandComplete(tag: cursor.outcome?.tag ?? "SELECT \(rowCount)"))
+        stream.send(.commandComplete(tag: cursor.outcome?.tag ?? "\(tag) \(rowCount)"))
     }
 
     private func description(of prepared: PreparedStatement) async throws -> Interpreter.Description {
@@ -116,15 +129,37 @@ extension Connection {
     private func run(_ cursor: Cursor) async throws -> [PostgresColumn]? {
         if cursor.outcome == nil, let statement = cursor.prepared.statement {
             let wasInTransaction = interpreter.transactionStatus != .idle
-            let outcome = try await asAccount {
+            var outcome = try await asAccount {
                 try await interpreter.execute(statement, parameters: cursor.parameters, for: $0)
             }
             if let deallocation = outcome.deallocation { try objects.deallocate(deallocation) }
             if wasInTransaction, interpreter.transactionStatus == .idle { objects.closeCursors(except: cursor) }
+            try perform(&outcome, of: cursor)
             for notice in outcome.notices { stream.send(.notice(notice)) }
             cursor.outcome = outcome
         }
         return cursor.outcome?.rows?.columns
+    }
+
+    /// Does what DECLARE, FETCH and CLOSE ask of the portals.
+    private func perform(_ outcome: inout Interpreter.Outcome, of cursor: Cursor) throws(PostgresError) {
+        switch outcome.cursorCommand {
+        case .declare(let name):
+            let declared = Cursor(
+                PreparedStatement(cursor.prepared.statement, parameterTypes: [], byteCount: cursor.prepared.byteCount))
+            declared.outcome = Interpreter.Outcome(rows: outcome.rows.take())
+            try objects.add(declared, as: name)
+        case .fetch(let name, _):
+            guard let columns = try objects.cursor(name).outcome?.rows?.columns else {
+                throw PostgresError(.objectNotInPrerequisiteState, "portal \"\(name)\" has no rows to fetch")
+            }
+            outcome.rows = ResultRows(columns: columns, rows: [])
+        case .close(let name?):
+            _ = try objects.cursor(name)
+            objects.close(.portal(name))
+        case .close(nil): objects.closeCursors(except: cursor)
+        case nil: break
+        }
     }
 
     private func send(_ columns: [PostgresColumn]?, in formats: ClientMessage.Formats, of prepared: PreparedStatement)

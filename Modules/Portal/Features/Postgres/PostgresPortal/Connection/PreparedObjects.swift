@@ -26,6 +26,8 @@ final class Cursor {
     var outcome: Interpreter.Outcome?
     /// Rows that an Execute with a limit has left.
     var unsent = DataRows()
+    /// Those of `unsent`. Each FETCH names its own.
+    var unsentFormats: [ValueFormat] = []
     var isDescribed = false
 
     init(_ prepared: PreparedStatement, parameters: [Parameter] = [], formats: ClientMessage.Formats = .text) {

@@ -3,6 +3,7 @@
 internal import PortalService
 internal import PostgresProtocol
 internal import Tenancy
+internal import Text
 
 /// The settings and the transaction of one connection, and the answers to its statements.
 ///
@@ -24,24 +25,31 @@ final class Interpreter {
             case named(String)
         }
 
+        /// A declared cursor is a portal, so the connection keeps it.
+        enum CursorCommand {
+            /// The outcome's rows are those of the cursor.
+            case declare(String)
+            case fetch(String, count: Int)
+            /// Nil for all.
+            case close(String?)
+        }
+
         /// The command tag, such as `SET`. If it is nil, the connection sends `SELECT` and the number of rows.
         var tag: String?
         var rows: ResultRows?
         var notices: [PostgresError] = []
         var deallocation: Deallocation?
+        var cursorCommand: CursorCommand?
     }
 
     /// The connection sends these as ParameterStatus after the login, and later those that have changed.
-    private(set) var reportedSettings = [
-        "server_version": "15.0", "server_encoding": "UTF8", "client_encoding": "UTF8", "DateStyle": "ISO, MDY",
-        "IntervalStyle": "postgres", "TimeZone": "UTC", "integer_datetimes": "on", "standard_conforming_strings": "on",
-    ]
+    var reportedSettings: [String: String] { state.settings.reported }
     /// The connection closes all portals whenever a Sync or the end of a Query finds it idle.
-    private(set) var transactionStatus = TransactionStatus.idle
+    var transactionStatus: TransactionStatus { state.status }
 
     private let service: SelfService
-    private let environment: String
     private let host: String
+    private var state: TransactionState
 
     /// - Parameters:
     ///   - environment: The name of an environment that exists.
@@ -49,12 +57,12 @@ final class Interpreter {
     ///   - host: The client's address, for the audit log.
     init(service: SelfService, environment: String, startup: [String: String], host: String) throws(PostgresError) {
         self.service = service
-        self.environment = environment
         self.host = host
+        state = TransactionState(try SessionSettings(database: environment, startup: startup))
     }
 
     /// The connection calls this for each error that it sends, whichever message caused it.
-    func noteError() { if transactionStatus == .inTransaction { transactionStatus = .failed } }
+    func noteError() { state.fail() }
 
     /// - Parameters:
     ///   - parameterTypes: One for each parameter; nil where the client has left the type open.
@@ -62,11 +70,112 @@ final class Interpreter {
     func describe(_ statement: Statement, parameterTypes: [PostgresType?], for account: Account) async throws
         -> Description
     {
-        throw PostgresError(.featureNotSupported, "this statement cannot be described")
+        var description = Description(parameterTypes: parameterTypes.map { $0 ?? .text })
+        switch try command(of: statement, parameters: parameterTypes.map(Parameter.null)) {
+        case .query(let tokens):
+            let runner = runner(for: account)
+            description.columns = OutputNames(of: tokens).applied(
+                to: try await runner.columns(of: runner.translate(tokens)))
+        case .show(let name): description.columns = try show(name).columns
+        case .fetch: throw PostgresError(.featureNotSupported, "FETCH cannot be described as a prepared statement")
+        default: break
+        }
+        return description
     }
 
     /// A Describe of a portal also calls this, and the following Execute sends the outcome.
     func execute(_ statement: Statement, parameters: [Parameter], for account: Account) async throws -> Outcome {
-        throw PostgresError(.featureNotSupported, "this statement cannot be run")
+        switch try command(of: statement, parameters: parameters) {
+        case .query(let tokens): return try await query(tokens, for: account)
+        case .set(let assignments, let isLocal, let tag):
+            var changed = state
+            try changed.set(assignments, isLocal: isLocal)
+            if changed.settings.timeZone != state.settings.timeZone {
+                try await runner(for: account, with: changed.settings).checkTimeZone()
+            }
+            state = changed
+            return Outcome(tag: tag, notices: isLocal ? noticeUnlessInBlock : [])
+        case .resetAll:
+            state.resetAll()
+            return Outcome(tag: "RESET")
+        case .show(let name): return Outcome(tag: "SHOW", rows: try show(name))
+        case .begin(let modes, let tag):
+            let notice = PostgresError(.activeSQLTransaction, "there is already a transaction in progress")
+            let notices = state.status == .idle ? [] : [notice]
+            state.begin()
+            try state.set(modes, isLocal: true)
+            return Outcome(tag: tag, notices: notices)
+        case .end(let commits, let chains):
+            let notices = noticeUnlessInBlock
+            let isCommitted = try state.end(commits: commits, chains: chains)
+            return Outcome(tag: isCommitted ? "COMMIT" : "ROLLBACK", notices: notices)
+        case .savepoint(let name):
+            try state.addSavepoint(name)
+            return Outcome(tag: "SAVEPOINT")
+        case .release(let name):
+            try state.release(name)
+            return Outcome(tag: "RELEASE")
+        case .rollBack(let name):
+            try state.rollBack(to: name)
+            return Outcome(tag: "ROLLBACK")
+        case .declare(let name, let tokens):
+            try state.requireBlock(for: "DECLARE CURSOR")
+            var outcome = try await query(tokens, for: account)
+            (outcome.tag, outcome.cursorCommand) = ("DECLARE CURSOR", .declare(name))
+            return outcome
+        case .fetch(let name, let count): return Outcome(cursorCommand: .fetch(name, count: count))
+        case .close(let name):
+            return Outcome(tag: name == nil ? "CLOSE CURSOR ALL" : "CLOSE CURSOR", cursorCommand: .close(name))
+        case .deallocate(let name):
+            return Outcome(
+                tag: name == nil ? "DEALLOCATE ALL" : "DEALLOCATE", deallocation: name.map { .named($0) } ?? .all)
+        case .discardAll:
+            guard state.status == .idle else {
+                throw PostgresError(.activeSQLTransaction, "DISCARD ALL cannot run inside a transaction block")
+            }
+            state.resetAll()
+            return Outcome(tag: "DISCARD ALL", deallocation: .all)
+        case .nothing(let tag): return Outcome(tag: tag)
+        }
+    }
+
+    private var noticeUnlessInBlock: [PostgresError] {
+        state.status == .idle ? [PostgresError(.noActiveSQLTransaction, "there is no transaction in progress")] : []
+    }
+
+    private func command(of statement: Statement, parameters: [Parameter]) throws(PostgresError) -> Command {
+        let command = try Command(statement.tokens(with: parameters))
+        guard state.status != .failed || command.endsFailure else {
+            throw PostgresError(
+                .inFailedSQLTransaction,
+                "current transaction is aborted, commands ignored until end of transaction block")
+        }
+        return command
+    }
+
+    private func runner(for account: Account, with settings: SessionSettings? = nil) -> QueryRunner {
+        QueryRunner(service: service, settings: settings ?? state.settings, account: account, host: host)
+    }
+
+    private func query(_ tokens: [Token], for account: Account) async throws -> Outcome {
+        let runner = runner(for: account)
+        let query = try await runner.translate(tokens)
+        if query.readsTopics { try state.noteReadOfTopics() }
+        let answer = try await runner.answer(query)
+        var rows = ResultRows(answer.rows)
+        rows.columns = OutputNames(of: tokens).applied(to: rows.columns)
+        let warnings = state.settings.wantsWarnings ? answer.warnings : []
+        return Outcome(rows: rows, notices: warnings.map { PostgresError(.warning, $0) })
+    }
+
+    /// - Parameter name: Nil for all settings.
+    private func show(_ name: String?) throws(PostgresError) -> ResultRows {
+        guard let name else {
+            return ResultRows(
+                columns: ["name", "setting", "description"].map { PostgresColumn(name: $0, type: .text) },
+                rows: state.settings.all.map { [.string($0.name), .string($0.value), ""] })
+        }
+        let setting = try state.settings.value(of: name)
+        return ResultRows(columns: [PostgresColumn(name: setting.name, type: .text)], rows: [[.string(setting.value)]])
     }
 }

@@ -4,12 +4,54 @@ internal import PostgresProtocol
 
 /// One statement of the text that a client has sent.
 struct Statement: Sendable {
+    /// Its comments have become white space.
     let text: String
     /// The highest `n` of its `$n`.
     let parameterCount: Int
 
     /// The statements of a text, without the empty ones.
     static func split(_ text: String) throws(PostgresError) -> [Statement] {
-        text.allSatisfy { $0.isWhitespace || $0 == ";" } ? [] : [Statement(text: text, parameterCount: 0)]
+        try Lexer.tokens(of: text).split { $0.key == ";" }.map {
+            Statement(text: $0.sql, parameterCount: highestParameter(in: $0))
+        }
+    }
+
+    /// Its tokens, with literals in place of the parameters. A prepared statement keeps only its text, which is smaller.
+    func tokens(with parameters: [Parameter]) throws(PostgresError) -> [Token] {
+        guard parameterCount <= parameters.count else {
+            throw PostgresError(.undefinedParameter, "there is no parameter $\(parameterCount)")
+        }
+        var values: [Token] = []
+        for parameter in parameters.prefix(parameterCount) {
+            // A string may be a pattern, a format or an array, which the rewrites have to see.
+            let tokens =
+                parameter.literal.utf8.first == UInt8(ascii: "'") ? try Lexer.tokens(of: parameter.literal) : []
+            values.append(tokens.count == 1 ? tokens[0] : Token(.verbatim, "(\(parameter.literal))"))
+        }
+        var room = Self.byteCountMax - text.utf8.count
+        func substituted(_ tokens: [Token]) -> [Token] {
+            tokens.map { token in
+                var result = token
+                if case .parameter(let number) = token.kind { result = values[number - 1] }
+                if result.kind != token.kind { room -= result.text.utf8.count }
+                (result.space, result.children) = (token.space, substituted(token.children))
+                return result
+            }
+        }
+        let tokens = substituted(try Lexer.tokens(of: text))
+        guard room >= 0 else { throw Self.tooLong }
+        return tokens
+    }
+
+    /// With its values and rewrites. It is the limit of any query.
+    static let byteCountMax = 64 << 10
+    static let tooLong = PostgresError(
+        .programLimitExceeded, "a statement has at most \(byteCountMax) bytes with the values of its parameters")
+
+    private static func highestParameter(in tokens: some Sequence<Token>) -> Int {
+        tokens.reduce(0) { highest, token in
+            if case .parameter(let number) = token.kind { return max(highest, number) }
+            return max(highest, highestParameter(in: token.children))
+        }
     }
 }
