@@ -506,7 +506,7 @@ let portal: [Target] = [
             "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
             "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RowStore", "PortalAPI",
             "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
-            "ClusterSecurity", "ReviewsModel", "ReviewsPortal", "TokenCheck",
+            "ClusterSecurity", "ReviewsModel", "ReviewsPortal", "TokenCheck", "PostgresPortal", "TestServer",
             "Logging", "ObjectStorage", "Settings", "DuckDBProcess", "TestDuckDB",
         ],
         exclude: ["Snapshots"]),
@@ -623,6 +623,8 @@ let postgres: [Target] = [
             "Text", "Tenancy", "PortalService", "PortalWeb", "PostgresProtocol",
             "Primitives", "Settings", "ServiceSettings", "Transport", "ResultRows", "PortalAPI", "Logging", "NIOCore",
         ], embed: ["Catalog/catalog.sql"]),
+
+    tests("PostgresProtocol", ["Primitives", "Text", "ResultRows", "PostgresProtocol"]),
 ]
 
 /// The portal's features. Each has a folder with its modules, as in `Modules/Portal/Features/Connect`.
@@ -871,7 +873,7 @@ let fuzzers: [Target] = [
             "Tenancy", "Metering", "Usage", "Ledger", "Consensus", "Settings", "ServiceSettings", "Metadata", "Groups",
             "ShareGroups", "Tiering", "Transactions", "DataContracts", "RecordSearch", "HTTPCalls", "Markdown",
             "TextFiles", "SchemaRegistry", "SchemaValidation", "HTTPEvents", "RegistryClient", "Harness", "Yams",
-            "CExpat",
+            "CExpat", "PostgresProtocol",
         ]),
     fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol", "Harness"]),
     fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch", "Harness"]),

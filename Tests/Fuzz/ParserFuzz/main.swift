@@ -18,6 +18,7 @@ let parsers: [String: (SharedBytes) -> Void] = [
     "share": checkShareRecord, "snapshot": checkSnapshot, "tier": checkTier, "token": checkToken,
     "transaction": checkTransactionRecord, "http-events": checkEvents,
     "usage": checkUsage, "xml": checkXML, "yaml": checkYAML,
+    "postgres-messages": checkPostgresMessages, "postgres-values": checkPostgresParameter,
 ]
 
 if let name = getenv("PARSER").map({ String(cString: $0) }) {

@@ -3,7 +3,7 @@
 internal import Primitives
 internal import Text
 
-/// A date, a time of day, or both. A `timestamptz` is in UTC.
+/// A date, a time of day, or both.
 struct TimeValue {
     /// Where a text marks a year before 1: `0044-03-15 12:00:00 BC`, or `0044-03-15 (BC) 12:00:00`.
     enum Dialect { case postgres, duckDB }
@@ -18,10 +18,11 @@ struct TimeValue {
     private var day = 0
     /// Since midnight.
     private var microseconds = 0
-    /// East of UTC.
-    private var offsetSeconds = 0
+    /// East of UTC. Nil if the type has no zone, or if a client has left it to the session's.
+    private var offsetSeconds: Int?
 
     private var hasDate: Bool { scalar != .time && scalar != .timetz }
+    private var hasZone: Bool { scalar == .timetz || scalar == .timestamptz }
     private var isInfinite: Bool { day == .max || day == .min }
 
     /// Reads ISO 8601 as either dialect writes it. As in PostgreSQL, a type without a zone ignores an offset.
@@ -48,20 +49,19 @@ struct TimeValue {
         // pgJDBC writes the era of a date before its offset.
         for _ in 0..<2 {
             scanner.skipSpaces()
-            if scanner.take(word: "BC") { isBC = true } else if !scanner.take("Z"), !takeOffset(&scanner) { return nil }
+            if scanner.take(word: "BC") { isBC = true } else if !takeOffset(&scanner) { return nil }
         }
         guard scanner.isAtEnd, year > 0,
             let date = CivilDate(year: isBC ? 1 - year : year, month: month, day: dayOfMonth)
         else { return nil }
         day = date.dayNumber
-        guard scalar == .timestamp || scalar == .timestamptz else { return }
-        let utc = microseconds - (scalar == .timestamptz ? offsetSeconds * 1_000_000 : 0)
-        let (days, rest) = utc.floorDivided(by: Self.dayMicroseconds)
-        (day, microseconds, offsetSeconds) = (day + days, rest, 0)
+        if !hasZone { offsetSeconds = nil }
+        if hasDate, scalar != .date, microseconds == Self.dayMicroseconds { (day, microseconds) = (day + 1, 0) }
     }
 
     /// Returns false for a malformed offset.
     private mutating func takeOffset(_ scanner: inout ValueScanner) -> Bool {
+        if scanner.take("Z") { offsetSeconds = 0 }
         guard scanner.next == UInt8(ascii: "+") || scanner.next == UInt8(ascii: "-") else { return true }
         let isWest = scanner.takeSign()
         guard let hours = scanner.takeNumber(upTo: 15),
@@ -85,7 +85,7 @@ struct TimeValue {
             microseconds = count
             // The binary format counts to the west.
             if scalar == .timetz { offsetSeconds = -Int(binary.loadBigEndian(at: 8) as Int32) }
-            guard (0...Self.dayMicroseconds).contains(count), abs(offsetSeconds) <= Self.offsetSecondsMax else {
+            guard (0...Self.dayMicroseconds).contains(count), abs(offsetSeconds ?? 0) <= Self.offsetSecondsMax else {
                 return nil
             }
         } else if count == .max || count == .min {
@@ -93,6 +93,7 @@ struct TimeValue {
         } else {
             let (days, rest) = Int128(count).floorDivided(by: Int128(Self.dayMicroseconds))
             (day, microseconds) = (Int(days) + Self.epochDay, Int(rest))
+            if hasZone { offsetSeconds = 0 }
         }
     }
 
@@ -110,7 +111,7 @@ struct TimeValue {
             if scalar != .date { writer.write(" ") }
         }
         if scalar != .date { writer.writeClockTime(UInt(microseconds)) }
-        if scalar == .timetz || scalar == .timestamptz {
+        if let offsetSeconds {
             let seconds = abs(offsetSeconds)
             writer.write(offsetSeconds < 0 ? "-" : "+")
             writer.writeDecimal(seconds / 3_600, digitCountMin: 2)
@@ -133,9 +134,12 @@ struct TimeValue {
             writer.writeInteger(count)
         }
         if scalar == .date { return try write(Int32.self, perDay: 1, plus: 0) }
-        if hasDate { return try write(Int64.self, perDay: Self.dayMicroseconds, plus: microseconds) }
+        let offset = offsetSeconds ?? 0
+        if hasDate {
+            return try write(Int64.self, perDay: Self.dayMicroseconds, plus: microseconds - offset * 1_000_000)
+        }
         writer.writeInt64(Int64(microseconds))
-        if scalar == .timetz { writer.writeInt32(Int32(-offsetSeconds)) }
+        if scalar == .timetz { writer.writeInt32(Int32(-offset)) }
     }
 }
 
