@@ -74,8 +74,9 @@ final class Interpreter {
         switch try command(of: statement, parameters: parameterTypes.map(Parameter.null)) {
         case .query(let tokens):
             let runner = runner(for: account)
-            description.columns = OutputNames(of: tokens).applied(
-                to: try await runner.columns(of: runner.translate(tokens)))
+            let query = try await runner.translate(tokens)
+            let columns = try await locatingErrors(in: query, of: statement) { try await runner.columns(of: query) }
+            description.columns = OutputNames(of: tokens).applied(to: columns)
         case .show(let name): description.columns = try show(name).columns
         case .fetch: throw PostgresError(.featureNotSupported, "FETCH cannot be described as a prepared statement")
         default: break
@@ -86,7 +87,7 @@ final class Interpreter {
     /// A Describe of a portal also calls this, and the following Execute sends the outcome.
     func execute(_ statement: Statement, parameters: [Parameter], for account: Account) async throws -> Outcome {
         switch try command(of: statement, parameters: parameters) {
-        case .query(let tokens): return try await query(tokens, for: account)
+        case .query(let tokens): return try await query(tokens, of: statement, for: account)
         case .set(let assignments, let isLocal, let tag):
             var changed = state
             try changed.set(assignments, isLocal: isLocal)
@@ -120,7 +121,7 @@ final class Interpreter {
             return Outcome(tag: "ROLLBACK")
         case .declare(let name, let tokens):
             try state.requireBlock(for: "DECLARE CURSOR")
-            var outcome = try await query(tokens, for: account)
+            var outcome = try await query(tokens, of: statement, for: account)
             (outcome.tag, outcome.cursorCommand) = ("DECLARE CURSOR", .declare(name))
             return outcome
         case .fetch(let name, let count): return Outcome(cursorCommand: .fetch(name, count: count))
@@ -157,15 +158,25 @@ final class Interpreter {
         QueryRunner(service: service, settings: settings ?? state.settings, account: account, host: host)
     }
 
-    private func query(_ tokens: [Token], for account: Account) async throws -> Outcome {
+    private func query(_ tokens: [Token], of statement: Statement, for account: Account) async throws -> Outcome {
         let runner = runner(for: account)
         let query = try await runner.translate(tokens)
         if query.readsTopics { try state.noteReadOfTopics() }
-        let answer = try await runner.answer(query)
+        let answer = try await locatingErrors(in: query, of: statement) { try await runner.answer(query) }
         var rows = ResultRows(answer.rows)
         rows.columns = OutputNames(of: tokens).applied(to: rows.columns)
         let warnings = state.settings.wantsWarnings ? answer.warnings : []
         return Outcome(rows: rows, notices: warnings.map { PostgresError(.warning, $0) })
+    }
+
+    private func locatingErrors<Value>(in query: Translation, of statement: Statement, _ run: () async throws -> Value)
+        async throws -> Value
+    {
+        do {
+            return try await run()
+        } catch let refusal as TenancyRefusal {
+            throw PostgresError(refusal).located(in: query.text, of: statement)
+        }
     }
 
     /// - Parameter name: Nil for all settings.

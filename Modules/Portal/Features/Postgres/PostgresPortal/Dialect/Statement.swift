@@ -8,11 +8,20 @@ struct Statement: Sendable {
     let text: String
     /// The highest `n` of its `$n`.
     let parameterCount: Int
+    /// The Unicode scalars before it in the client's text; nil if the lexer has spelled a string in another way.
+    let start: Int?
 
     /// The statements of a text, without the empty ones.
     static func split(_ text: String) throws(PostgresError) -> [Statement] {
-        try Lexer.tokens(of: text).split { $0.key == ";" }.map {
-            Statement(text: $0.sql, parameterCount: highestParameter(in: $0))
+        let tokens = try Lexer.tokens(of: text)
+        let isInPlace = zip(tokens.sql.unicodeScalars, text.unicodeScalars).allSatisfy { $0 == $1 || $0 == " " }
+        var start = 0
+        return tokens.split(omittingEmptySubsequences: false) { $0.key == ";" }.compactMap { part in
+            let text = part.sql
+            // The semicolon has white space of its own.
+            defer { start += text.unicodeScalars.count + tokens[part.endIndex...].prefix(1).sql.unicodeScalars.count }
+            guard !part.isEmpty else { return nil }
+            return Statement(text: text, parameterCount: highestParameter(in: part), start: isInPlace ? start : nil)
         }
     }
 
