@@ -97,7 +97,7 @@ public final class Query: Sendable {
         }
         if toleratesText { statements += QueriedTable.textTolerance }
         // Several threads would print the parts of a UNION side by side.
-        if spool != nil, syntax.hasSetOperation {
+        if spool != nil, syntax.hasSetOperation || tables.values.contains(where: \.isUnion) {
             statements.append("SET threads=1")
             restoration.append("SET threads=\(limits.threadCount)")
         }

@@ -92,7 +92,9 @@ final class TailWriter {
         let new = origins.filter { edition.letterMasks[$0] == nil }.sorted()
             .prefix(Self.originCountMax - edition.letterMasks.count)
         if !new.isEmpty {
-            guard let found = try await source.edition(Set(new)) else { throw Outdated() }
+            guard let found = try await source.edition(Set(new)) else {
+                throw TailRefusal.unreadable("the topic has been deleted")
+            }
             edition.letterMasks.merge(found.letterMasks) { known, _ in known }
         }
         var due: [String: [String]] = [:]

@@ -309,7 +309,9 @@ def test_a_consumers_dead_letter_that_is_sent_again_counts_once(shop: Team) -> N
     assert len(committed(copy.reader, orders.topic)) == 3 and copy.rows(2) == numbered(1, 2)
     answered(shop.account.call("PUT", f"topics/{orders.topic}/table", {"lagSeconds": 1}))
     query = {"query": f"SELECT id FROM {orders.topic} ORDER BY _offset"}
-    assert until(lambda: [2] in (rows := shop.account.post("sql", query).json().get("rows", [])) and rows) == [[1], [2]]
+    assert answered(shop.account.post("sql", query))["rows"] == [[1], [2]]
+    assert until(lambda: shop.get(f"topics/{orders.topic}/table")["records"]) == 2
+    assert answered(shop.account.post("sql", query))["rows"] == [[1], [2]]
 
 
 def test_a_query_of_plain_json_misses_no_record_after_the_topic_gets_a_schema(shop: Team) -> None:

@@ -88,6 +88,16 @@ def test_a_long_topic_needs_a_bound_or_a_table_and_a_table_far_behind_says_so(po
     table.until(records=2 * count + 2)
 
 
+def test_an_export_of_a_table_and_its_tail_has_whole_rows(portal):
+    team, count = Team(portal, "shop"), RECORD_COUNT_MAX // 2
+    topic = team.topic("notes")
+    produce(portal.node.bootstrap, topic, [json.dumps({"n": number}) for number in range(count)])
+    Table(team.account, topic, lag_seconds=DAY, infer=True).until(records=count)
+    produce(portal.node.bootstrap, topic, [json.dumps({"n": number}) for number in range(count, 2 * count)])
+    export = team.account.post("sql", {"query": f"SELECT n, repeat('x', 5000) FROM {topic}"}, params={"format": "csv"})
+    assert sorted(export.text.splitlines()[1:]) == sorted(f"{number},{5000 * 'x'}" for number in range(2 * count))
+
+
 def test_a_name_means_one_topic_or_none(portal):
     team = Team(portal, "shop")
     first, name = team.topic("a-b"), f"{team.name}.a_b"

@@ -9,6 +9,9 @@ package import Tenancy
 
 // What an account can query, for the editor and for the catalogs of SQL tools.
 extension SQLService {
+    /// A list of columns that has to read more records waits for the other such lists.
+    private static let promptCountMax: Int64 = 2_000
+
     /// All tables and topics that the account may read, as `namespace.name`, sorted. It asks no broker.
     package func names(in environment: String?, for account: Account) async throws -> [String] {
         let (cluster, names) = (try self.environment(environment), state.cache.names)
@@ -48,16 +51,22 @@ extension SQLService {
         {
             throw TenancyRefusal.forbidden(needs: "access to topic '\(denial.topic.name)'")
         }
-        return try await cache.columnLists.run {
-            do {
-                do { return try await opener.open(found, .whole(), isExact: false) } catch TailRefusal.tooLong {
-                    return try await opener.open(found, .sample, isExact: false)
-                }
-            } catch TailRefusal.tooLong where found.filled == nil {
-                throw tableAccess.refusal(ofLong: found, recordCount: nil, isBounded: false)
-            } catch let error where found.filled != nil && (error is ClusterTrouble || error is TailRefusal) {
-                return try await opener.withTable(found)
-            }
+        func open(_ range: TailRange) async throws -> QueriedTopic? {
+            do { return try await opener.open(found, range, isExact: false) } catch TailRefusal.tooLong { return nil }
         }
+        do {
+            var source = try await open(.whole(unreadCountMax: Self.promptCountMax))
+            if source == nil {
+                source = try await cache.columnLists.run {
+                    if let whole = try await open(.whole()) { return whole }
+                    return try await open(.sample)
+                }
+            }
+            if let source { return source }
+        } catch is ClusterTrouble where found.filled != nil {
+            // The table's own columns need no broker.
+        }
+        guard found.filled != nil else { throw tableAccess.refusal(ofLong: found, recordCount: nil, isBounded: false) }
+        return try await opener.withTable(found)
     }
 }

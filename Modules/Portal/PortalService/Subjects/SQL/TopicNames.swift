@@ -56,21 +56,21 @@ final class TopicNames: Sendable {
             OwnedTopic.kind, where: .any(patterns.map { .idIsLike(OwnedTopic.id(environment, $0)) }))
         // A name grows by its owner's, and shrinks only to its limit.
         let length = OwnedTopic.id(environment, fullName).utf8.count
-        let topics = try ids.filter { $0.utf8.count <= length + 1 || parts.contains { $0.count >= 128 } }
+        let alike = try ids.filter { $0.utf8.count <= length + 1 || parts.contains { $0.count >= 128 } }
             .compactMap { try rows.find(OwnedTopic.self, $0) }
             .filter { $0.environment == environment && LakeName.standardFullName(for: $0) == fullName }
             .filter { try $0.state != .removing && !rows.workers.isStorage($0) }
+        let topics = try alike.filter { try rows.lake.table(of: $0) == nil }
         guard topics.count < 2 else {
             throw TenancyRefusal.conflict(
                 .wrongState,
                 "\(fullName) could mean the topics \(topics.map { "'\($0.name)'" }.joined(separator: " and ")): query "
                     + "one by the name of its table, which 'myelin table create TOPIC --name NAME' chooses")
         }
-        guard let topic = topics.first else { return try refusingNamesake(of: fullName, in: environment, rows) }
-        if let table = try rows.lake.table(of: topic) {
+        if topics.isEmpty, let topic = alike.first, let table = try rows.lake.table(of: topic) {
             throw MissingTable(name: fullName, topic: topic.name, properName: table.fullName)
         }
-        return topic
+        return try topics.first ?? refusingNamesake(of: fullName, in: environment, rows)
     }
 
     private static func refusingNamesake(of name: String, in environment: String, _ rows: StoredRows) throws

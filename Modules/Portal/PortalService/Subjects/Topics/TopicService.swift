@@ -35,6 +35,8 @@ package struct TopicView: Sendable {
     /// Its own mirrors in the portal's environments.
     package var mirrors: [TopicMirror] = []
     package var table: LakeTable?
+    /// Whether it has no table, and another topic's table has the name by which SQL would know it.
+    package var isSQLNameTaken = false
     /// nil while the cluster does not answer, or has no such topic.
     package var live: LiveTopic?
 
@@ -260,6 +262,8 @@ extension StoredRows {
         view.asProduct = try view.products.sole.map { try head(of: $0, for: account) }
         (view.mirror, view.mirrors) = (try regions.mirror(topic), try regions.mirrors(of: topic))
         view.table = try lake.table(of: topic)
+        let sqlName = LakeName.id(environment, LakeName.standardFullName(for: topic))
+        view.isSQLNameTaken = try view.table == nil && find(LakeName.self, sqlName) != nil
         view.followsSource = try view.mirror != nil && regions.followsSource(topic)
         view.retirement = try retirements.list(of: name, in: environment).last {
             try $0.isUnderWay || retirements.role(of: account, in: $0) != nil

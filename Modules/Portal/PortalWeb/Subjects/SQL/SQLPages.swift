@@ -51,7 +51,11 @@ struct SQLPages: SubjectPages {
     /// - Parameter query: Makes the query from the table's name.
     func href(querying view: TopicView, _ query: (String) -> String = { "SELECT * FROM \($0) LIMIT 20" }) -> PagePath {
         let name = view.table?.fullName ?? LakeName.standardFullName(for: view.topic)
-        return href(SQLPath.page, in: view.topic.environment).with("query", query(name.sqlName))
+        let advice =
+            "-- \(name) is the table of another topic. To query this one, give it a table with another name:\n"
+            + "-- myelin table create \(view.topic.name) --name NAME"
+        let text = view.isSQLNameTaken ? advice : query(name.sqlName)
+        return href(SQLPath.page, in: view.topic.environment).with("query", text)
     }
 
     static func sample(of table: String) -> String { "SELECT * FROM \(table.sqlName) LIMIT 20" }
