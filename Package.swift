@@ -620,7 +620,7 @@ let postgres: [Target] = [
     module(
         "PostgresPortal", .off,
         [
-            "Text", "Tenancy", "PortalService", "PortalWeb", "PostgresProtocol",
+            "Text", "Tenancy", "PortalService", "PortalWeb", "HTTPCalls", "PostgresProtocol",
             "Primitives", "Settings", "ServiceSettings", "Transport", "ResultRows", "PortalAPI", "Logging", "NIOCore",
         ], embed: ["Catalog/catalog.sql"]),
 

@@ -69,7 +69,9 @@ public struct PortalServer: Sendable {
             var featureListeners: [any FeatureListener] = []
             do {
                 for feature in settings.process == nil ? [] : service.features {
-                    guard let opened = try await feature.listen(on: settings.host, tls: settings.tls, core: service)
+                    guard
+                        let opened = try await feature.listen(
+                            on: settings.host, tls: settings.featureTLS, core: service)
                     else { continue }
                     featureListeners.append(opened)
                 }

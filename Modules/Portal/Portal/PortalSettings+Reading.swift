@@ -45,6 +45,11 @@ extension PortalSettings {
             try TLSContext(
                 TLSSettings(certificatePath: $0, keyPath: own[.tlsKeyPath], keyPassword: own[.tlsKeyPassword]))
         }
+        featureTLS = tls
+        if tls == nil, var files = credentials.tls?.settings, files.certificatePath != nil {
+            files.clientCertificates = .none
+            featureTLS = try TLSContext(files)
+        }
         let setup = StoreSetup(settings, standaloneFolder: nil) { _ in }
         _ = try (setup.lakeLocation(), setup.credentialVendor())
         process = settings

@@ -11,6 +11,8 @@ public struct PortalSettings: Sendable {
     public var port: Int
     /// nil: pages and API are served without TLS.
     public var tls: TLSContext?
+    /// For the ports of features, which no HTTP proxy covers. Without `tls`, it has the portal's certificate as a node.
+    var featureTLS: TLSContext?
     /// Folder for the index, which can be deleted while the portal does not run.
     public var dataDirectory: String
     /// Where browsers reach the portal, for links in messages; nil: where it listens.

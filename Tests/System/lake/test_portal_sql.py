@@ -229,7 +229,7 @@ def test_the_page_shows_a_result_as_text_and_leads_to_the_request_for_access(por
     assert "cents" in pages.text(f"/sql/columns?table={shop.orders}")
     assert "country" not in pages.text(f"/sql/columns?table={shop.stores}")
     page = pages.submit("/sql", "/sql", query=f"SELECT '<b>' || store, count(*) AS n FROM {shop.orders} GROUP BY ALL", preview=1)
-    assert "&lt;b&gt;Rome" in page and "<b>Rome" not in page and ">&lt;b&gt;Rome</text>" in page and "Complete up to" in page
+    assert "&lt;b&gt;Rome" in page and "<b>Rome" not in page and ">&lt;b&gt;Rome</text>" in page and "Up to date" in page
     assert f"/topics/{shop.stores}/access" in pages.submit("/sql", "/sql", query=f"FROM {shop.stores}", preview=1)
 
 

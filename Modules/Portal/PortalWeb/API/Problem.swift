@@ -85,6 +85,9 @@ extension Problem {
         case let missing as MissingTable:
             self.init(.notFound, "\(missing)")
             details.resource = "table"
+        case let long as LongTopic:
+            self.init(TenancyRefusal.invalid(field: "query", long.rule, validValue: ""))
+            details.topic = long.topic
         case let refusal as TooManyUses:
             self.init(
                 .tooManyRequests, "too many requests: the next one is answered in \(refusal.seconds) s",

@@ -6,7 +6,8 @@ internal import Tenancy
 
 extension Feature {
     /// SQL through PostgreSQL's protocol.
-    package static let postgres = Feature(rules: PostgresRules(), services: PostgresServices.self, subjects: [])
+    package static let postgres = Feature(
+        rules: PostgresRules(), services: PostgresServices.self, subjects: [Subject(pages: ConnectionPages.self)])
 }
 
 private struct PostgresRules: FeatureRules {}

@@ -197,7 +197,7 @@ extension SQLService {
         for index in sampled {
             do {
                 sources[index] = try await opener.finish(sources[index], since: sources[index].earliestTime(in: plan))
-            } catch TenancyRefusal.invalid where mistake != nil {
+            } catch is LongTopic where mistake != nil {
                 throw mistake ?? .cancelled
             }
         }

@@ -7,6 +7,13 @@ internal import ServiceSettings
 internal import Settings
 internal import Tenancy
 
+/// A query needs more records of a topic than it may read without a table.
+package struct LongTopic: Error {
+    package let topic: String
+    /// Continues a sentence that begins with the query.
+    package let rule: String
+}
+
 /// What queries need for their tables and tails while they run, and for as long as their results are kept.
 struct TableAccess: Sendable {
     let lakeService: LakeService
@@ -77,7 +84,7 @@ struct TableAccess: Sendable {
         }
     }
 
-    func refusal(ofLong source: QueriedTopic, recordCount: Int64?, isBounded: Bool) -> TenancyRefusal {
+    func refusal(ofLong source: QueriedTopic, recordCount: Int64?, isBounded: Bool) -> LongTopic {
         let limit = cache.settings[.sqlTailRecordCountMax]
         let size = recordCount.map { "up to \($0) records" } ?? "too many records"
         let (lack, remedy) =
@@ -89,6 +96,6 @@ struct TableAccess: Sendable {
             + "at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB from a topic. "
             + "Bound _timestamp\(isBounded ? " more closely" : ""), as in WHERE _timestamp >= now() - INTERVAL 1 HOUR, "
             + "or \(remedy)"
-        return .invalid(field: "query", rule, validValue: "")
+        return LongTopic(topic: source.topic.name, rule: rule)
     }
 }

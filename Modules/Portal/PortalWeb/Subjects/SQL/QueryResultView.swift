@@ -39,8 +39,10 @@ struct QueryResultView: PageContent {
     let showsChart: Bool
     let deriveHref: PagePath
 
-    /// - Parameter values: Of the form, which says how to draw the chart.
-    init(_ answer: QueryAnswer, _ values: FormValues, in environment: String?, at now: Timestamp) {
+    /// - Parameters:
+    ///   - values: Of the form, which says how to draw the chart.
+    ///   - start: When the viewer asked.
+    init(_ answer: QueryAnswer, _ values: FormValues, in environment: String?, at start: Timestamp) {
         let looks = answer.columns.indices.map { answer.isFigure($0) ? "n" : "" }
         heads = zip(answer.columns, looks).map { Cell(text: $0, look: $1) }
         let shown = answer.rows.prefix(max(1, SQLPages.cellCountMax / max(1, answer.columns.count)))
@@ -62,11 +64,14 @@ struct QueryResultView: PageContent {
         rest = isCut ? "The query has more rows. A download has them all." : nil
 
         let lags = answer.tables.map { table in
-            table.completeUntil.map { max(1_000, (now.rawValue - $0.timestamp.rawValue) / 1_000 * 1_000) }
+            table.completeUntil.map { time -> Int64 in
+                let lag = start.rawValue - time.timestamp.rawValue
+                return lag <= 0 ? 0 : max(1_000, lag / 1_000 * 1_000)
+            }
         }
         sources = zip(answer.tables, lags).map { table, lag in
             let progress =
-                lag.map { "Complete up to \(Wording.duration(milliseconds: $0)) ago" }
+                lag.map { $0 == 0 ? "Complete" : "Complete up to \(Wording.duration(milliseconds: $0)) ago" }
                 ?? "Older records are still being read"
             return Source(
                 name: table.name,
@@ -97,6 +102,7 @@ struct QueryResultView: PageContent {
     private static func freshness(of lags: [Int64?]) -> Tag? {
         guard !lags.contains(nil) else { return Tag("Still being filled", .warning, icon: .warn) }
         return lags.compactMap(\.self).max().map { lag in
+            guard lag > 0 else { return Tag("Up to date", .good, icon: .check) }
             let words = "\(Wording.duration(milliseconds: lag)) behind the topic\(lags.count == 1 ? "" : "s")"
             return Tag(words, lag <= freshMillisecondsMax ? .good : .neutral, icon: .clock)
         }

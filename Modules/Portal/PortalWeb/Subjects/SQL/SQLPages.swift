@@ -21,7 +21,7 @@ struct SQLPages: SubjectPages {
     }
 
     private func run(_ visit: Visit) async throws -> PageAnswer {
-        let query = visit.values["query"]
+        let (query, start) = (visit.values["query"], service.clock.now)
         do {
             guard visit.values["format"] != "csv" else {
                 let export = try await service.sql.export(
@@ -31,13 +31,16 @@ struct SQLPages: SubjectPages {
             let answer = try await service.sql.answer(
                 NewQuery(query: query, limit: QueryResultView.rowCountMax), in: visit.environment,
                 byteCountMax: 1 << 20, for: visit.account, from: visit.host)
-            let result = QueryResultView(answer, visit.values, in: visit.environment, at: service.clock.now)
+            let result = QueryResultView(answer, visit.values, in: visit.environment, at: start)
             return try await page(visit, (answer.warnings ?? []).map { Callout($0, .warning) }, result: result)
         } catch let denial as TableDenied {
             let link = PageLink(
                 "Ask for access", href(TopicPath.access(to: denial.topic.name), in: denial.topic.environment))
             let sentence = "You may not read \(denial.topic.name) yet. You need no application to ask its owners."
             return try await page(visit, [Callout(sentence, .warning, link: link)])
+        } catch let long as LongTopic {
+            let link = PageLink("See its table", LakePath.table(of: long.topic).with("environment", visit.environment))
+            return try await page(visit, [Callout("The query \(long.rule).", .warning, link: link)])
         } catch TenancyRefusal.invalid("query", let rule, _) {
             return try await page(visit, problem: "The query \(rule)")
         } catch {

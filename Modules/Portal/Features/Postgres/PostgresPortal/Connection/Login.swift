@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import HTTPCalls
 internal import PortalService
+internal import ServiceSettings
+internal import Settings
 internal import PostgresProtocol
 internal import Primitives
 internal import Tenancy
@@ -90,7 +93,11 @@ struct Login: Sendable {
 
     /// The client is refused before it is asked for its token, so that no token crosses a network in plaintext.
     private func requireEncryption(of socket: ClientSocket) throws(PostgresError) {
-        guard !socket.isEncrypted, !NetworkAddress(host: socket.host, port: 0).isLoopback else { return }
+        // Under a public address, a proxy on this machine may pass on the connections of other machines.
+        let portal = service.settings[.portalAddress].flatMap { HTTPLocation($0) }
+        let mayBeProxied = offersTLS && portal?.server.isLoopback == false
+        let isLocal = NetworkAddress(host: socket.host, port: 0).isLoopback && !mayBeProxied
+        guard !socket.isEncrypted, !isLocal else { return }
         throw PostgresError(
             .invalidAuthorizationSpecification, "a client on another machine has to use TLS",
             hint: offersTLS

@@ -30,6 +30,8 @@ extension PostgresError {
             self.init(
                 .insufficientPrivilege, "you may not read \(denial.topic.name)",
                 hint: "Ask its owners for access, on the topic's page in the portal.")
+        case let long as LongTopic:
+            self.init(TenancyRefusal.invalid(field: "query", long.rule, validValue: ""), logger: logger)
         case TenancyRefusal.invalid("query", let rule, _):
             let firstLine = rule.prefix { $0 != "\n" }
             let state = Self.queryStates.first { firstLine.firstRange(of: $0.key) != nil }?.value ?? SQLState("42000")
