@@ -56,7 +56,7 @@ final class LineReader: Sendable {
             guard state.isWhole else { return part.isEmpty }
             var rest = part
             while state.isWhole,
-                let end = state.callCount < singleLineCount ? rest.indexOfNewline : rest.newlines.last
+                let end = state.callCount < singleLineCount ? rest.indexOfNewline : rest.lastIndexOfNewline
             {
                 state.callCount += 1
                 state.room -= state.line.count + end + 1 - rest.startIndex
@@ -81,17 +81,10 @@ extension ArraySlice<UInt8> {
         }
     }
 
-    /// How many line breaks it has, and the index of the last one.
-    var newlines: (count: Int, last: Int?) {
-        unsafe withUnsafeBytes { bytes in
-            guard let first = bytes.baseAddress else { return (0, nil) }
-            let end = bytes.count
-            var (count, next) = (0, 0)
-            while let found = unsafe memchr(first + next, 10, end - next) {
-                count += 1
-                next = unsafe UnsafeRawPointer(found) - first + 1
-            }
-            return (count, count == 0 ? nil : startIndex + next - 1)
-        }
+    /// Tries the end first, since rows are much shorter than a part.
+    fileprivate var lastIndexOfNewline: Int? {
+        guard var last = suffix(256).indexOfNewline ?? indexOfNewline else { return nil }
+        while let next = self[(last + 1)...].indexOfNewline { last = next }
+        return last
     }
 }

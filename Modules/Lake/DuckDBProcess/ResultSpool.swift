@@ -60,6 +60,8 @@ public final class ResultSpool: Sendable {
     public static let rowByteCountMax = 16 << 20
     /// A batch ends with the rows that reach this size.
     static let batchByteCount = 256 << 10
+    /// A read joins stored batches up to this size, because its caller checks the account's rights for each.
+    private static let readByteCountMax = 1 << 20
 
     private let folder: String
     private let room: Room
@@ -90,9 +92,15 @@ public final class ResultSpool: Sendable {
     package func read() throws(DuckDBFault) -> RowBatch? {
         try state.withLock { state throws(DuckDBFault) in
             guard !state.isClosed else { throw .cancelled }
-            guard let file = state.file, let (place, rowCount) = state.stored.first else { return state.last.take() }
-            let bytes = try file.read(at: place.lowerBound, count: place.count)
-            state.stored.removeFirst()
+            guard let file = state.file, let start = state.stored.first?.place.lowerBound else {
+                return state.last.take()
+            }
+            let batches = state.stored.prefix {
+                $0.place.lowerBound - start <= Self.readByteCountMax - Self.batchByteCount
+            }
+            let bytes = try file.read(at: start, count: batches.reduce(0) { $0 + $1.place.count })
+            let rowCount = batches.reduce(0) { $0 + $1.rowCount }
+            state.stored = state.stored.dropFirst(batches.count)
             if state.stored.isEmpty { releaseFile(&state) }
             return RowBatch(bytes: bytes, rowCount: rowCount, columnCount: state.columnCount)
         }

@@ -33,7 +33,7 @@ package final class QueryRows: Sendable {
 
     deinit { close() }
 
-    /// The next rows, at least one and about 256 KiB of them; nil after the last one.
+    /// The next rows, at least one and up to about 1 MiB of them; nil after the last one.
     ///
     /// - Throws: After an erasure, a mask or a revocation, and if the rows have been freed.
     package func next() async throws -> RowBatch? { try await next { $0 } }
