@@ -74,6 +74,11 @@ class Node:
     def registry(self):
         return f"http://127.0.0.1:{self.registry_port}"
 
+    @property
+    def sql_port(self) -> int:
+        """The node chooses it at each start, because all nodes of a machine have the same default."""
+        return int(self.says("the portal answers SQL tools").partition(" -p ")[2].split()[0])
+
     def command(self):
         settings = [f"--set={key}={value}" for key, value in self.settings.items()]
         # The port stands in one of the two only.

@@ -30,7 +30,7 @@ from harness.node import BINARIES, Node, clean_environment
 from harness.portal.api import PASSWORD, Account, numbers
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
-from harness.protocol import wire
+from harness.protocol import postgres, wire
 from harness.releases import RELEASED, unpack
 from harness.waiting import PATIENCE, briefly, until
 
@@ -247,8 +247,12 @@ def test_no_port_gives_away_what_a_team_owns(shop: Shop, way: Way) -> None:
     authority = str(shop.folder / "ca.pem") if way is with_tls else None
     if authority:
         key = key | {"security.protocol": "SASL_SSL", "ssl.ca.location": authority}
+    sql_port = node.sql_port if node.portal_port in ports else None
     with shop.client.entered():
-        for port in ports - {node.rpc_port, node.registry_port, node.admin_port, node.portal_port}:
+        if sql_port:
+            with postgres.Connection(sql_port) as tool:
+                assert tool.ask(postgres.startup(shop.member.email)) == "(28000)." and "TLS" in tool.error["M"]
+        for port in ports - {node.rpc_port, node.registry_port, node.admin_port, node.portal_port, sql_port}:
             address = {"bootstrap.servers": f"127.0.0.1:{port}", "log_level": 0}
             if port in (node.login_port, node.login_port + 1) or way in (with_kafkas_logins, with_tls):
                 with wire.Connection(port) as connection:
