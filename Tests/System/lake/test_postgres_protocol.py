@@ -21,7 +21,18 @@ from harness.certificates import Certificates
 from harness.node import Node
 from harness.portal.api import PASSWORD, Account, Portal
 from harness.portal.tenant_clients import Team, answered
-from harness.protocol.postgres import FLUSH, GSS_REQUEST, SSL_REQUEST, SYNC, Connection, bind, execute, message, parse, startup
+from harness.protocol.postgres import (
+    FLUSH,
+    GSS_REQUEST,
+    SSL_REQUEST,
+    SYNC,
+    Connection,
+    bind,
+    execute,
+    message,
+    parse,
+    startup,
+)
 from harness.waiting import PATIENCE, until
 
 PORTAL_SETTINGS = {"myelin.audit.enable": "true", "myelin.sql.timeout.ms": 600_000, "myelin.sql.concurrency": 1}

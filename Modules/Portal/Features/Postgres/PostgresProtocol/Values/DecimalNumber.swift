@@ -4,8 +4,9 @@ internal import Primitives
 
 /// A finite value of the type `numeric`.
 struct DecimalNumber {
-    /// Bounds the digits that a short text such as `1e999999` stands for. A value stays within the binary format.
-    private static let exponentMax = 1_000
+    /// Bounds the digits that a short text such as `1e999999` stands for.
+    private static let exponentMax = 100
+    /// Keeps a value within the binary format.
     private static let digitCountMax = 100_000
     private static let negativeSign: UInt16 = 0x4000
 
@@ -42,7 +43,8 @@ struct DecimalNumber {
         let word = { (index: Int) in Int(binary.loadBigEndian(at: 2 * index) as Int16) }
         let (count, weight, sign, shownScale) = (word(0), word(1), word(2), word(3))
         guard binary.count == 8 + 2 * count, sign == 0 || sign == Self.negativeSign,
-            abs(weight) <= Self.exponentMax, (0...Self.exponentMax).contains(shownScale)
+            (-Self.exponentMax / 4...count + Self.exponentMax / 4).contains(weight),
+            (0...Self.exponentMax).contains(shownScale)
         else { return nil }
         for group in (4..<4 + count).map(word) {
             guard (0..<10_000).contains(group) else { return nil }
