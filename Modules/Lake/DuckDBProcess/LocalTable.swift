@@ -50,9 +50,6 @@ public struct LocalTable: Sendable {
         return table
     }
 
-    /// Whether its `rows` are a `UNION`.
-    var isUnion: Bool { files.count > narrower?.files.count ?? .max || openLines != nil && !files.isEmpty }
-
     /// The rows as an SQL table.
     ///
     /// - Parameters:

@@ -96,11 +96,6 @@ public final class Query: Sendable {
             statements += name.creation(of: "VIEW", from: rows)
         }
         if toleratesText { statements += QueriedTable.textTolerance }
-        // Several threads would print the parts of a UNION side by side.
-        if spool != nil, syntax.hasSetOperation || tables.values.contains(where: \.isUnion) {
-            statements.append("SET threads=1")
-            restoration.append("SET threads=\(limits.threadCount)")
-        }
         let printer = ResultPrinter(of: text, rowCountMax: limits.rowCountMax, into: spool)
         // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
         statements += [printer.header, spool == nil ? printer.rows : ShellInput.streaming(printer.rows)]

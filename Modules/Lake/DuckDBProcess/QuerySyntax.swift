@@ -21,7 +21,6 @@ struct QuerySyntax {
     ]
 
     private(set) var tables: Set<TableName> = []
-    private(set) var hasSetOperation = false
     /// Whether it changes its process in a way that no ROLLBACK undoes.
     private(set) var outlastsTransaction = false
     private var describes = false, namesTime = false, hasFilter = false
@@ -60,7 +59,6 @@ struct QuerySyntax {
             throw refusal("the function \(function) is not available", at: node)
         }
         if function == "setseed" { outlastsTransaction = true }
-        if type == "SET_OPERATION_NODE" { hasSetOperation = true }
         if node["show_type"] == "DESCRIBE" { describes = true }
         if let name = node.list("column_names").last, Self.text(name) == TableMetadata.timeColumn { namesTime = true }
         if type == "JOIN" || type == "SELECT_NODE" && members.contains(where: { Self.filters.contains($0.name) }) {

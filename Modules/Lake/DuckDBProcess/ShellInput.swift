@@ -22,7 +22,7 @@ enum ShellInput {
             "preserve_insertion_order=\(!writesFile)",
             "allowed_paths=\(list(readable.filter { !$0.hasSuffix("/") } + [standardOutput]))",
             "allowed_directories=\(list(readable.filter { $0.hasSuffix("/") }))", "enable_external_access=false",
-            "allowed_configs=['disabled_optimizers','threads','TimeZone']",
+            "allowed_configs=['disabled_optimizers','TimeZone']",
         ]
         // This locks the settings, and switches off the shell's own commands for files and programs.
         return try lines(settings.map { "SET " + $0 }) + ".safe_mode\n"
@@ -42,11 +42,13 @@ enum ShellInput {
         try lines([statements.joined(separator: ";")])
     }
 
-    /// A statement that prints any number of rows, in their order. The shell would keep all that it prints for a SELECT
-    /// in memory, and COPY would keep the rows of further threads until it is their turn. The window leaves only the
-    /// last step of the query to one thread, so that COPY needs to keep none.
-    static func streaming(_ rows: String) -> String {
-        "COPY (FROM (\(rows)) QUALIFY row_number() OVER ()>0) TO '\(standardOutput)' "
-            + "(FORMAT csv,HEADER false,QUOTE '',ESCAPE '',USE_TMP_FILE false,PRESERVE_ORDER false)"
+    /// A statement that prints any number of lines, in their order.
+    ///
+    /// The shell would keep all that it prints for a SELECT in memory, and a parallel COPY would keep the rows of
+    /// further threads until it is their turn. `range` does not number its batches, so COPY leaves the query's last
+    /// step to one thread. Aggregates, sorts and the tables of joins still use all threads.
+    static func streaming(_ lines: String) -> String {
+        "COPY (FROM (\(lines)) UNION ALL SELECT NULL FROM range(0)) TO '\(standardOutput)' "
+            + "(FORMAT csv,HEADER false,QUOTE '',ESCAPE '',USE_TMP_FILE false)"
     }
 }

@@ -58,6 +58,8 @@ package final class QueryRows: Sendable {
             return part
         } catch {
             close()
+            // An erasure, a mask or a revocation frees the rows too.
+            if error is Abandoned { try await requireUnchanged() }
             throw error
         }
     }

@@ -89,6 +89,7 @@ struct QueryTables: Sendable {
 
     /// Refuses after an erasure, a mask or a revocation.
     func requireUnchanged() async throws {
+        let account = try await access.requireEnabled(account)
         try await access.requireUnchanged(sources.compactMap(\.filled), for: account)
         for source in sources {
             guard let edition = source.tail?.edition, try await !access.isCurrent([.tail(edition)], for: account)

@@ -49,22 +49,24 @@ extension SQLService {
                 return try await body(member, slot, account)
             } catch DuckDBFault.cancelled where member.session.isRevoked && !Task.isCancelled {
                 guard clock.uptime < slot.end else { throw DuckDBFault.timedOut }
-                account = try await requireEnabled(account)
+                account = try await tableAccess.requireEnabled(account)
             }
         }
     }
 
+    /// False also if the rows cannot be read.
+    func mayKeep(_ editions: Set<TableCache.Edition>, for account: Account) async -> Bool {
+        (try? await isCurrent(editions, for: tableAccess.requireEnabled(account))) == true
+    }
+}
+
+extension TableAccess {
     /// The account as it is now. Rights such as a platform administrator's are part of it.
     func requireEnabled(_ account: Account) async throws -> Account {
         guard let now = try await store.read({ try $0.accounts.caller(named: account.email) }), !now.isDisabled,
             now.createdAt == account.createdAt
         else { throw TenancyRefusal.forbidden(needs: "an account that is enabled") }
         return now
-    }
-
-    /// False also if the rows cannot be read.
-    func mayKeep(_ editions: Set<TableCache.Edition>, for account: Account) async -> Bool {
-        (try? await isCurrent(editions, for: requireEnabled(account))) == true
     }
 }
 

@@ -8,6 +8,7 @@ internal import Primitives
 internal import ResultRows
 internal import ServiceSettings
 internal import Settings
+internal import Synchronization
 package import Tenancy
 internal import Text
 internal import Transport
@@ -60,6 +61,10 @@ package struct SQLService: SubjectService {
     private static let tableCountMax = 32
     /// A query whose bounds have moved into another file after each of this many plans gets all files.
     private static let planCountMax = 3
+    /// Quoted names, spaces, and values. Each instance is compiled at its first use.
+    private static let queryParts = Mutex(
+        #/(?s)("[^"]*")|(\s+)|\b[eE]'(?:\\.|[^'])*'?|'[^']*'?|\$\w*\$.*|--[^\n]*|/\*.*?(?:\*/|$)|\b\d[\w.]*/#
+            .matchingSemantics(.unicodeScalar).wordBoundaryKind(.simple))
 
     package let context: ServiceContext
     @Given var lakeService: LakeService
@@ -279,11 +284,7 @@ package struct SQLService: SubjectService {
     /// The query with `?` for its texts, numbers and comments. They are often personal data, which no erasure could
     /// take out of the audit log.
     package static func withoutValues(_ query: String) -> String {
-        let parts =
-            #/(?s)("[^"]*")|(\s+)|\b[eE]'(?:\\.|[^'])*'?|'[^']*'?|\$\w*\$.*|--[^\n]*|/\*.*?(?:\*/|$)|\b\d[\w.]*/#
-        return String(String.UnicodeScalarView(query.unicodeScalars.prefix(2_000)))
-            .replacing(parts.matchingSemantics(.unicodeScalar).wordBoundaryKind(.simple)) {
-                $0.1 ?? ($0.2 == nil ? "?" : " ")
-            }
+        let start = String(String.UnicodeScalarView(query.unicodeScalars.prefix(2_000)))
+        return queryParts.withLock { parts in start.replacing(parts) { $0.1 ?? ($0.2 == nil ? "?" : " ") } }
     }
 }
