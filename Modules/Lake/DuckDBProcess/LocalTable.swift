@@ -17,6 +17,8 @@ public struct LocalTable: Sendable {
     private(set) var openLines: SharedBytes?
     /// The table's own files, if they have some columns of `schema` under the former ids of this schema.
     private var narrower: (files: [String], schema: IcebergSchema)?
+    /// If its rows are computed from those of its files, the query for them. It gets the path of `openLines`.
+    private var computation: (@Sendable (String?) -> String)?
 
     public init(schema: IcebergSchema, files: [String], in folder: String? = nil, skipped: [DataFile] = []) {
         self.schema = schema
@@ -28,6 +30,15 @@ public struct LocalTable: Sendable {
     public init(schema: IcebergSchema, copies: [UnnamedFile], skipped: [DataFile] = []) {
         self.init(schema: schema, files: copies.map(\.path), skipped: skipped)
         self.copies = copies
+    }
+
+    /// A table that is computed from two others of one folder, of which only the first may have open lines.
+    init(
+        schema: IcebergSchema, from first: LocalTable, _ second: LocalTable,
+        by computation: @escaping @Sendable (String?) -> String
+    ) {
+        self.init(schema: schema, files: first.files + second.files, in: first.folder ?? second.folder)
+        (copies, openLines, self.computation) = (first.copies + second.copies, first.openLines, computation)
     }
 
     /// The table with the rows of its topic's tail.
@@ -62,6 +73,10 @@ public struct LocalTable: Sendable {
     /// Like `rows`, with the values as the files have them.
     func storedRows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
         precondition((linesPath == nil) == (openLines == nil), "a table's open lines and their file do not match")
+        if let computation {
+            let columns = shown.queriedFields.map { SQL.name($0.name) }.joined(separator: ",")
+            return "(SELECT \(columns) FROM (\(computation(linesPath))))"
+        }
         var parts: [String] = []
         if let narrower {
             let names = Set(shown.fields.map(\.name))

@@ -16,6 +16,8 @@ enum SQL {
         return "\(mark)\(parts.map { String(Substring($0)) }.joined(separator: "\(mark)\(mark)"))\(mark)"
     }
 
+    static func oneLine(_ query: String) -> String { query.split(separator: "\n").joined(separator: " ") }
+
     /// An expression for any text, of which the shell sees no character.
     static func encoded(_ text: String) -> String { "decode(from_base64('\(Base64.encode(text.utf8))'))" }
 

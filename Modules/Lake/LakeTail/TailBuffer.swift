@@ -18,6 +18,7 @@ struct TailBuffer {
     }
     private var shared: SharedBytes?
     var (recordCount, errorCount, readByteCount) = (0, 0, 0)
+    var rowTimes: [String: Int64] = [:]
 
     var fileByteCount: Int { files.reduce(0) { $0 + $1.byteCount } }
 

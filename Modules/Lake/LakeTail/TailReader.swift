@@ -34,7 +34,7 @@ final class TailReader {
             learnedMasks = head?.learnedMasks(of: table, under: masks) ?? []
             orders = look.orders
             committed = table?.metadata.schema
-            let identity = source.table?.secret.map {
+            let identity = (source.table?.secret ?? source.keySecret).map {
                 RowIdentity(of: look.topic, secret: $0, stampSecret: source.table?.stampSecret)
             }
             rules = RowRules(of: look.topic, source.table?.entry, identity: identity)
@@ -136,7 +136,7 @@ final class TailReader {
         return TailRows(
             columns: columns ?? CombinedColumns(schema), edition: edition, since: since, ends: positions.map(\.offset),
             files: buffer.files.map(\.content), openLines: buffer.openLines(), recordCount: buffer.recordCount,
-            errorCount: buffer.errorCount, byteCount: buffer.readByteCount)
+            errorCount: buffer.errorCount, byteCount: buffer.readByteCount, starts: starts, rowTimes: buffer.rowTimes)
     }
 
     private func rewind() {
@@ -244,6 +244,7 @@ final class TailReader {
             buffer.lines += lines
             buffer.recordCount += rows.recordCount
             buffer.errorCount += rows.errorCount
+            buffer.rowTimes.merge(rows.rowTimes, uniquingKeysWith: max)
             if rows.nextOffset > next {
                 positions[index] = ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none)
             }

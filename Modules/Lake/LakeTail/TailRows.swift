@@ -20,4 +20,8 @@ package struct TailRows: Sendable {
     package var recordCount = 0, errorCount = 0
     /// Of the records, as the brokers have sent them.
     package var byteCount = 0
+    /// By partition, the offset from which it has read.
+    var starts: [Offset] = []
+    /// Like `WrittenRows.rowTimes`.
+    var rowTimes: [String: Int64] = [:]
 }

@@ -45,6 +45,8 @@ package struct TailSource: Sendable {
     let parquet: ParquetFiles
     /// Reads the present `TailEdition` for these origins of dead letters.
     let edition: @Sendable (_ origins: Set<String>) async throws -> TailEdition?
+    /// Gives the rows the hashes of their keys while no table has a secret. Such a tail is kept apart from the other.
+    package var keySecret: UInt128?
 
     package init(
         _ topic: OwnedTopic, table: Table?, brokers: any TailBrokers, parquet: ParquetFiles,

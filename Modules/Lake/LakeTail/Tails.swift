@@ -59,7 +59,7 @@ package final class Tails: Sendable {
     /// - Parameter now: Any monotonic time.
     /// - Throws: `TailRefusal`, or what the brokers and DuckDB throw.
     package func rows(_ range: TailRange, of source: TailSource, at now: Duration) async throws -> TailRows {
-        let id = source.topic.id
+        let id = source.topic.id + (source.keySecret != nil && source.table?.secret == nil ? " by key" : "")
         let tail = slots.withLock { slots in
             var slot = slots[id] ?? Slot(usedAt: now)
             slot.usedAt = now

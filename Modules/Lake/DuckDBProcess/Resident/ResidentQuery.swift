@@ -39,6 +39,8 @@ package final class ResidentQuery: Sendable {
 
     private let definition: Definition
     private let lookups: [TableName: LocalTable]
+    /// The open lines of lookups.
+    private let lines: [TableName: UnnamedFile]
     private let slice: UnnamedFile
     private let session: Session
     private let streamColumns: [IcebergField]
@@ -54,8 +56,12 @@ package final class ResidentQuery: Sendable {
         streamColumns = definition.usedColumns(of: definition.analysis.stream) + [Self.number]
         selection = Self.selection(for: definition)
         slice = try UnnamedFile(in: folder)
+        var lines: [TableName: UnnamedFile] = [:]
+        for (name, bytes) in lookups.compactMapValues(\.openLines) { lines[name] = try UnnamedFile(bytes, in: folder) }
+        self.lines = lines
         session = try Session(
-            duckDB, readable: [slice.path] + lookups.values.flatMap(\.files), memoryBytes: memoryBytes)
+            duckDB, readable: [slice.path] + lines.values.map(\.path) + lookups.values.flatMap(\.files),
+            memoryBytes: memoryBytes)
     }
 
     /// Of the process, since its start.
@@ -81,7 +87,7 @@ package final class ResidentQuery: Sendable {
                 return .failed(kind: "Mismatch Type", message: "a column has a wider type than before")
             }
             let casts = used.map { "\(SQL.name($0.name))::\(SQL.type($0.type)) AS \(SQL.name($0.name))" }
-            let files = local.storedRows(as: local.schema, withLinesAt: nil)
+            let files = local.storedRows(as: local.schema, withLinesAt: lines[table]?.path)
             rows = "SELECT \(casts.isEmpty ? "true" : casts.joined(separator: ",")) FROM \(files)"
         }
         let usedIDs = Set(used.map(\.id))

@@ -23,7 +23,12 @@ public struct ChangeSurvey: Sendable {
 
     static func statements(about rows: String) -> [String] {
         [
-            "SELECT to_json({slot:slot,changes:count(*),keys:approx_count_distinct(hash)}) FROM \(rows) WHERE op IS NOT NULL GROUP BY slot",
+            "SELECT to_json({slot:slot,changes:count(*),keys:approx_count_distinct(hash)}) FROM \(rows) WHERE op IS NOT NULL GROUP BY slot"
+        ] + statementsWithoutSlots(about: rows)
+    }
+
+    static func statementsWithoutSlots(about rows: String) -> [String] {
+        [
             "SELECT to_json({skipped:count(*)}) FROM \(rows) WHERE op IS NULL AND mark IS DISTINCT FROM 'truncate'",
             "SELECT to_json({origin:origin,mark:mark,stamps:array_to_string(max(stamp,\(SourceMarks.countMax)),',')}) FROM \(rows) "
                 + "WHERE mark IS NOT NULL GROUP BY origin,mark ORDER BY origin LIMIT 10000",

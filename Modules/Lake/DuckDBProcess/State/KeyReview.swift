@@ -68,6 +68,12 @@ struct KeyReview {
     /// The columns of `verdicts`, for DuckDB's `read_csv`.
     static let columns = "{part:'INT',place:'HUGEINT',is_ignored:'BOOL',is_kept:'BOOL',is_unexplained:'BOOL'}"
 
+    /// A query of some lines of `verdicts`.
+    static func table(of lines: [Substring]) -> String {
+        "SELECT part::INT AS part,place::HUGEINT AS place,is_ignored,is_kept,is_unexplained "
+            + "FROM (VALUES (\(lines.joined(separator: "),(")))) AS listed(part,place,is_ignored,is_kept,is_unexplained)"
+    }
+
     /// - Parameter line: What `query` has printed for a key.
     init(_ line: JSONValue) {
         guard case .array(let changes) = line else { return }

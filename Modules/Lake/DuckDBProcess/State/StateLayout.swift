@@ -46,7 +46,7 @@ public struct StateLayout: Sendable {
     public let after: IcebergField?
     private let valueFields: [IcebergField]
     let unsent: UnsentValues
-    private let keyHash: String
+    let keyHash: String
     /// The comment of the hashes' column, which tells their secret apart.
     public let hashNote: String
     let generation: String
@@ -90,7 +90,12 @@ public struct StateLayout: Sendable {
     }
 
     /// A query of the changes that these rows of the history are. `op` is null in one that cannot be applied.
-    func changes(in rows: String) -> String {
+    ///
+    /// - Parameter start: Takes only the rows of this generation from these offsets on, which are by partition.
+    func changes(in rows: String, from start: (generation: Int, offsets: [Int64])?) -> String {
+        let filter = start.map {
+            " WHERE \(generation)=\($0.generation) AND _offset>=coalesce((\($0.offsets)::BIGINT[])[_partition+1],0)"
+        }
         let table = ["db", "schema", "table"].map(source).joined(separator: ",")
         let hasKey = "coalesce(octet_length(\(keyHash)),0)>1"
         let mark =
@@ -112,7 +117,7 @@ public struct StateLayout: Sendable {
         let columns = zip(bookkeeping + schema.fields.map(newOrDeletedValue), changeSchema.fields).map {
             "(\($0))::\(SQL.type($1.type)) AS \(SQL.name($1.name))"
         }
-        return "SELECT \(columns.joined(separator: ",")) FROM \(rows)"
+        return "SELECT \(columns.joined(separator: ",")) FROM \(rows)\(filter ?? "")"
     }
 
     /// The cases that give `op` for a record with a key and a value.

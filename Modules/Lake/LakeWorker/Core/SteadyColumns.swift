@@ -2,10 +2,11 @@
 
 package import Iceberg
 internal import LakeRows
+package import LakeTail
 
 /// The columns that the rows of all events of a change stream have had. No added or dropped column is among them.
 package struct SteadyColumns: Equatable, Sendable {
-    static let summaryKey = "myelin.steady-columns"
+    static let summaryKey = StateProgress.steadyColumnsKey
 
     /// Nil before the first event.
     private var ids: Set<Int>?

@@ -20,7 +20,7 @@ struct CurrentMemory {
     /// No pass begins or continues before this time.
     var restsUntil: Instant?
     /// A version, and when the queries of all earlier ones are taken to be over.
-    var sweep: (table: IcebergTable, at: Instant)?
+    var sweep: (tables: StateTables, at: Instant)?
     /// The metadata file of the latest version that has been in `sweep`.
     var sweptFile: String?
     var retention = StateRetention.Memory()
@@ -99,7 +99,6 @@ struct CurrentState {
         }
         memory.current.pass = nil
         rest(afterPassOf: round.now - pass.beganAt)
-        if let basis = memory.current.tables?.basis { try await sweep(state: basis) }
     }
 
     /// The next pass begins with a fresh history, so that the table's lag does not add to the time of two long passes.
@@ -116,9 +115,8 @@ struct CurrentState {
         guard let history = try await round.table() else { return nil }
         let positions = try await round.positions()
         let engine = try round.stateEngine(for: history)
-        let start = StateProgress(engine.layout, generation: positions.generation)
-        if try await round.stateTables().map({ continues($0, by: engine.layout, from: start) }) != true {
-            try await begin(engine.layout, at: start)
+        if try await round.stateTables().map({ continues($0, by: engine.layout, in: positions.generation) }) != true {
+            try await begin(engine.layout, at: StateProgress(engine.layout, generation: positions.generation))
         }
         guard let tables = try await round.stateTables() else { return nil }
         // A migration marks columns without adding a row.
@@ -135,10 +133,10 @@ struct CurrentState {
         return nil
     }
 
-    private func continues(_ tables: StateTables, by layout: StateLayout, from start: StateProgress) -> Bool {
+    private func continues(_ tables: StateTables, by layout: StateLayout, in generation: Int) -> Bool {
         let served = tables.served.metadata
-        return tables.progress.rules == start.rules && !round.tools.lake.hasMoved(served)
-            && !layout.schema.dropsValues(of: served.schema)
+        return tables.progress.continues(served.schema, by: layout, generation: generation)
+            && !round.tools.lake.hasMoved(served)
     }
 
     /// Commits two empty tables. Their versions continue from the head's, which no earlier state has passed. So a sweep
@@ -159,15 +157,14 @@ struct CurrentState {
 
     private func sweep() async throws {
         if let sweep = memory.current.sweep, sweep.at <= round.now {
-            try await self.sweep(state: sweep.table)
+            // Queries read the basis too, to put the newest changes on top.
+            for table in [sweep.tables.served, sweep.tables.basis] { try await self.sweep(state: table) }
             memory.current.sweep = nil
         }
         guard memory.current.sweep == nil, memory.current.sweptFile != round.head.current?.metadataFile else { return }
         if let tables = try await round.stateTables() {
             let delay = min(.milliseconds(round.tools.settings[.lakeDeleteDelayMilliseconds]), Self.deleteDelayMax)
-            // A worker may have died between its commit and its sweep.
-            if memory.current.sweptFile == nil { try await sweep(state: tables.basis) }
-            memory.current.sweep = (tables.served, round.now + delay)
+            memory.current.sweep = (tables, round.now + delay)
         }
         memory.current.sweptFile = round.head.current?.metadataFile
     }

@@ -3,7 +3,7 @@
 internal import DuckDBProcess
 internal import Iceberg
 internal import LakeFiles
-internal import LakeRows
+internal import LakeTail
 internal import ObjectStorage
 internal import Primitives
 internal import Tenancy
@@ -40,48 +40,6 @@ struct StateTables {
     }
 }
 
-/// How much of the history a basis has. It is stored in the summary of the basis's snapshot.
-struct StateProgress {
-    private static let rulesKey = "myelin.state-rules", versionKey = "myelin.history-version"
-    private static let offsetsKey = "myelin.history-offsets"
-    private static let keyFieldsKey = "myelin.key-fields", jsonFieldsKey = "myelin.json-row-fields"
-
-    /// A basis with other rules is computed again.
-    var rules: String
-    /// It has all files that the history got up to this version.
-    var version = 0
-    /// It has all rows below these offsets, which merged files repeat. Empty until it has had the whole history once.
-    var offsets: [Int64] = []
-    /// Of its keys, of its rows without a schema, and the history's of those with one.
-    var keyFields = FieldChange(), jsonFields = FieldChange(), rowFields = FieldChange()
-    /// The history's text of `SteadyColumns`.
-    var steadyColumns: String?
-
-    /// The first number is the version of the basis's format.
-    init(_ layout: StateLayout, generation: Int) {
-        rules = "2 \(generation) \(layout.after?.id ?? 0) \(layout.hashNote)"
-    }
-
-    init(summary: [String: String]) {
-        rules = summary[Self.rulesKey] ?? ""
-        version = summary[Self.versionKey].flatMap { Int($0) } ?? 0
-        offsets = summary[Self.offsetsKey]?.split(separator: ",").compactMap { Int64($0) } ?? []
-        keyFields = FieldChange(summary[Self.keyFieldsKey])
-        jsonFields = FieldChange(summary[Self.jsonFieldsKey])
-        rowFields = FieldChange(summary[FieldChange.summaryKey])
-        steadyColumns = summary[SteadyColumns.summaryKey]
-    }
-
-    var summary: [String: String] {
-        [
-            Self.rulesKey: rules, Self.versionKey: "\(version)",
-            Self.offsetsKey: offsets.map { "\($0)" }.joined(separator: ","),
-            Self.keyFieldsKey: keyFields.text, Self.jsonFieldsKey: jsonFields.text,
-            FieldChange.summaryKey: rowFields.text, SteadyColumns.summaryKey: steadyColumns,
-        ].compactMapValues(\.self)
-    }
-}
-
 /// A file of a state is gone or damaged, so the state has to be computed again.
 struct LostStateFault: Error {
     let cause: any Error
@@ -109,15 +67,9 @@ extension TableRound {
     }
 
     func stateEngine(for history: IcebergTable) throws -> any StateEngine {
-        let schema = history.metadata.schema
-        guard let keyHash = OwnColumn.keyHash.field(in: schema) else {
+        guard let layout = StateLayout(of: history.metadata.schema) else {
             throw TablePause(cause: "files", reason: "The table has no hashes of its keys yet.")
         }
-        func ids(_ columns: [OwnColumn]) -> Set<Int> { Set(columns.compactMap { $0.field(in: schema)?.id }) }
-        let layout = StateLayout(
-            of: schema, keyHash: keyHash, generation: OwnColumn.generation.field(in: schema),
-            own: ids(OwnColumn.allCases),
-            hidden: ids([.tombstone, .keyHash, .subjectHashes]), isInferred: OwnColumn.hasOnlyPlainJSON(schema))
         return try tools.parquet.stateEngine(layout)
     }
 

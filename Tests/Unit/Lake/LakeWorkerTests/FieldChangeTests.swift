@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Iceberg
+import LakeTail
 import LakeWorker
 import Testing
 

@@ -4,13 +4,13 @@
 /// milliseconds since 1970, and may be noted in any order.
 package struct FieldChange: Equatable, Sendable {
     /// In a history's summary, for the rows that have a schema. Their columns cannot tell a missing field from a null.
-    static let summaryKey = "myelin.row-fields"
+    package static let summaryKey = "myelin.row-fields"
 
     /// Of the names that the latest record has.
-    private(set) var digest = ""
+    package private(set) var digest = ""
     private var latestTime = Int64.min
     /// Of the latest record with other names; nil if there is none.
-    private(set) var formerTime: Int64?
+    package private(set) var formerTime: Int64?
 
     /// Reads what `text` has written.
     package init(_ text: String? = nil) {
