@@ -420,7 +420,7 @@ let lake: [Target] = [
             "LakeRows", "Derivation", "TestDuckDB",
         ]),
     tests("DerivedProtection", ["Text", "Settings", "SchemaRegistry", "Tenancy", "Iceberg", "DerivedProtection"]),
-    tests("DuckDBProcess", ["Text", "Iceberg", "ResultRows", "DuckDBProcess", "TestDuckDB"]),
+    tests("DuckDBProcess", ["Primitives", "Text", "Iceberg", "ResultRows", "DuckDBProcess", "TestDuckDB"]),
     tests(
         "LakeTail",
         [

@@ -27,7 +27,8 @@ public struct StateFiles: Sendable {
     {
         let rows = SQL.rows(of: files.map(\.path), as: layout.history.fields)
         return try await parquet.copy(
-            layout.changes(in: rows, from: start), reading: files, schema: layout.changeSchema, inputSchema: layout.history)
+            layout.changes(in: rows, from: start), reading: files, schema: layout.changeSchema,
+            inputSchema: layout.history)
     }
 
     public func survey(_ changes: [UnnamedFile], after marks: [String: SourceMarks]) async throws(DuckDBFault)

@@ -31,7 +31,8 @@ package struct StateOverlay: Sendable {
     /// - Parameters:
     ///   - marks: Those of the rows that the basis has.
     ///   - start: Takes only the rows of this generation from these offsets on, which are by partition.
-    package init(_ layout: StateLayout, marks: [String: SourceMarks], from start: (generation: Int, offsets: [Int64])?) {
+    package init(_ layout: StateLayout, marks: [String: SourceMarks], from start: (generation: Int, offsets: [Int64])?)
+    {
         (self.layout, self.start, survey) = (layout, start, ChangeSurvey(marks: marks))
     }
 
@@ -95,7 +96,8 @@ package struct StateOverlay: Sendable {
     /// Defines `changes`, and as `related` what the basis has of their keys.
     private func beginning(_ history: LocalTable, _ basis: LocalTable, _ linesPath: String?) -> String {
         let changes = layout.changes(in: history.storedRows(as: history.schema, withLinesAt: linesPath), from: start)
-        return "WITH changes AS MATERIALIZED (FROM (\(changes)) WHERE op IS NOT NULL\(StateLayout.floors(of: survey.marks))),"
+        return
+            "WITH changes AS MATERIALIZED (FROM (\(changes)) WHERE op IS NOT NULL\(StateLayout.floors(of: survey.marks))),"
             + "related AS MATERIALIZED (FROM \(rows(of: basis)) SEMI JOIN changes USING (hash))"
     }
 

@@ -29,8 +29,9 @@ actor LookupWait {
 
     /// A database's changes reach their topics in no fixed order, so a match may be this much younger than its record.
     private static let graceMilliseconds: Int64 = 5_000
-    /// A query makes a busy lookup's table commit no more often than this.
-    private static let demandInterval = Duration.seconds(5)
+    /// After a commit that it has asked for, a query lets the table rest for as long as that took, within these bounds.
+    /// So a small lookup follows closely, and a large one is not computed and loaded again for every slice.
+    private static let rests = Duration.milliseconds(250)...Duration.seconds(5)
     /// After this long the team is told.
     private static let patience = Duration.seconds(10)
 
@@ -38,6 +39,8 @@ actor LookupWait {
     private let context: DerivedContext
     private var goal: Goal?
     private var demandAt: Instant
+    /// When it first asked for the commit that it waits for.
+    private var demandedAt: Instant?
     /// By the basis file of the latest versions.
     private var knownOffsets: [String: [Int64]] = [:]
 
@@ -79,10 +82,16 @@ actor LookupWait {
         }
         knownOffsets = knownOffsets.filter { known in latest.contains { $0.basisFile == known.key } }
         let behind = versions.filter { !$0.reaches($0.neededOffsets) }
-        guard let first = behind.first else { return versions }
+        guard let first = behind.first else {
+            if let took = demandedAt.take().map({ tools.now - $0 }) {
+                demandAt = tools.now + min(max(took, Self.rests.lowerBound), Self.rests.upperBound)
+            }
+            return versions
+        }
         let waited = tools.now - goal.dueAt
         if tools.now >= demandAt {
-            demandAt = tools.now + min(max(Self.demandInterval, waited / 2), .seconds(60))
+            demandedAt = demandedAt ?? tools.now
+            demandAt = tools.now + min(max(Self.rests.upperBound, waited / 2), .seconds(60))
             try await context.rows.change { for version in behind { try $0.demandCommit(of: version.edition.uuid) } }
             // An unclean election can take back an end, which no table would then reach.
             let present = try await lookupEnds()
@@ -122,7 +131,7 @@ actor LookupWait {
             knownOffsets[version.basisFile] = offsets
             return offsets
         } catch let fault as ObjectStoreFault where fault.kind == .missing {
-            // The table's worker deletes a basis as soon as it has committed the next one.
+            // The table's worker may already have deleted it, after committing the next one.
             return []
         }
     }

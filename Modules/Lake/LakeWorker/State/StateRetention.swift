@@ -2,6 +2,7 @@
 
 internal import DuckDBProcess
 internal import Iceberg
+internal import LakeTail
 internal import Primitives
 internal import Tenancy
 

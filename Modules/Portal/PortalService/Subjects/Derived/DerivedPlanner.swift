@@ -21,7 +21,7 @@ struct BoundQuery: Sendable {
     let protection: DerivedProtectionService.Plan
     let plan: DerivationPlan
     let input: BoundInput
-    let lookups: [TableName: LakeEntry]
+    let lookups: QueryTables
     let unspelledNames: UnspelledNames
 }
 
@@ -74,9 +74,12 @@ struct DerivedPlanner: SubjectService {
     /// What the names stand for, once the cluster has confirmed the topics' protection.
     func sources(_ tables: [TableName], for request: Request) async throws -> [TableName: NamedSource] {
         let look: @Sendable (StoredRows) throws -> [NamedSource] = { rows in
-            try tables.map {
+            try tables.map { table in
+                let name = table.description
+                let isState = try QueriedState.named(name, in: request.cluster.name, rows) != nil
                 let source = try rows.derived.source(
-                    named: $0.description, for: request.tenant, in: request.cluster.name, at: rows.now)
+                    named: (isState ? QueriedState.baseName(of: name) : nil) ?? name, for: request.tenant,
+                    in: request.cluster.name, at: rows.now)
                 guard source.right != nil else { throw TableDenied(topic: source.topic) }
                 return source
             }
@@ -92,18 +95,21 @@ struct DerivedPlanner: SubjectService {
         guard query.tables.count <= Self.lookupCountMax + 1 else {
             throw DerivedRefusal.invalid("a derived topic reads one topic and at most \(Self.lookupCountMax) tables")
         }
-        for table in query.tables { try await provisioner.catalog(table.description, in: request.cluster) }
+        for name in query.tables.map(\.description) {
+            try await provisioner.catalog(name, in: request.cluster)
+            if let base = QueriedState.baseName(of: name) { try await provisioner.catalog(base, in: request.cluster) }
+        }
         let named = try await sources(query.tables, for: request)
-        let stream = try query.stream { named[$0]?.isLookup == true }
+        let states = try await store.read { [tables = query.tables] rows in
+            try tables.filter { try QueriedState.named($0.description, in: request.cluster.name, rows) != nil }
+        }
+        let stream = try query.stream(isLookup: states.contains)
         guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
         let input = try await input(streamed, for: request)
         var schemas = [stream: try await input.source.columns(sampling: input.sample.outgrown + input.sample.parts)]
-        var lookups: [TableName: LakeEntry] = [:]
-        for table in query.tables where table != stream {
-            let entry = try await lakeService.served(table.description, in: request.cluster.name, to: request.account)
-            lookups[table] = entry
-            schemas[table] = try await lakeService.metadata(of: entry).schema
-        }
+        let lookups = try await sqlService.states(
+            query.tables.filter { $0 != stream }, during: slot, in: request.cluster, for: request.account)
+        schemas.merge(lookups.schemas) { $1 }
         schemas = schemas.mapValues(query.valueAliases.hidingColumns)
         let analysis = try await analysis(of: query, stream: stream, schemas: schemas, named, limits)
         let key = request.key?.isEmpty == true ? nil : request.key
@@ -244,7 +250,7 @@ struct DerivedPlanner: SubjectService {
         switch error {
         case let fault as DuckDBFault, DerivedRefusal.unavailable(let fault), DerivationFault.duckDB(let fault):
             sqlService.refusal(for: fault, in: cluster)
-        // A pipeline may have switched a lookup table on a moment ago, and clients repeat a request after a 503.
+        // A lookup may wait for its worker, and clients repeat a request after a 503.
         case TenancyRefusal.conflict(.busy, let cause): ClusterTrouble.unable(environment: cluster.name, because: cause)
         case DerivedRefusal.needsState: TenancyRefusal.conflict(.needsState, "\(error)")
         case let fault as DerivationFault where fault.mayPass:

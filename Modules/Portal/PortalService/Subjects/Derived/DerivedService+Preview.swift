@@ -66,9 +66,9 @@ extension DerivedService {
         let engine = DerivationEngine(
             bound.plan, source: bound.input.source, schemaID: 0, duckDB: slot.duckDB,
             folder: try planner.lakeService.requireAccess().dataDirectory, limits: limits)
-        await engine.setLookups(
-            try await planner.sqlService.lend(
-                bound.lookups, for: loan, during: slot, in: request.cluster, to: request.account))
+        let lent = try await bound.lookups.lend(by: QueryPlan(), for: loan)
+        await bound.lookups.meter(lent)
+        await engine.setLookups(lent.tables)
         return try await firstToEnd {
             try await engine.run(bound.input.sample.parts)
         } _: {
@@ -85,13 +85,13 @@ extension DerivedService {
         guard now?.topicID == before.topicID, now?.maskedFields == before.maskedFields else {
             throw TenancyRefusal.conflict(.busy, "topic '\(before.name)' was changed meanwhile: ask again")
         }
-        try await planner.sqlService.tableAccess.requireUnchanged(bound.lookups.values, for: request.account)
+        try await bound.lookups.requireUnchanged()
     }
 
     private func warnings(about slice: DerivedSlice, of bound: BoundQuery) -> [String] {
         let input = bound.input
         var warnings = bound.unspelledNames.warning.map { [$0] } ?? []
-        warnings += bound.definition.encryption?.warnings ?? []
+        warnings += (bound.definition.encryption?.warnings ?? []) + bound.lookups.warnings
         if !input.named.isMasked, !input.named.topic.maskedFields.isEmpty {
             warnings.append("The preview reads masked fields as blanks. The derived topic reads their values.")
         }

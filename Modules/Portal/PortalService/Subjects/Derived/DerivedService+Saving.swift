@@ -20,7 +20,10 @@ extension DerivedService {
         let request = try request(for: new, of: tenant, in: environment, by: account)
         let bound = try await planner.bind(request)
         try await tenantService.claimName(of: tenant, in: request.cluster, by: account)
-        var view = try await prepared(store.change(creation(of: bound, request)))
+        let decision = try await creation(of: bound, request)
+        let notes = try await keepLookups(of: bound, request)
+        var view = try await prepared(store.change(decision))
+        view.warnings += notes
         if let warning = bound.unspelledNames.warning { view.warnings.append(warning) }
         return view
     }
@@ -42,7 +45,10 @@ extension DerivedService {
                     bound.definition.registered, as: .value, of: present.topic, in: present.environment, by: account)
             }
         }
-        return try await prepared(store.change(decision))
+        let notes = try await keepLookups(of: bound, request)
+        var view = try await prepared(store.change(decision))
+        view.warnings += notes
+        return view
     }
 
     /// Makes the checks of `create`, or those of `edit` if the name exists.
@@ -74,6 +80,22 @@ extension DerivedService {
             cluster: try self.environment(environment), account: account)
     }
 
+    /// Switches on the current states that the worker is going to join.
+    ///
+    /// - Returns: A sentence for each.
+    private func keepLookups(of bound: BoundQuery, _ request: DerivedPlanner.Request) async throws -> [String] {
+        var notes: [String] = []
+        for topic in bound.lookups.unkeptStates {
+            // The query is bound to the columns that the table has, or that a new one gets by default.
+            let isNew = try await store.read { try $0.lake.table(of: topic) == nil }
+            try await planner.lakeService.switchOn(
+                topic.name, in: request.cluster.name, lagSeconds: nil,
+                options: LakeOptions(current: true, infersColumns: isNew ? true : nil), by: request.account)
+            notes.append("Topic '\(topic.name)' now has a table with its current state, which the query joins.")
+        }
+        return notes
+    }
+
     private func prepared(_ derived: DerivedTopic) async throws -> DerivedTopicView {
         try await preparation(in: environment(derived.environment)).finish(derived.id)
         return try await view(of: derived)
@@ -86,6 +108,7 @@ extension DerivedService {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
         try bound.requireUnmatchedFound()
+        try bound.requireOwnOrKeptLookups(of: request.tenant)
         let cluster = request.cluster
         try await cluster.identities.requirePasswords("the worker of a derived topic can log in only with a key")
         let derived = DerivedTopic(
@@ -121,6 +144,7 @@ extension DerivedService {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
         try bound.requireUnmatchedFound()
+        try bound.requireOwnOrKeptLookups(of: request.tenant)
         let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
             let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)
             if let output = try draft.find(OwnedTopic.self, edited.id) {
@@ -182,6 +206,15 @@ extension DerivedDefinition {
 }
 
 extension BoundQuery {
+    /// A table is on its owner's bill, so no other team can switch it on.
+    fileprivate func requireOwnOrKeptLookups(of tenant: String) throws(TenancyRefusal) {
+        guard let topic = lookups.unkeptStates.first(where: { $0.tenant != tenant }) else { return }
+        throw .invalid(
+            field: "query",
+            "joins the current state of '\(topic.name)', which no worker keeps. Ask team \(topic.tenant) to run "
+                + "'myelin table create \(topic.name) --current'", validValue: "")
+    }
+
     fileprivate func requireUnmatchedFound() throws(TenancyRefusal) {
         guard analysis.hidesUnmatched else { return }
         throw .invalid(

@@ -17,10 +17,17 @@ struct QueriedTopic: Sendable {
     var table: IcebergTable?
     /// Nil if the table answers alone.
     var tail: TailRows?
-    /// Why a table of all records answers alone, as a clause.
+    /// Why the table answers alone, as a clause.
     var delay: String?
+    /// Nil unless the name is that of a current state.
+    var state: QueriedState?
 
-    var schema: IcebergSchema { tail?.columns.schema ?? table?.metadata.schema ?? IcebergSchema(fields: []) }
+    var schema: IcebergSchema {
+        state?.live?.schema ?? tail?.columns.schema ?? table?.metadata.schema ?? IcebergSchema(fields: [])
+    }
+
+    /// Whether it has all records that were committed before the query began.
+    var isComplete: Bool { tail != nil || state?.isComplete == true }
     var recordCount: Int64 { (filled?.head.recordCount ?? 0) + Int64(tail?.recordCount ?? 0) }
     var errorCount: Int64 { (filled?.head.errorCount ?? 0) + Int64(tail?.errorCount ?? 0) }
 

@@ -39,6 +39,9 @@ struct QueryTables: Sendable {
     /// Whatever has seen these tables has to end once `SQLService.isCurrent` denies one of these.
     var editions: Set<TableCache.Edition> { Set(sources.flatMap(\.editions)) }
 
+    /// The topics whose current state it reads, and of which no worker keeps one.
+    var unkeptStates: [OwnedTopic] { sources.filter { $0.state?.isKept == false }.map(\.topic) }
+
     private var lacking: [FieldsWithoutColumns] {
         sources.compactMap { FieldsWithoutColumns(of: $0.name.description, $0.schema, errorCount: $0.errorCount) }
     }
@@ -57,26 +60,25 @@ struct QueryTables: Sendable {
                 throw access.refusal(ofLong: source, recordCount: nil, isBounded: false)
             }
         }
-        let selections = sources.map { source in
-            source.filled.flatMap { entry in
-                source.table.map { TableCache.Selection(from: $0, of: entry, named: source.name, by: plan) }
-            }
+        let selections = sources.map { source -> [TableCache.Selection] in
+            if let live = source.state?.live { return source.selections(of: live) }
+            guard let entry = source.filled, let table = source.table else { return [] }
+            return [TableCache.Selection(from: table, of: entry, named: source.name, by: plan)]
         }
-        var local: [LocalTable] = []
-        if case let wanted = selections.compactMap(\.self), !wanted.isEmpty {
-            local = try await access.fetching(until: end, in: cluster) {
-                try await access.cache.lend(wanted, for: loan, at: access.clock.uptime)
-            }
-        }
-        for (source, selection) in zip(sources, selections) {
-            var table = selection == nil ? LocalTable(schema: source.schema, files: []) : local.removeFirst()
-            if let tail = source.tail {
+        var local = try await access.lend(selections.flatMap(\.self), for: loan, until: end, in: cluster)
+        for (source, own) in zip(sources, selections) {
+            let lent = own.map { _ in local.removeFirst() }
+            var table = lent.first ?? LocalTable(schema: source.schema, files: [])
+            if let live = source.state?.live {
+                let (history, basis) = live.parts(lent)
+                table = live.table(of: history, on: basis)
+            } else if let tail = source.tail {
                 table = table.adding(
                     tail.files, openLines: tail.openLines, as: tail.columns.schema, stored: tail.columns.stored,
                     omitted: source.omitted)
             }
             tables[source.name] = table
-            byteCounts.append((selection?.byteCount ?? 0) + Int64(source.tail?.byteCount ?? 0))
+            byteCounts.append(own.reduce(Int64(source.tail?.byteCount ?? 0)) { $0 + $1.byteCount })
         }
         return Lent(tables: tables, byteCounts: byteCounts)
     }
@@ -124,26 +126,35 @@ struct QueryTables: Sendable {
         zip(sources, lent.byteCounts).map { source, byteCount in
             .init(
                 name: source.name.description, topic: source.topic.name,
-                completeUntil: (source.tail == nil ? source.entry?.completeUntil : start).map(Moment.init),
+                completeUntil: (source.isComplete ? start : source.entry?.completeUntil).map(Moment.init),
                 records: source.recordCount,
                 sizeBytes: (source.filled?.head.byteCount ?? 0) + Int64(source.tail?.byteCount ?? 0),
                 scannedBytes: byteCount)
         }
     }
 
-    func warnings(about check: ColumnCheck, giving columns: [String]) throws -> [String] {
+    /// Those that hold whatever the query reads.
+    var warnings: [String] {
         var warnings: [String] = []
         for source in sources {
             if let delay = source.delay, let time = source.entry?.completeUntil {
                 warnings.append(
                     "\(source.name): The answer is complete only until \(Moment(time).text), because \(delay).")
             }
+            // The table of a state that a worker keeps shows this count.
+            if let state = source.state, !state.isKept, let count = state.live?.skippedCount, count > 0 {
+                warnings.append("\(source.name): It leaves out records that have no key or cannot be read: \(count).")
+            }
             guard source.errorCount > 0 else { continue }
             warnings.append(
                 "\(source.name): \(Wording.count(source.errorCount, "record was", plural: "records were")) not read in "
                     + "full. See _partition, _offset and _error where _error is not null.")
         }
-        return warnings + (try lacking.compactMap { try $0.warning(about: check, giving: columns) })
+        return warnings
+    }
+
+    func warnings(about check: ColumnCheck, giving columns: [String]) throws -> [String] {
+        warnings + (try lacking.compactMap { try $0.warning(about: check, giving: columns) })
     }
 
     private func named<Value>(_ value: (QueriedTopic) -> Value) -> [TableName: Value] {
@@ -156,8 +167,8 @@ extension SQLService {
 
     /// - Parameter resources: Gets the topics for the audit log, also those that the account may not read.
     func tables(
-        of query: Query, during slot: QuerySlot, in cluster: ClusterEnvironment, for account: Account,
-        noting resources: inout [String]
+        of query: Query, by member: SessionPool.Member, during slot: QuerySlot, in cluster: ClusterEnvironment,
+        for account: Account, noting resources: inout [String]
     ) async throws -> QueryTables {
         let start = clock.now
         let opener = TopicOpener(
@@ -177,7 +188,12 @@ extension SQLService {
         if !sources.isEmpty { try await recordService.confirm(sources.map(\.topic.name), in: cluster) }
         var sampled: [Int] = []
         for (index, source) in sources.enumerated() {
-            let (begun, isSample) = try await opener.begin(opener.find(source.name, known: source.topic))
+            let found = try await opener.find(source.name, known: source.state == nil ? source.topic : nil)
+            guard found.state == nil else {
+                sources[index] = try await opener.open(state: found, by: member, during: slot)
+                continue
+            }
+            let (begun, isSample) = try await opener.begin(found)
             sources[index] = begun
             if isSample { sampled.append(index) }
         }
@@ -210,21 +226,25 @@ extension SQLService {
         try await tableAccess.isCurrent(editions, for: account)
     }
 
-    /// All files of tables that are served, until the loan ends. The account pays for them as for a query.
-    func lend(
-        _ entries: [TableName: LakeEntry], for loan: TableCache.Loan, during slot: QuerySlot,
-        in cluster: ClusterEnvironment, to account: Account
-    ) async throws -> [TableName: LocalTable] {
-        let cache = try requireState().cache
-        return try await tableAccess.fetching(until: slot.end, in: cluster) {
-            var selections: [TableCache.Selection] = []
-            for (name, entry) in entries {
-                let table = try await cache.table(of: entry, at: clock.uptime)
-                selections.append(TableCache.Selection(from: table, of: entry, named: name, by: QueryPlan()))
-            }
-            let local = try await cache.lend(selections, for: loan, at: clock.uptime)
-            await lakeService.meter(selections.map { ($0.entry.topic, $0.byteCount) }, by: account)
-            return Dictionary(uniqueKeysWithValues: zip(entries.keys, local))
+    /// The current states that a derived topic joins, as a query that begins now would read them. The caller has had
+    /// the cluster confirm their topics' protection.
+    func states(_ names: [TableName], during slot: QuerySlot, in cluster: ClusterEnvironment, for account: Account)
+        async throws -> QueryTables
+    {
+        let start = clock.now
+        let opener = TopicOpener(
+            access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
+            mayRead: { _ in true })
+        // The session is in no pool, and ends with this call.
+        let session = QuerySession(slot.duckDB, scratchFolder: state.cache.folder)
+        let member = SessionPool.Member(session, of: .tables, for: account, in: cluster.name)
+        var sources: [QueriedTopic] = []
+        for name in names {
+            let found = try await opener.find(name)
+            guard found.state != nil else { throw TenancyRefusal.notFound("current state", name: name.description) }
+            sources.append(try await opener.open(state: found, by: member, during: slot))
         }
+        return QueryTables(
+            sources: sources, access: tableAccess, cluster: cluster, account: account, start: start, end: slot.end)
     }
 }

@@ -66,7 +66,9 @@ extension SQLService {
         } catch is ClusterTrouble where found.filled != nil {
             // The table's own columns need no broker.
         }
-        guard found.filled != nil else { throw tableAccess.refusal(ofLong: found, recordCount: nil, isBounded: false) }
+        guard found.filled != nil, found.state == nil || found.entry?.isCurrentState == true else {
+            throw tableAccess.refusal(ofLong: found, recordCount: nil, isBounded: false)
+        }
         return try await opener.withTable(found)
     }
 }

@@ -165,7 +165,8 @@ package struct SQLService: SubjectService {
         guard query.tables.count <= Self.tableCountMax else {
             throw DuckDBFault.refused("a query reads at most \(Self.tableCountMax) tables")
         }
-        let tables = try await tables(of: query, during: slot, in: cluster, for: account, noting: &resources)
+        let tables = try await tables(
+            of: query, by: member, during: slot, in: cluster, for: account, noting: &resources)
         member.note(tables.editions)
         guard form != .description else { return try await describe(query, written: text, on: tables, limits) }
         let spool = form.isSpooled ? try spool(for: account) : nil

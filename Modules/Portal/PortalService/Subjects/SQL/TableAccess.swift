@@ -67,6 +67,17 @@ struct TableAccess: Sendable {
         }
     }
 
+    /// - Parameter end: An uptime.
+    func lend(
+        _ selections: [TableCache.Selection], for loan: TableCache.Loan, until end: Duration,
+        in cluster: ClusterEnvironment
+    ) async throws -> [LocalTable] {
+        guard !selections.isEmpty else { return [] }
+        return try await fetching(until: end, in: cluster) {
+            try await cache.lend(selections, for: loan, at: clock.uptime)
+        }
+    }
+
     func fetching<Value: Sendable>(
         until end: Duration, in cluster: ClusterEnvironment, _ fetch: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {

@@ -66,6 +66,11 @@ final class TableCache: Sendable {
             }
         }
 
+        /// For files that the query needs whatever its plan is.
+        init(entry: LakeEntry, schema: IcebergSchema, files: [DataFile]) {
+            (self.entry, self.schema, self.files) = (entry, schema, files)
+        }
+
         var byteCount: Int64 { files.reduce(0) { $0 + Int64($1.byteCount) } }
     }
 
@@ -84,7 +89,7 @@ final class TableCache: Sendable {
         /// By the file's URL.
         var copies: [String: Copy] = [:]
         /// The versions that were read last, so that a query reads only new manifests.
-        var tables: [FileEdition: (table: IcebergTable, usedAt: Duration)] = [:]
+        var tables: [FileEdition: (table: IcebergTable, usedAt: Duration, basis: IcebergTable?)] = [:]
         /// Freeing a file takes time, so that happens outside the lock.
         var dropped: [Copy] = []
 
@@ -164,7 +169,7 @@ final class TableCache: Sendable {
         let table = try await access.files.table(at: url, reusing: contents.withLock { $0.tables[edition]?.table })
         try entry.requireMigrated(table.metadata.schema)
         contents.withLock { contents in
-            contents.tables[edition] = (table, now)
+            contents.tables[edition] = (table, now, contents.tables[edition]?.basis)
             if contents.tables.count > Self.tableCountMax,
                 let oldest = contents.tables.min(by: { $0.value.usedAt < $1.value.usedAt })
             {
@@ -172,6 +177,15 @@ final class TableCache: Sendable {
             }
         }
         return table
+    }
+
+    /// The basis of a current state that is served.
+    func basis(of entry: LakeEntry) async throws -> IcebergTable {
+        let (files, edition) = (try LakeAccess.require(access).files, FileEdition(entry))
+        let url = files.url(of: entry.head.current?.basisFile ?? "")
+        let basis = try await files.table(at: url, reusing: contents.withLock { $0.tables[edition]?.basis })
+        contents.withLock { $0.tables[edition]?.basis = basis }
+        return basis
     }
 
     /// Returns the copies by their files' URLs.

@@ -19,7 +19,7 @@ internal import WireProtocol
 struct TopicOpener: Sendable {
     /// A query that would have to read more is first planned, because it may need only the latest records.
     private static let unplannedCountMax: Int64 = 20_000
-    private static let commitPause = Duration.milliseconds(50)
+    static let commitPause = Duration.milliseconds(50)
 
     let access: TableAccess
     let cluster: ClusterEnvironment
@@ -28,9 +28,9 @@ struct TopicOpener: Sendable {
     /// An uptime.
     let end: Duration
     /// Whether the caller may read a top-level column.
-    let mayRead: @Sendable (String) -> Bool
+    var mayRead: @Sendable (String) -> Bool
 
-    private var clock: PortalClock { access.clock }
+    var clock: PortalClock { access.clock }
 
     /// The rows of a name, without its table's files or its tail.
     ///
@@ -39,7 +39,9 @@ struct TopicOpener: Sendable {
     func find(_ name: TableName, known: OwnedTopic? = nil) async throws -> QueriedTopic {
         if let found = try await look(for: name, known: known) { return found }
         // A client may have created the topic a moment ago.
-        let spellings = [LakeName.identifier(name.description), name.name]
+        let spellings = [LakeName.identifier(name.description), name.name].flatMap {
+            [$0, QueriedState.baseName(of: $0) ?? $0]
+        }
         let lengths = Set(spellings.map(\.utf8.count))
         let listed = try? await cluster.ask { try await $0.topics().map(\.name) }
         for topic in listed ?? [] where lengths.contains(topic.utf8.count) {
@@ -56,6 +58,7 @@ struct TopicOpener: Sendable {
     private func look(for name: TableName, known: OwnedTopic?) async throws -> QueriedTopic? {
         let region = access.lakeService.access?.region
         return try await access.store.read { rows in
+            if let state = try state(named: name, rows) { return state }
             let entry = try rows.lake.entry(named: name.description, in: cluster.name)
             var topic = entry?.topic
             if topic == nil, let known, try rows.lake.table(of: known) == nil {
@@ -66,7 +69,6 @@ struct TopicOpener: Sendable {
             }
             guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
             if let entry { try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead) }
-            if entry?.isCurrentState == true { try entry?.requireCommit() }
             return QueriedTopic(name: name, topic: topic, entry: entry)
         }
     }
@@ -98,13 +100,14 @@ struct TopicOpener: Sendable {
         }
     }
 
-    /// - Parameter isExact: Whether the caller reads the rows, and not only their columns.
+    /// - Parameter isExact: Whether the caller reads the rows, and not only their columns. Those of a current state
+    ///   need `open(state:by:during:)`.
     /// - Throws: Of `TailRefusal`, only `tooLong`.
     func open(_ found: QueriedTopic, _ range: TailRange, isExact: Bool = true) async throws -> QueriedTopic {
+        guard found.state == nil else { return try await columns(ofState: found, range) }
         var source = found
         while true {
             source = try await withTable(source)
-            guard source.entry?.isCurrentState != true else { return source }
             let obstacle: String
             do {
                 let tail = try await self.tail(range, of: source)
@@ -126,6 +129,7 @@ struct TopicOpener: Sendable {
 
     func withTable(_ found: QueriedTopic) async throws -> QueriedTopic {
         var source = QueriedTopic(name: found.name, topic: found.topic, entry: found.entry, table: found.table)
+        source.state = found.state
         guard source.table == nil, let entry = source.filled else { return source }
         let cache = access.cache
         source.table = try await access.fetching(until: end, in: cluster) {
@@ -134,7 +138,7 @@ struct TopicOpener: Sendable {
         return source
     }
 
-    private func tail(_ range: TailRange, of source: QueriedTopic) async throws -> TailRows {
+    func tail(_ range: TailRange, of source: QueriedTopic, keySecret: UInt128? = nil) async throws -> TailRows {
         let (cache, store) = (access.cache, access.store)
         var table: TailSource.Table?
         if let entry = source.entry { table = try await store.read { try TailSource.Table(entry, $0) } }
@@ -142,11 +146,12 @@ struct TopicOpener: Sendable {
         let parquet = ParquetFiles(
             duckDB, in: cache.folder, memoryBytes: cache.settings[.sqlMemoryBytes],
             timeoutMilliseconds: cache.settings[.sqlTimeoutMilliseconds])
-        let origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) {
+        var origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) {
             origins in
             try await store.read { try TailEdition(ofTopic: source.topic.id, origins: origins, $0) }
         }
-        return try await firstToEnd {
+        origin.keySecret = keySecret
+        return try await firstToEnd { [origin] in
             do { return try await cache.tails.rows(range, of: origin, at: clock.uptime) } catch is ClientError {
                 throw TailRefusal.unreadable("its brokers do not tell its offsets")
             }
@@ -157,7 +162,7 @@ struct TopicOpener: Sendable {
     }
 
     /// A column that the caller may read, and that only the table's worker can get right.
-    private func unsettledColumn(in tail: TailRows, of source: QueriedTopic) throws -> String? {
+    func unsettledColumn(in tail: TailRows, of source: QueriedTopic) throws -> String? {
         let split = tail.columns.splits.first { $0.contains { mayRead(String($0.prefix { $0 != "." })) } }
         guard let split, source.table == nil else {
             return split?.first ?? tail.columns.unsettled.filter(mayRead).min()
@@ -186,7 +191,7 @@ struct TopicOpener: Sendable {
         throw refusal
     }
 
-    private func unreadable(_ source: QueriedTopic, because cause: String) -> ClusterTrouble {
+    func unreadable(_ source: QueriedTopic, because cause: String) -> ClusterTrouble {
         .unable(environment: cluster.name, because: "SQL does not get the records of '\(source.topic.name)': \(cause)")
     }
 }

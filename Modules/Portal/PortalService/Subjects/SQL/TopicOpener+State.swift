@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeTail
+internal import Primitives
+internal import ServiceSettings
+internal import Settings
+internal import Tenancy
+
+// Opens the current state of a topic, with all changes that were committed before the query began.
+extension TopicOpener {
+    private enum Attempt {
+        case opened(QueriedTopic)
+        /// Only a worker can go on. The cause is a clause, and `ends` are those of the tail if that was read.
+        case blocked(cause: String, ends: [Offset]? = nil, needsState: Bool = true)
+    }
+
+    /// The topics without a table hash their keys by it. No query sees those hashes.
+    private static let keySecret = UInt128.random(in: 0 ... .max)
+
+    /// Nil unless the name is that of a current state.
+    func state(named name: TableName, _ rows: StoredRows) throws -> QueriedTopic? {
+        guard let (state, topic) = try QueriedState.named(name.description, in: cluster.name, rows) else { return nil }
+        guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
+        let region = access.lakeService.access?.region
+        var entry = state.history?.currentState
+        if let entry { try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead) }
+        if entry?.head.metadataFile == nil, let history = state.history {
+            // The columns of a change stream's state are not the top-level ones of its history.
+            try rows.requireServed(history, to: account, inRegion: region) { _ in true }
+            entry = history
+        }
+        return QueriedTopic(name: name, topic: topic, entry: entry, state: state)
+    }
+
+    /// The state with the columns that a query has now, and not for reading its rows.
+    ///
+    /// - Throws: Of `TailRefusal`, only `tooLong`.
+    func columns(ofState found: QueriedTopic, _ range: TailRange) async throws -> QueriedTopic {
+        var source = try await withTable(found)
+        do {
+            let (history, committed) = try await parts(of: source)
+            let tail = try await tail(range, of: history, keySecret: Self.keySecret)
+            source.state?.live = LiveState(tail, after: history.table, history.entry?.head, on: committed)
+        } catch TailRefusal.tableLacksMask, TailRefusal.tableIsApart, TailRefusal.waiting, TailRefusal.unreadable {
+            // The committed state has columns too.
+        }
+        guard source.state?.live != nil || source.entry?.isCurrentState == true else {
+            throw unreadable(source, because: "the columns of its current state are not known yet")
+        }
+        return source
+    }
+
+    /// Where the newest changes cannot be put on top, it has the worker commit them. If that takes more than half of the
+    /// query's time, a committed state answers alone and says why.
+    ///
+    /// - Parameter member: Its session examines the newest changes.
+    func open(state found: QueriedTopic, by member: SessionPool.Member, during slot: QuerySlot) async throws
+        -> QueriedTopic
+    {
+        let patience = clock.uptime + (end - clock.uptime) / 2
+        var (source, goal) = (found, [Offset]?.none)
+        while true {
+            source = try await withTable(source)
+            switch try await attempt(source, upTo: goal, by: member, during: slot) {
+            case .opened(let opened): return opened
+            case .blocked(let cause, let ends, let needsState):
+                goal = goal ?? ends
+                guard source.state?.isKept == true || !needsState else { throw refusal(of: source, because: cause) }
+                guard let next = try await nextCommit(of: source, until: patience) else {
+                    return try alone(source, because: cause)
+                }
+                source = next
+            }
+        }
+    }
+
+    /// - Parameter goal: The ends of the topic at some time since the query began.
+    private func attempt(
+        _ found: QueriedTopic, upTo goal: [Offset]?, by member: SessionPool.Member, during slot: QuerySlot
+    ) async throws -> Attempt {
+        var source = found
+        source.state?.isComplete = true
+        let (history, committed) = try await parts(of: found)
+        if let goal, committed?.reaches(goal) == true { return .opened(source) }
+        let tail: TailRows
+        do {
+            tail = try await self.tail(.whole(), of: history, keySecret: Self.keySecret)
+        } catch let refusal as TailRefusal {
+            switch refusal {
+            case .tooLong: return .opened(try await tooLong(found))
+            case .tableLacksMask: return .blocked(cause: "its topic has a new mask", needsState: false)
+            case .tableIsApart(let cause), .waiting(let cause): return .opened(try alone(found, because: cause))
+            case .unreadable(let cause): throw unreadable(found, because: cause)
+            }
+        }
+        guard var live = LiveState(tail, after: history.table, history.entry?.head, on: committed) else {
+            return .blocked(cause: "its table has no hashes of its keys yet", ends: tail.ends)
+        }
+        if live.hasBasis, live.changeCount == 0 { return .opened(source) }
+        guard live.changeCount <= access.cache.settings[.sqlTailRecordCountMax] else {
+            return .opened(try await tooLong(found))
+        }
+        var reader = self
+        if live.isChangeStream { reader.mayRead = { _ in true } }
+        if let column = try reader.unsettledColumn(in: tail, of: history) {
+            let cause = "new records have changed the type of its column \(column)"
+            return .blocked(cause: cause, ends: tail.ends, needsState: false)
+        }
+        source.tail = tail
+        member.note(Set(source.editions))
+        let loan = TableCache.Loan()
+        defer { loan.end() }
+        let (files, basis) = live.parts(
+            try await access.lend(source.selections(of: live), for: loan, until: end, in: cluster))
+        let obstacle = try await live.examine(files, on: basis, in: member.session) {
+            slot.limits(rowCountMax: 1, byteCountMax: 1 << 20)
+        }
+        if let obstacle { return .blocked(cause: obstacle, ends: tail.ends) }
+        source.state?.live = live
+        return .opened(source)
+    }
+
+    /// The history as a query of it would open it, and the state that a worker has committed.
+    private func parts(of source: QueriedTopic) async throws -> (QueriedTopic, LiveState.Committed?) {
+        var history = QueriedTopic(name: source.name, topic: source.topic, entry: source.state?.history)
+        history = try await withTable(history)
+        guard let entry = source.filled, entry.isCurrentState, let served = source.table else { return (history, nil) }
+        let cache = access.cache
+        let basis = try await access.fetching(until: end, in: cluster) { try await cache.basis(of: entry) }
+        return (history, LiveState.Committed(served: served, basis: basis))
+    }
+
+    /// Asks the worker to read now, and waits until the history or the state has another version; nil if neither has.
+    private func nextCommit(of source: QueriedTopic, until patience: Duration) async throws -> QueriedTopic? {
+        guard let head = source.state?.history?.head else { return nil }
+        try await access.store.change { try $0.demandCommit(of: head.id) }
+        while clock.uptime + Self.commitPause < patience {
+            let next = try await find(source.name)
+            guard let now = next.state?.history, now.head.metadataFile == head.metadataFile,
+                now.head.maskedFields == head.maskedFields, now.head.current?.servedFile == head.current?.servedFile
+            else { return next }
+            guard now.lease?.isLive(at: clock.now) == true, now.head.state != .stopped, now.head.current?.trouble == nil
+            else { break }
+            try await clock.sleep(for: Self.commitPause)
+        }
+        return nil
+    }
+
+    private func tooLong(_ source: QueriedTopic) async throws -> QueriedTopic {
+        let limit = access.cache.settings[.sqlTailRecordCountMax]
+        let cause =
+            "a query puts at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB on top "
+            + "of what a worker has computed"
+        guard let head = source.state?.history?.head, source.state?.isKept == true else {
+            throw refusal(of: source, because: cause)
+        }
+        // The answer does not depend on it.
+        try? await access.store.change { try $0.demandCommit(of: head.id) }
+        return try alone(source, because: cause)
+    }
+
+    /// The committed state, which is right up to an earlier time.
+    private func alone(_ found: QueriedTopic, because cause: String) throws -> QueriedTopic {
+        guard found.entry?.isCurrentState == true else {
+            throw TenancyRefusal.conflict(
+                .busy, "table '\(found.name)' cannot be computed yet, because \(cause): ask again later")
+        }
+        var source = found
+        source.delay = cause
+        return source
+    }
+
+    /// For a state that no worker keeps.
+    private func refusal(of source: QueriedTopic, because cause: String) -> TenancyRefusal {
+        let rule =
+            "reads \(source.name), which needs a lake worker, because \(cause). Run 'myelin table create "
+            + "\(source.topic.name) --current', or query the records of '\(source.topic.name)' themselves"
+        return .invalid(field: "query", rule, validValue: "")
+    }
+}
