@@ -405,6 +405,7 @@ GROUPS: Groups = with_installations({
         part("current-state", current_state, 30, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
         part("database-model", database_model, 60, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
         part("connectors", interop("connectors"), 20, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
+        part("superset", interop("superset"), 15, Load.BUSY),
         part("lakehouse", lakehouse, 90, Load.BUSY, MICROMAMBA),
         part("kafka-differential", kafka_differential, 30, Load.BUSY, KAFKA),
         part("kafka-tools", kafka_tools, 20, Load.BUSY, KAFKA),

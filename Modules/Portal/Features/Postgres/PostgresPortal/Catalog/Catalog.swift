@@ -32,7 +32,8 @@ enum Catalog {
         }
     }()
 
-    private static let tables = Set(definitions.filter(\.isTable).map(\.name))
+    private static let helpers: Set = ["namespaces", "topics", "typed_columns", "relation_names"]
+    private static let tables = Set(definitions.filter(\.isTable).map(\.name)).subtracting(helpers)
 
     static func isSystem(_ namespace: String) -> Bool { namespace == "pg_catalog" || namespace == "information_schema" }
 
@@ -54,11 +55,5 @@ enum Catalog {
             uses.formUnion(definition.words)
         }
         return (statements.reversed(), uses)
-    }
-
-    /// Of a topic's name in SQL.
-    static func parts(of fullName: String) -> (namespace: String, name: String) {
-        let dot = fullName.utf8.firstIndex(of: UInt8(ascii: ".")) ?? fullName.endIndex
-        return (String(fullName[..<dot]), String(fullName[dot...].dropFirst()))
     }
 }

@@ -44,8 +44,8 @@ struct ColumnDemand {
             let relaxed = Self.relaxed(part[start..<(end ?? part.endIndex)])
             let count = part.count { Self.columnTable($0) != nil }
             if count > 0 {
-                let own = relaxed.flatMap { count == 1 ? [Token(.verbatim, "SELECT DISTINCT topic_place")] + $0 : nil }
-                selects.append([own, fallback].compactMap(\.self))
+                let outputs = Token(.verbatim, "SELECT DISTINCT unnest(list_value(*COLUMNS('^topic_place')))")
+                selects.append(relaxed.map { [[outputs] + $0, fallback].compactMap(\.self) } ?? [])
             }
             var inner = fallback
             if let relaxed, count == 0 {
@@ -54,13 +54,18 @@ struct ColumnDemand {
                 inner = [Token(.verbatim, "SELECT topic_place FROM temp.topics WHERE EXISTS"), rows]
             }
             // An aggregate gives a row without any input, so the outputs of such a SELECT are computed in any case.
-            let hasAggregate = part[..<start].contains {
-                ["count", "min", "max", "sum", "array_agg", "string_agg", "bool_or", "bool_and"].contains($0.key)
-            }
+            let hasAggregate = Self.hasAggregate(part[..<start])
             for index in part.indices where part[index].kind == .group {
                 let isOutput = index < start && part.first?.key != "with" && !hasAggregate
                 add(part[index].children, fallback: isOutput ? inner : fallback)
             }
+        }
+    }
+
+    private static func hasAggregate(_ outputs: some Sequence<Token>) -> Bool {
+        outputs.contains {
+            ["count", "min", "max", "sum", "bool_or", "bool_and"].contains($0.key) || $0.key.hasSuffix("_agg")
+                || $0.children.key(at: 0) != "select" && hasAggregate($0.children)
         }
     }
 
@@ -87,7 +92,8 @@ struct ColumnDemand {
             if let table = columnTable(token) {
                 let next = clauses[index...].first
                 let hasAlias = next?.name != nil && !joinWords.union(["on", "where"]).contains(next?.key ?? "")
-                let rows = "(SELECT topic_place, \(keys[table] ?? "") FROM temp.topics, temp.login)"
+                let rows =
+                    "(SELECT topic_place AS topic_place_\(index), \(keys[table] ?? "") FROM temp.topics, temp.login)"
                 result.append(Token(.verbatim, hasAlias ? rows : "\(rows) AS \"\(table)\""))
                 continue
             }

@@ -2,7 +2,7 @@
 
 -- PostgreSQL 15's catalog, in DuckDB's SQL. A statement gets the definitions that it needs, in this order, and they end
 -- with it. So a definition must follow those that it uses. CatalogContents.swift makes the tables `login`, `settings`,
--- `types`, `namespaces`, `topics` and `topic_columns`.
+-- `types`, `topic_names` and `topic_columns`.
 --
 -- A macro's argument is pasted into its body. Its subqueries therefore use no table alias and no name of a column of
 -- PostgreSQL's catalog, which would capture a name in the argument.
@@ -81,8 +81,6 @@ CREATE TEMP VIEW pg_tablespace AS
 CREATE TEMP VIEW pg_am AS SELECT 2::oid AS oid, 'heap' AS amname, 'heap_tableam_handler' AS amhandler, 't' AS amtype;
 CREATE TEMP MACRO pg_get_userbyid(id) AS (SELECT login_user FROM login);
 CREATE TEMP MACRO as_regrole(x text) AS 10::oid, (x) AS pg_get_userbyid(x);
-CREATE TEMP MACRO current_schemas(implicit) AS
-    (SELECT if(implicit, ['pg_catalog'], []) || login_schemas FROM login);
 CREATE TEMP MACRO pg_encoding_to_char(id) AS 'UTF8';
 CREATE TEMP MACRO pg_is_in_recovery() AS false;
 -- A connection has no process of its own.
@@ -90,10 +88,31 @@ CREATE TEMP MACRO pg_backend_pid() AS NULL::int4;
 
 -- Topics.
 
+-- An OID depends only on the name, so it is the same on every portal and after a restart. Some drivers read it as a
+-- signed integer. If two names collide, the later one gets an OID from a lower range.
+CREATE TEMP MACRO hashed_id(x) AS (1 << 30) + (md5_number_lower(x) % (1 << 30))::oid;
+CREATE TEMP TABLE namespaces AS
+    SELECT CASE name WHEN 'pg_catalog' THEN 11 WHEN 'public' THEN 2200 WHEN 'information_schema' THEN 13000
+        ELSE if(row_number() OVER (PARTITION BY hashed_id(name) ORDER BY name) = 1, hashed_id(name),
+            16384 + row_number() OVER (ORDER BY name)) END AS namespace_id, name AS namespace_name
+    FROM (SELECT split_part(full_name, '.', 1) AS name FROM topic_names
+        UNION SELECT unnest(['pg_catalog', 'public', 'information_schema']))
+    ORDER BY name;
+-- A topic hides those of its name that come later on the search path. The default path hides none that it lacks.
+CREATE TEMP TABLE topics AS
+    SELECT topic_place,
+        if(topic_place = min(topic_place) OVER (PARTITION BY hashed), hashed, 16384 + topic_place) AS topic_id,
+        topic_namespace, topic_name,
+        coalesce(coalesce(step, 0) = min(step) OVER (PARTITION BY topic_name), has_default_path) AS topic_is_visible
+    FROM (SELECT topic_names.rowid - min(topic_names.rowid) OVER () AS topic_place, hashed_id(full_name) AS hashed,
+        split_part(full_name, '.', 1) AS topic_namespace, full_name[len(topic_namespace) + 2:] AS topic_name,
+        list_position(string_split(login_path, ','), topic_namespace) AS step, has_default_path FROM topic_names, login)
+    ORDER BY topic_place;
+
 CREATE TEMP VIEW pg_namespace AS
     SELECT namespace_id AS oid, namespace_name AS nspname, 10::oid AS nspowner, NULL::text[] AS nspacl FROM namespaces;
 CREATE TEMP VIEW pg_class AS
-    SELECT topic_id AS oid, topic_name AS relname, topic_namespace_id AS relnamespace, 0::oid AS reltype,
+    SELECT topic_id AS oid, topic_name AS relname, namespace_id AS relnamespace, 0::oid AS reltype,
         0::oid AS reloftype, 10::oid AS relowner, 2::oid AS relam, 0::oid AS relfilenode, 0::oid AS reltablespace,
         0 AS relpages, -1::float4 AS reltuples, 0 AS relallvisible, 0::oid AS reltoastrelid, false AS relhasindex,
         false AS relisshared, 'p' AS relpersistence, 'r' AS relkind, NULL::int2 AS relnatts, 0::int2 AS relchecks,
@@ -101,15 +120,18 @@ CREATE TEMP VIEW pg_class AS
         false AS relforcerowsecurity, true AS relispopulated, 'd' AS relreplident, false AS relispartition,
         0::oid AS relrewrite, 0::oid AS relfrozenxid, 0::oid AS relminmxid, NULL::text[] AS relacl,
         NULL::text[] AS reloptions, NULL::text AS relpartbound
-    FROM topics;
+    FROM topics JOIN namespaces ON namespace_name = topic_namespace;
+CREATE TEMP VIEW typed_columns AS
+    FROM topic_columns JOIN topics ON topic_place = column_topic_place JOIN types ON type_id = column_type_id, login
+    ORDER BY topic_place, column_number;
 CREATE TEMP VIEW pg_attribute AS
-    SELECT column_topic_id AS attrelid, column_name AS attname, type_id AS atttypid, -1 AS attstattarget,
+    SELECT topic_id AS attrelid, column_name AS attname, type_id AS atttypid, -1 AS attstattarget,
         byte_count AS attlen, column_number AS attnum, (category = 'A')::int4 AS attndims, -1 AS attcacheoff,
         column_modifier AS atttypmod, byte_count BETWEEN 1 AND 8 AS attbyval, 'i' AS attalign, 'p' AS attstorage,
         '' AS attcompression, false AS attnotnull, false AS atthasdef, false AS atthasmissing, '' AS attidentity,
         '' AS attgenerated, false AS attisdropped, true AS attislocal, 0 AS attinhcount, 0::oid AS attcollation,
         NULL::text[] AS attacl, NULL::text[] AS attoptions, NULL::text[] AS attfdwoptions, NULL::text[] AS attmissingval
-    FROM topic_columns JOIN types ON type_id = column_type_id;
+    FROM typed_columns;
 CREATE TEMP VIEW pg_tables AS
     SELECT topic_namespace AS schemaname, topic_name AS tablename, login_user AS tableowner, NULL::text AS tablespace,
         false AS hasindexes, false AS hasrules, false AS hastriggers, false AS rowsecurity
@@ -139,7 +161,7 @@ CREATE TEMP VIEW "columns" AS
         NULL::text AS domain_schema, NULL::text AS domain_name, login_database AS udt_catalog,
         'pg_catalog' AS udt_schema, type_name AS udt_name, 'NO' AS is_identity, NULL::text AS identity_generation,
         'NEVER' AS is_generated, NULL::text AS generation_expression, 'NO' AS is_updatable
-    FROM topic_columns JOIN topics ON topic_id = column_topic_id JOIN types ON type_id = column_type_id, login;
+    FROM typed_columns;
 CREATE TEMP VIEW table_privileges AS
     SELECT login_user AS grantor, login_user AS grantee, login_database AS table_catalog,
         topic_namespace AS table_schema, topic_name AS table_name, 'SELECT' AS privilege_type, 'NO' AS is_grantable,
@@ -147,16 +169,18 @@ CREATE TEMP VIEW table_privileges AS
     FROM topics, login;
 
 CREATE TEMP MACRO pg_table_is_visible(id) AS id::oid IN (SELECT topic_id FROM topics WHERE topic_is_visible);
+-- As in queries, quotes and letter case make no difference.
+CREATE TEMP MACRO relation_key(x) AS unqualified(lower(replace(x::text, '"', '')));
 CREATE TEMP VIEW relation_names AS
-    SELECT topic_id AS relation_id, [topic_namespace, topic_name] AS relation_path FROM topics
-    UNION ALL SELECT min(topic_id), [topic_name] FROM topics WHERE topic_is_visible
+    SELECT topic_id AS relation_id, topic_namespace || '.' || topic_name AS relation_name FROM topics
+    UNION ALL SELECT min(topic_id), topic_name FROM topics WHERE topic_is_visible
         GROUP BY topic_name HAVING count(*) = 1
-    UNION ALL SELECT id, [name] FROM (VALUES (1213, 'pg_tablespace'), (1247, 'pg_type'), (1249, 'pg_attribute'),
+    UNION ALL SELECT id, name FROM (VALUES (1213, 'pg_tablespace'), (1247, 'pg_type'), (1249, 'pg_attribute'),
         (1255, 'pg_proc'), (1259, 'pg_class'), (1260, 'pg_authid'), (1262, 'pg_database'), (2604, 'pg_attrdef'),
         (2606, 'pg_constraint'), (2615, 'pg_namespace'), (2618, 'pg_rewrite'), (2620, 'pg_trigger'),
         (3079, 'pg_extension')) AS catalog_tables(id, name);
 CREATE TEMP MACRO to_regclass(x) AS
-    (SELECT min(relation_id) FROM relation_names WHERE relation_path = parse_ident(unqualified(x)));
+    (SELECT min(relation_id) FROM relation_names WHERE relation_name = relation_key(x));
 -- A cast to `regclass` gives the OID of a name, and the name of an OID.
 CREATE TEMP MACRO as_regclass(x text) AS
     coalesce(try_cast(x AS oid), to_regclass(x),
@@ -170,8 +194,8 @@ CREATE TEMP MACRO as_regnamespace(x text) AS
 
 CREATE TEMP MACRO only_reads(privileges) AS regexp_matches(privileges, '(select|usage|connect)\s*(,|$)', 'i');
 CREATE TEMP MACRO has_table_privilege(x, privileges) AS only_reads(privileges) AND
-        (SELECT count(*) > 0 FROM relation_names
-        WHERE relation_id = coalesce(try_cast(x AS oid), to_regclass(x::text))),
+        (relation_key(x) IN (SELECT relation_name FROM relation_names)
+        OR coalesce(try_cast(x AS oid), 0) IN (SELECT relation_id FROM relation_names)),
     (who, x, privileges) AS has_table_privilege(x, privileges);
 CREATE TEMP MACRO has_any_column_privilege(x, privileges) AS has_table_privilege(x, privileges),
     (who, x, privileges) AS has_table_privilege(x, privileges);

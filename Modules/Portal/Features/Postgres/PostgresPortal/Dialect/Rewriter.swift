@@ -77,7 +77,7 @@ struct Rewriter {
         switch word {
         case "user" where isForCatalog, "current_user", "session_user", "current_role": Token.literal(settings.user)
         case "current_catalog": Token.literal(settings.database)
-        case "current_schema": settings.currentSchema.map(Token.literal) ?? "NULL"
+        case "current_schema": settings.currentSchemas.first.map(Token.literal) ?? "NULL"
         default: nil
         }
     }
@@ -90,6 +90,10 @@ struct Rewriter {
         case ("version", 0): return Token.literal("PostgreSQL \(SessionSettings.serverVersion) (Myelin, DuckDB's SQL)")
         case ("current_database", 0): return constant("current_catalog")
         case ("current_schema", 0): return constant(function)
+        case ("current_schemas", 1) where ["true", "false"].contains(inner.key(at: 0)):
+            let schemas = (inner[0].key == "true" ? ["pg_catalog"] : []) + settings.currentSchemas
+            return "CAST([\(schemas.map(Token.literal).joined(separator: ", "))] AS VARCHAR[])"
+        case ("json_build_object", _): return "json_object(\(inner.sql))"
         case ("current_setting", 1...2):
             if Self.isNull(arguments[0]) { return "CAST(NULL AS VARCHAR)" }
             guard let name = strings[0] else { return nil }

@@ -76,6 +76,7 @@ struct SessionSettings: Sendable {
             .fixed("server_version", serverVersion, isReported: true), .fixed("server_version_num", "150000"),
             .fixed("server_encoding", "UTF8", isReported: true), .fixed("integer_datetimes", "on", isReported: true),
             .fixed("is_superuser", "off", isReported: true), .fixed("in_hot_standby", "off", isReported: true),
+            .fixed("default_table_access_method", "heap"), .fixed("default_tablespace", ""),
             .fixed("lc_collate", "C"), .fixed("lc_ctype", "C"), .fixed("max_index_keys", "32"),
             // A topic's name can be as long, and SQLAlchemy refuses a longer name than this.
             .fixed("max_identifier_length", "255"),
@@ -122,7 +123,7 @@ struct SessionSettings: Sendable {
     /// Whether the isolation level promises that all queries of a transaction see the same records.
     var promisesSnapshot: Bool { Self.isolationLevels.suffix(2).contains(self["transaction_isolation"]) }
     var hasDefaultSearchPath: Bool { self["search_path"] == Self.defaultSearchPath }
-    var currentSchema: String? { hasDefaultSearchPath ? "public" : searchPath.first }
+    var currentSchemas: [String] { hasDefaultSearchPath ? ["public"] : searchPath }
 
     /// In lower case, like all names of topics in SQL.
     var searchPath: [String] {

@@ -31,12 +31,7 @@ struct Statement: Sendable {
             throw PostgresError(.undefinedParameter, "there is no parameter $\(parameterCount)")
         }
         var values: [Token] = []
-        for parameter in parameters.prefix(parameterCount) {
-            // A string may be a pattern, a format or an array, which the rewrites have to see.
-            let tokens =
-                parameter.literal.utf8.first == UInt8(ascii: "'") ? try Lexer.tokens(of: parameter.literal) : []
-            values.append(tokens.count == 1 ? tokens[0] : Token(.verbatim, "(\(parameter.literal))"))
-        }
+        for parameter in parameters.prefix(parameterCount) { values.append(try Self.token(of: parameter)) }
         var room = Self.byteCountMax - text.utf8.count
         func substituted(_ tokens: [Token]) -> [Token] {
             tokens.map { token in
@@ -56,6 +51,21 @@ struct Statement: Sendable {
     static let byteCountMax = 64 << 10
     static let tooLong = PostgresError(
         .programLimitExceeded, "a statement has at most \(byteCountMax) bytes with the values of its parameters")
+
+    private static func token(of parameter: Parameter) throws(PostgresError) -> Token {
+        // A string may be a pattern, a format or an array, which the rewrites have to see.
+        let tokens = parameter.literal.utf8.first == UInt8(ascii: "'") ? try Lexer.tokens(of: parameter.literal) : []
+        guard tokens.count == 1 else { return Token(.verbatim, "(\(parameter.literal))") }
+        // pgJDBC sends a date as text with an offset, which DuckDB cannot read. Beside a time with a zone, the date
+        // means the midnight of that offset.
+        guard (14...17).contains(tokens[0].text.utf8.count),
+            let date = tokens[0].text.wholeMatch(of: #/([0-9]{4}-[0-9]{2}-[0-9]{2}) ([+-][0-9]{2}(?::[0-9]{2})?)/#)
+        else { return tokens[0] }
+        return Token(
+            .verbatim,
+            "(CASE WHEN TIMESTAMPTZ '\(date.1) 00:00:00\(date.2)' = DATE '\(date.1)' THEN DATE '\(date.1)' "
+                + "ELSE error('a date has the offset of another time zone than the connection: send a LocalDate') END)")
+    }
 
     private static func highestParameter(in tokens: some Sequence<Token>) -> Int {
         tokens.reduce(0) { highest, token in

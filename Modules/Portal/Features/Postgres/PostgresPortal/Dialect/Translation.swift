@@ -48,7 +48,8 @@ struct Translation: Sendable {
     private static func namespace(of name: String, among topics: [String], _ settings: SessionSettings)
         throws(PostgresError) -> String
     {
-        let namespaces = topics.map(Catalog.parts).filter { $0.name == name }.map(\.namespace)
+        let suffix = "." + name
+        let namespaces = topics.filter { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
         if let first = settings.searchPath.first(where: namespaces.contains) { return first }
         if settings.hasDefaultSearchPath, namespaces.count == 1 { return namespaces[0] }
         let example = namespaces.prefix(3).map { "\($0).\(name)" }.joined(separator: " or ")
