@@ -8,7 +8,7 @@ internal import Text
 /// The rows of a statement, which the connection reads once. Dropping it frees what they occupy.
 struct ResultRows {
     private enum Source {
-        case query(QueryRows)
+        case query(QueryRows, unreadCount: Int)
         case memory(RowBatch?)
     }
 
@@ -18,7 +18,7 @@ struct ResultRows {
 
     init(_ rows: QueryRows) {
         columns = zip(rows.columns, rows.types).map { PostgresColumn(name: $0, type: PostgresType(duckDB: $1)) }
-        source = .query(rows)
+        source = .query(rows, unreadCount: rows.rowCount)
     }
 
     /// A few rows that are in memory.
@@ -30,7 +30,14 @@ struct ResultRows {
     /// Nil after the last row.
     mutating func next(by encoder: RowEncoder) async throws -> DataRows? {
         switch source {
-        case .query(let rows): return try await rows.next { try encoder.dataRows(of: $0) }
+        case .query(let rows, let unreadCount):
+            guard unreadCount > 0, let part = try await rows.next(converting: { try encoder.dataRows(of: $0) }) else {
+                return nil
+            }
+            source = .query(rows, unreadCount: unreadCount - part.count)
+            // A client may take its time over the last part, and need not keep the spool for that.
+            if part.count == unreadCount { rows.close() }
+            return part
         case .memory(let batch):
             source = .memory(nil)
             return try batch.map(encoder.dataRows)
@@ -38,5 +45,5 @@ struct ResultRows {
     }
 
     /// Refuses after an erasure, a mask or a revocation, as `next` does.
-    func requireUnchanged() async throws { if case .query(let rows) = source { try await rows.requireUnchanged() } }
+    func requireUnchanged() async throws { if case .query(let rows, _) = source { try await rows.requireUnchanged() } }
 }
