@@ -15,7 +15,8 @@ struct CellEncoder: Sendable {
     let isBinary: Bool
 
     private var misfit: PostgresError {
-        PostgresError(.invalidTextRepresentation, "a value is no \(type.scalar)", hint: "Cast the column to VARCHAR.")
+        PostgresError(
+            .invalidTextRepresentation, "a value is not a valid \(type.scalar)", hint: "Cast the column to VARCHAR.")
     }
 
     /// The value with its length before it.

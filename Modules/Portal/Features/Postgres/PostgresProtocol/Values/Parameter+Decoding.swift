@@ -22,7 +22,7 @@ extension Parameter {
             return
         }
         guard let elements = format == .binary ? Self.elements(ofBinary: value) : Self.elements(ofText: value) else {
-            throw PostgresError(decoder.misfit.state, "a parameter is no one-dimensional array of \(type.scalar)")
+            throw PostgresError(decoder.misfit.state, "a parameter is not a one-dimensional array of \(type.scalar)")
         }
         var literals: [String] = []
         for element in elements {
@@ -108,7 +108,7 @@ extension Parameter {
         var misfit: PostgresError {
             PostgresError(
                 isBinary ? .invalidBinaryRepresentation : .invalidTextRepresentation,
-                "a parameter is no valid \(scalar)")
+                "a parameter is not a valid \(scalar)")
         }
 
         func number(_ value: SharedBytes) -> DecimalNumber? {
