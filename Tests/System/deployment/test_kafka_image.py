@@ -201,7 +201,7 @@ def test_a_controller_finds_the_volume_too(image: Start) -> None:
 @pytest.mark.long
 def test_data_is_never_left_behind(image: Start, tmp_path: Path) -> None:
     with image({}) as first:
-        assert first.starts() and first.open_ports() == {8080, 8081, 9092, 9093, 9190, 9644}
+        assert first.starts() and first.open_ports() == {8080, 8081, 9092, 9093, 9190, 9432, 9644}
         assert first.execute("myelin topic create old && myelin topic produce old --value kept").returncode == 0
     with image(COMBINED | {"KAFKA_LOG_DIRS": "/bitnami/kafka/data"}, volumes={"/bitnami": "new"}) as second:
         assert second.starts() and "is not used" in second.log()

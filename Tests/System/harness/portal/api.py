@@ -74,7 +74,7 @@ class Pages:
 
     def __init__(self, address, account):
         self.address, self.session = address, requests.Session()
-        self.session.trust_env = False
+        self.session.trust_env, self.session.verify = False, account.session.verify
         self.submit("/sign-in", "/sign-in", email=account.email, password=PASSWORD)
 
     def text(self, page):
