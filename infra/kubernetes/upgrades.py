@@ -6,6 +6,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -32,6 +33,12 @@ HASH = re.compile(r"(myelin-(?:\w+-)?(?:settings|identity|defaults))-\w{10}\b")
 TAG = re.compile(r"(?<=myelin:)\d+\.\d+\.\d+")
 
 
+def port_facts(owner: Object) -> Iterator[tuple[str, object]]:
+    """A release may add a port."""
+    for port in owner.get("ports", []):
+        yield f"port {port.get('name')}", port
+
+
 def pod_facts(pod: Object) -> Iterator[tuple[str, object]]:
     [node] = pod["containers"]
     if "serviceAccountName" in pod:
@@ -39,8 +46,9 @@ def pod_facts(pod: Object) -> Iterator[tuple[str, object]]:
     yield "user", pod["securityContext"]["runAsUser"]
     for index, one in enumerate(pod.get("initContainers", [])):
         yield f"init container {index}", (one["name"], one["image"], one["volumeMounts"])
-    for field in ("name", "image", "envFrom", "ports", "resources"):
+    for field in ("name", "image", "envFrom", "resources"):
         yield field, node.get(field)
+    yield from port_facts(node)
     for argument in node["command"] + node.get("args", []):
         yield argument, True
     for variable in node["env"]:
@@ -63,8 +71,13 @@ def object_facts(document: Object) -> Iterator[tuple[str, object]]:
         yield "publishNotReadyAddresses", True
     for field in FIELDS:
         yield field, spec.get(field)
-    for field in ("ports", "ingress", "egress"):
-        yield f"spec.{field}", sorted(map(yaml.safe_dump, spec.get(field, [])))
+    yield from port_facts(spec)
+    for field in ("ingress", "egress"):
+        peers = defaultdict(list)
+        for rule in spec.get(field, []):
+            for port in rule.get("ports", ["any"]):
+                peers[f"{field} {port}"].append(yaml.safe_dump(rule | {"ports": None}))
+        yield from ((name, sorted(rules)) for name, rules in peers.items())
     if not document["metadata"]["name"].endswith("-dashboard"):
         yield from document.get("data", {}).items()
     if "template" in spec:
