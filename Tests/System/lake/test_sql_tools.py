@@ -20,11 +20,10 @@ from psycopg.rows import dict_row
 
 from harness.lake.schemas import logical
 from harness.node import clean_environment
-from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
-from harness.ports import free_ports
 from lake import sql_replays
 
+PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
 # Each field with its type in Avro, its value, its type in PostgreSQL, and its text there.
 FIELDS = {
     "id": ("long", 2**63 - 1, "bigint", "9223372036854775807"),
@@ -50,8 +49,8 @@ COLUMNS = ", ".join(FIELDS)
 class Shop:
     """A team whose topic `orders` has one record and a masked field, beside a team whose topic it may not read."""
 
-    def __init__(self, portal, port):
-        self.portal, self.team, self.other = portal, Team(portal, "shop"), Team(portal, "bank")
+    def __init__(self, portal):
+        self.team, self.other = Team(portal, "shop"), Team(portal, "bank")
         self.name, self.orders, self.loans = self.team.name, self.team.topic("orders"), self.other.topic("loans")
         fields = [{"name": name, "type": field[0]} for name, field in FIELDS.items()] + [{"name": "email", "type": "string"}]
         schema, account = json.dumps({"type": "record", "name": "Order", "fields": fields}), self.team.account
@@ -63,7 +62,7 @@ class Shop:
         assert till.write(self.orders, [{"value": value}]) == []
         (home,) = answered(account.get("environments"))["items"]
         token = account.session.headers["authorization"].removeprefix("Bearer ")
-        self.login = {"host": "127.0.0.1", "port": port, "dbname": home["name"], "user": account.email, "password": token}
+        self.login = {"host": "127.0.0.1", "port": portal.node.sql_port, "dbname": home["name"], "user": account.email, "password": token}
 
     def psql(self, *commands):
         """The cells of each line."""
@@ -76,10 +75,8 @@ class Shop:
 
 
 @pytest.fixture(scope="module")
-def shop():
-    (port,) = free_ports(1)
-    with closing(Portal(**{"myelin.portal.sql.port": port, "myelin.sql.timeout.ms": 120_000})) as portal:
-        yield Shop(portal, port)
+def shop(portal):
+    return Shop(portal)
 
 
 @pytest.fixture

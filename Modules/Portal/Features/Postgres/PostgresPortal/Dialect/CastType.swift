@@ -42,10 +42,11 @@ struct CastType {
         }
         // PostgreSQL's numeric has any number of places, and DuckDB's would round to three. So a number keeps its type,
         // and text gets 18 places unless it has more.
-        let number = "replace_type(\(value), NULL::VARCHAR, NULL::DECIMAL(38, 18))"
+        let text = "replace_type(\(value), NULL::JSON, NULL::VARCHAR)"
+        let number = "replace_type(\(text), NULL::VARCHAR, NULL::DECIMAL(38, 18))"
         let isTooFine = #"'\.\d{18}\d*[1-9]|\.\d{10,}[eE]-|[eE]-0*[1-9]\d'"#
         return
-            "(CASE WHEN typeof(\(value)) LIKE 'VARCHAR%' AND regexp_matches(CAST(\(value) AS VARCHAR), \(isTooFine)) "
+            "(CASE WHEN typeof(\(text)) LIKE 'VARCHAR%' AND regexp_matches(CAST(\(value) AS VARCHAR), \(isTooFine)) "
             + "THEN error('a cast to numeric keeps 18 decimal places: name a scale, as in numeric(38, 30)') "
             + "ELSE \(isTry ? "TRY(\(number))" : number) END)"
     }
@@ -69,6 +70,10 @@ struct CastType {
             } else if key == "(" || key == "[", previous.kind != .symbol, !beforeExpression.contains(previous.key) {
                 start -= 1
             } else if key == "precision" && previous.key == "double" || key == "varying" {
+                start -= 1
+            } else if tokens[start].kind == .string,
+                ["date", "time", "timestamp", "timestamptz"].contains(previous.key)
+            {
                 start -= 1
             } else {
                 break

@@ -95,7 +95,7 @@ final class Interpreter {
                 try await runner(for: account, with: changed.settings).checkTimeZone()
             }
             state = changed
-            return Outcome(tag: tag, notices: isLocal ? noticeUnlessInBlock : [])
+            return Outcome(tag: tag)
         case .resetAll:
             state.resetAll()
             return Outcome(tag: "RESET")
@@ -107,7 +107,8 @@ final class Interpreter {
             try state.set(modes, isLocal: true)
             return Outcome(tag: tag, notices: notices)
         case .end(let commits, let chains):
-            let notices = noticeUnlessInBlock
+            let notice = PostgresError(.noActiveSQLTransaction, "there is no transaction in progress")
+            let notices = state.status == .idle ? [notice] : []
             let isCommitted = try state.end(commits: commits, chains: chains)
             return Outcome(tag: isCommitted ? "COMMIT" : "ROLLBACK", notices: notices)
         case .savepoint(let name):
@@ -138,10 +139,6 @@ final class Interpreter {
             return Outcome(tag: "DISCARD ALL", deallocation: .all)
         case .nothing(let tag): return Outcome(tag: tag)
         }
-    }
-
-    private var noticeUnlessInBlock: [PostgresError] {
-        state.status == .idle ? [PostgresError(.noActiveSQLTransaction, "there is no transaction in progress")] : []
     }
 
     private func command(of statement: Statement, parameters: [Parameter]) throws(PostgresError) -> Command {

@@ -52,7 +52,7 @@ struct OutputNames {
         // It is an alias or a column. DuckDB numbers a name that is repeated, as in `id_1`.
         if last.name != nil || item.key(at: item.count - 2) == "as",
             given.lowercased().hasPrefix(last.text.lowercased()),
-            given.dropFirst(last.text.count).wholeMatch(of: #/(_\d+)*/#) != nil
+            given.dropFirst(last.text.count).allSatisfy({ $0 == "_" || $0.isNumber })
         {
             return String(given.prefix(last.text.count))
         }

@@ -12,6 +12,9 @@ struct QueryRunner: Sendable {
         var warnings: [String]
     }
 
+    /// Each probe takes a turn of its own.
+    private static let probedSelectCountMax = 8
+
     let service: SelfService
     let settings: SessionSettings
     let account: Account
@@ -90,8 +93,10 @@ struct QueryRunner: Sendable {
     /// The places of the topics whose columns the query needs.
     private func demandedTopics(of query: Translation, in contents: CatalogContents) async throws -> [Int] {
         guard !query.names.isDisjoint(with: Catalog.columnTables) else { return [] }
+        let selects = ColumnDemand(of: query.resolved).selects
+        guard selects.count <= Self.probedSelectCountMax else { return Array(contents.topics.indices) }
         var places = Set<Int>()
-        for probes in ColumnDemand(of: query.resolved).selects {
+        for probes in selects {
             var found: [Int]?
             for probe in probes where found == nil {
                 found = try await self.places(foundBy: probe, of: query, in: contents)

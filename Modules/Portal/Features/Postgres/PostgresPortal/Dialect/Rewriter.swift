@@ -11,6 +11,12 @@ struct Rewriter {
     let isForCatalog: Bool
     /// The functions that the rewritten query calls.
     private(set) var functions: Set<String> = []
+    private var castByteCount = 0
+
+    init(settings: SessionSettings, isForCatalog: Bool) {
+        self.settings = settings
+        self.isForCatalog = isForCatalog
+    }
 
     mutating func rewritten(_ original: [Token]) throws(PostgresError) -> [Token] {
         var tokens = Self.withoutSystemSchemas(original)
@@ -149,7 +155,8 @@ struct Rewriter {
         if let function = type.function { functions.insert(function) }
         let sql = type.cast(operand, isTry: isTry)
         // A cast can repeat its operand, so nested casts would grow without bounds.
-        guard sql.utf8.count <= Statement.byteCountMax else { throw Statement.tooLong }
+        castByteCount += sql.utf8.count
+        guard castByteCount <= 4 * Statement.byteCountMax else { throw Statement.tooLong }
         return sql
     }
 }

@@ -35,7 +35,6 @@ struct SessionSettings: Sendable {
 
     static let serverVersion = "15.0"
     static let isolationLevels = ["read committed", "read uncommitted", "repeatable read", "serializable"]
-    private static let defaultSearchPath = #""$user", public"#
     private static let valueByteCountMax = 1_000
     private static let truths: Set = ["true", "yes", "1"]
     private static let booleans = truths.union(["off", "false", "no", "0"])
@@ -43,7 +42,7 @@ struct SessionSettings: Sendable {
     private static let definitions: [String: Definition] = Dictionary(
         uniqueKeysWithValues: [
             Definition.free("application_name", "", isReported: true),
-            .free("search_path", defaultSearchPath),
+            .free("search_path", #""$user", public"#),
             .choice("client_min_messages", ["notice", "warning", "error", "log", "debug1"]),
             .choice("default_transaction_isolation", isolationLevels),
             .choice("transaction_isolation", isolationLevels),
@@ -122,7 +121,7 @@ struct SessionSettings: Sendable {
     var wantsWarnings: Bool { self["client_min_messages"] != "error" }
     /// Whether the isolation level promises that all queries of a transaction see the same records.
     var promisesSnapshot: Bool { Self.isolationLevels.suffix(2).contains(self["transaction_isolation"]) }
-    var hasDefaultSearchPath: Bool { self["search_path"] == Self.defaultSearchPath }
+    var hasDefaultSearchPath: Bool { searchPath == [user, "public"] }
     var currentSchemas: [String] { hasDefaultSearchPath ? ["public"] : searchPath }
 
     /// In lower case, like all names of topics in SQL.
@@ -163,19 +162,21 @@ struct SessionSettings: Sendable {
     }
 
     private static func milliseconds(_ text: String) -> Int? {
-        guard let parts = text.wholeMatch(of: #/([0-9]{1,10})\s*(ms|s|min|h|d|)/#), let number = Int(parts.1) else {
+        let digits = text.prefix(while: \.isNumber)
+        let units = ["": 1, "ms": 1, "s": 1_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000]
+        guard let number = UInt32(digits), let unit = units[String(text[digits.endIndex...].trimmingPrefix(" "))] else {
             return nil
         }
-        return number * (["s": 1_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000][parts.2] ?? 1)
+        return Int(number) * unit <= Int32.max ? Int(number) * unit : nil
     }
 
     /// PostgreSQL counts `GMT+02:00` westwards, as POSIX does, and DuckDB eastwards. pgJDBC sends that form for a JVM
     /// with a fixed offset.
     private static func duckDBZone(_ text: String) -> String? {
+        if ["utc", "etc/utc", "gmt"].contains(text.lowercased()) { return "UTC" }
         if let offset = text.wholeMatch(of: #/(?i)(?:GMT|UTC)([+-])([0-9]{1,2})(:[0-9]{2})?/#) {
             return "GMT\(offset.1 == "+" ? "-" : "+")\(offset.2)\(offset.3 ?? "")"
         }
-        if ["utc", "etc/utc", "gmt"].contains(text.lowercased()) { return "UTC" }
         return text.wholeMatch(of: #/[A-Za-z_]+(/[A-Za-z0-9_+-]+)*|[A-Z]{3}[0-9][A-Z]{3}/#) == nil ? nil : text
     }
 }

@@ -46,8 +46,9 @@ struct TransactionState {
         return isCommitted
     }
 
-    /// Outside a block, a local setting ends with its statement.
     mutating func set(_ assignments: [Command.Assignment], isLocal: Bool) throws(PostgresError) {
+        // PostgreSQL would apply it to the rest of the message, so it must not pass without effect.
+        if isLocal, !assignments.isEmpty { try requireBlock(for: "SET LOCAL") }
         var changed = current
         for (name, value) in assignments {
             try changed.inForce.set(name, to: value)
