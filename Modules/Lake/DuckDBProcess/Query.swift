@@ -98,7 +98,7 @@ public final class Query: Sendable {
         if toleratesText { statements += QueriedTable.textTolerance }
         let printer = ResultPrinter(of: text, rowCountMax: limits.rowCountMax, into: spool)
         // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
-        statements += [printer.header, spool == nil ? printer.rows : ShellInput.streaming(printer.rows)]
+        statements += [printer.header] + (spool == nil ? [printer.rows] : [])
         let awaitsPlan = Atomic(skipsFiles)
         let isUTC = session.timeZone == nil
         let reader = LineReader(
@@ -115,7 +115,9 @@ public final class Query: Sendable {
             return true
         }
         do {
-            try await session.run(statements, restoring: restoration, limits: limits, into: reader)
+            try await session.run(
+                statements, streaming: spool == nil ? nil : printer.rows, restoring: restoration, limits: limits,
+                into: reader)
             if awaitsPlan.load(ordering: .relaxed) { throw DuckDBFault.planOutdated }
             return try printer.finish(isWhole: reader.isWhole)
         } catch {

@@ -126,9 +126,15 @@ public final class QuerySession: Sendable {
 
     /// Runs the statements, up to the first that fails, in a transaction that is rolled back.
     ///
-    /// - Parameter restoration: Resets what the statements may have set, since settings are in no transaction.
+    /// - Parameters:
+    ///   - streamed: A last SELECT of any number of lines. It runs even after a failure, so it has to depend on the
+    ///     statements.
+    ///   - restoration: Resets what the statements may have set, since settings are in no transaction.
     /// - Throws: `DuckDBFault`, `Script.Failure`, or what the reader throws.
-    func run(_ statements: [String], restoring restoration: [String] = [], limits: QueryLimits, into reader: LineReader)
+    func run(
+        _ statements: [String], streaming streamed: String? = nil, restoring restoration: [String] = [],
+        limits: QueryLimits, into reader: LineReader
+    )
         async throws
     {
         var (statements, restoration) = (statements, restoration)
@@ -136,8 +142,9 @@ public final class QuerySession: Sendable {
             statements.insert("SET TimeZone=\(SQL.literal(timeZone))", at: 0)
             restoration.append("SET TimeZone='UTC'")
         }
-        let input = try "BEGIN;\n" + ShellInput.line(statements) + ShellInput.line(["ROLLBACK"] + restoration)
-        try await send(input, limits: limits, into: reader)
+        // COPY would overtake what the shell has printed on the same line.
+        let lines = [["BEGIN"], statements, streamed.map { [ShellInput.streaming($0)] }, ["ROLLBACK"] + restoration]
+        try await send(lines.compactMap(\.self).map(ShellInput.line).joined(), limits: limits, into: reader)
     }
 
     /// - Parameter input: Lines of `ShellInput`.
