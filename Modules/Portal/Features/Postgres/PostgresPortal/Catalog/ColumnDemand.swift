@@ -3,10 +3,10 @@
 /// Finds the topics whose columns can matter to a query of the catalog.
 ///
 /// A topic's columns may come from its records, so `\d shop.orders` must not ask for those of thousands of topics. For
-/// each SELECT that reads `pg_attribute` or `information_schema.columns`, a *probe* has the same tables, but one row for
-/// each topic in place of its columns, and none of the conditions on columns. So it finds every topic that the SELECT
-/// could return. The probe's table lacks all that describes a column, so a condition that is missed here fails to bind,
-/// and the query then gets the columns of all topics.
+/// each SELECT that reads `pg_attribute` or `information_schema.columns`, a *probe* has the same tables, but one row
+/// for each topic in place of its columns, and none of the conditions on columns. So it finds every topic that the
+/// SELECT could return. The probe's table lacks all that describes a column, so a condition that is missed here fails
+/// to bind, and the query then gets the columns of all topics.
 struct ColumnDemand {
     /// Queries with the places of topics in `CatalogContents.topics`, of which the first that binds counts.
     typealias Probes = [[Token]]

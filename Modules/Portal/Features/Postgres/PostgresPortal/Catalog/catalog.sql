@@ -36,7 +36,7 @@ CREATE TEMP MACRO numeric_digits(modifier) AS CASE WHEN modifier >= 4 THEN (modi
 CREATE TEMP MACRO numeric_places(modifier) AS CASE WHEN modifier >= 4 THEN (modifier - 4) & 65535 END;
 CREATE TEMP MACRO format_type(id, modifier) AS
     replace((SELECT type_title FROM types WHERE type_id = id::oid), 'numeric',
-        'numeric' || coalesce('(' || numeric_digits(modifier::int4) || ',' || numeric_places(modifier::int4) || ')', ''));
+        concat('numeric', '(' || numeric_digits(modifier::int4) || ',' || numeric_places(modifier::int4) || ')'));
 CREATE TEMP MACRO to_regtype(x) AS (SELECT type_id FROM types WHERE unqualified(x) IN (type_name, type_title));
 CREATE TEMP MACRO as_regtype(x text) AS coalesce(try_cast(x AS oid), to_regtype(x)), (x) AS format_type(x, NULL);
 CREATE TEMP MACRO as_regproc(x) AS unqualified(x::text);

@@ -68,9 +68,11 @@ struct Rewriter {
         case "collate" where ["default", "c"].contains(next.name?.lowercased()): return ("", 2)
         case "like", "ilike":
             // PostgreSQL's patterns have the backslash as their escape, and DuckDB's have none.
-            guard next.string?.utf8.contains(0x5C) == true, !["escape", "|", "::"].contains(tokens.key(at: index + 2))
+            let count = Self.hasCastToText(tokens, at: index + 1) ? 4 : 2
+            guard next.string?.utf8.contains(UInt8(ascii: "\\")) == true,
+                !["escape", "|", "::", "("].contains(tokens.key(at: index + count))
             else { return nil }
-            return ("\(token.text) \(next.sql) ESCAPE '\\'", 2)
+            return ("\(token.text) \(next.sql) ESCAPE '\\'", count)
         default:
             guard next.kind == .string, token.kind == .word, let type = CastType([token]), type.isNumber else {
                 return nil
@@ -89,7 +91,7 @@ struct Rewriter {
     }
 
     private mutating func call(of function: String, _ inner: [Token]) throws(PostgresError) -> String? {
-        let arguments = inner.items
+        let arguments = inner.items.map { Self.hasCastToText($0, at: 0) && $0.count == 3 ? [$0[0]] : $0 }
         let strings = arguments.map { $0.count == 1 ? $0[0].string : nil }
         switch (function, arguments.count) {
         case ("operator", 1): return " " + inner.map(\.sql).joined() + " "
@@ -124,6 +126,12 @@ struct Rewriter {
         case ("pg_get_viewdef", 1...): return "CAST(NULL AS VARCHAR)"
         default: return nil
         }
+    }
+
+    /// SQLAlchemy casts each parameter, as in `$1::VARCHAR`. A string or a null is the same without that.
+    private static func hasCastToText(_ tokens: [Token], at index: Int) -> Bool {
+        tokens.key(at: index + 1) == "::" && ["varchar", "text"].contains(tokens.key(at: index + 2))
+            && (tokens[index].kind == .string || isNull([tokens[index]]))
     }
 
     /// Whether it is a parameter of a statement that is being described, or one without a value.

@@ -13,6 +13,10 @@ struct Statement: Sendable {
 
     /// The statements of a text, without the empty ones.
     static func split(_ text: String) throws(PostgresError) -> [Statement] {
+        guard text.utf8.count <= 4 * byteCountMax else {
+            throw PostgresError(
+                .programLimitExceeded, "the statements of one message have at most \(4 * byteCountMax) bytes")
+        }
         let tokens = try Lexer.tokens(of: text)
         let isInPlace = zip(tokens.sql.unicodeScalars, text.unicodeScalars).allSatisfy { $0 == $1 || $0 == " " }
         var start = 0
@@ -25,7 +29,7 @@ struct Statement: Sendable {
         }
     }
 
-    /// Its tokens, with literals in place of the parameters. A prepared statement keeps only its text, which is smaller.
+    /// Its tokens, with literals in place of the parameters. A prepared statement keeps only its smaller text.
     func tokens(with parameters: [Parameter]) throws(PostgresError) -> [Token] {
         guard parameterCount <= parameters.count else {
             throw PostgresError(.undefinedParameter, "there is no parameter $\(parameterCount)")

@@ -69,7 +69,7 @@ struct TransactionState {
         guard !exchange(&hasReadTopics, with: true) || !settings.promisesSnapshot else {
             throw PostgresError(
                 .featureNotSupported,
-                "queries share no snapshot, so a REPEATABLE READ or SERIALIZABLE transaction can query topics only once",
+                "queries share no snapshot, so a REPEATABLE READ or SERIALIZABLE transaction reads topics only once",
                 hint: "Use READ COMMITTED, or one transaction for each query.")
         }
     }
