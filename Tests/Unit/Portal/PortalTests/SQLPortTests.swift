@@ -85,12 +85,12 @@ struct SQLPortTests {
     func stalled() async throws {
         try await withListener({ $0.stallTime = .milliseconds(200) }) { listener, login in
             // The answers are larger than any buffer of the kernel.
-            let name = String(repeating: "a", count: 50_000)
+            let name = String(repeating: "a", count: 1_000)
             let query = Self.framed("Q", "SET application_name = '\(name)'\0")
-            let shows = Self.framed("Q", String(repeating: "SHOW application_name;", count: 2_000) + "\0")
+            let shows = Self.framed("Q", String(repeating: "SHOW ALL;", count: 25_000) + "\0")
             let client = try Client(listener, login + query + shows)
             #expect(await eventually { client.isLoggedIn && listener.connectionCount == 0 })
-            #expect(try await client.lastWords().utf8.count < 2_000 * name.utf8.count)
+            #expect(try await client.lastWords().utf8.count < 25_000 * name.utf8.count)
         }
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import DuckDBProcess
-package import Iceberg
+internal import Iceberg
 internal import LakeTail
 internal import ServiceSettings
 internal import Settings
@@ -19,19 +19,15 @@ extension SQLService {
         return (try await lakeService.names(in: environment, for: account) + topics).sorted()
     }
 
+    /// The columns that a query of one of the `names` has now, with `_value` wherever the table stores it.
+    ///
+    /// It reads the topic's tail, which later queries then need not do. If that is too long, the columns are those of
+    /// the table and of the topic's latest records. It takes no query's turn.
     package func columns(of table: String, in environment: String?, for account: Account) async throws
         -> [TableColumn]
     {
         let source = try await source(named: table, in: environment, for: account)
         return TableColumn.all(in: source.schema, masks: source.topic.maskedFields)
-    }
-
-    /// The columns that a query of one of the `names` has now, with `_value` wherever the table stores it.
-    ///
-    /// It reads the topic's tail, which later queries then need not do. If that is too long, the columns are those of
-    /// the table and of the topic's latest records. It takes no query's turn.
-    package func schema(of table: String, in environment: String?, for account: Account) async throws -> IcebergSchema {
-        try await source(named: table, in: environment, for: account).schema
     }
 
     private func source(named table: String, in environment: String?, for account: Account) async throws
