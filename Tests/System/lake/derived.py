@@ -85,10 +85,10 @@ class Source:
         assert not self.writer.write(self.topic, [{"key": str(row[self._key]), "value": self._encode(row)} | options for row in rows])
 
     def lookup(self, count: int, lag_seconds: int = 1) -> str:
-        """Switches the current state on, waits until it has this many rows, and returns its name."""
+        """Switches the current state on, waits until the worker has committed this many rows, and returns its name."""
         account, table = self.team.account, f"{self.topic}_current"
         answered(account.call("PUT", f"topics/{self.topic}/table", {"lagSeconds": lag_seconds, "current": True}))
-        until(lambda: account.post("sql", {"query": f"SELECT count(*) FROM {table}"}).json().get("rows") == [[count]])
+        until(lambda: (state := self.team.get(f"topics/{self.topic}/table")["currentTable"]).get("completeUntil") and state["records"] == count)
         return table
 
     def _encode(self, row: Row) -> bytes:

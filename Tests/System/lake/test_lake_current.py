@@ -51,7 +51,7 @@ def test_the_state_has_the_last_value_of_each_key_for_the_topics_readers(portal:
     assert [one["name"] for one in shop.get("tables")["items"]] == ["prices"]
     assert "current state" in tool(portal, shop.account, "table", "describe", f"{table.name}_current").stdout
     answered(shop.account.call("PUT", table.path, {"current": False}))
-    assert not shop.account.post("sql", query).ok
+    assert answered(other.account.post("sql", {"query": "SHOW TABLES"}))["rows"] == [[table.name]]
     until(lambda: not list(table.folder().glob("*/*/*.*")), "the state's files are deleted")
 
 

@@ -111,6 +111,10 @@ class Table:
         until(lambda: self.current_until() >= now, "the current state", self.describe, seconds=seconds)
         return self.describe()["currentTable"]
 
+    def until_served(self) -> None:
+        """Waits until its worker has computed a current state, whatever its lag is."""
+        until(self.current_until, "the current state", self.describe)
+
     def current_until(self) -> float:
         moment = self.describe()["currentTable"].get("completeUntil")
         return datetime.fromisoformat(moment).timestamp() if moment else 0
