@@ -27,6 +27,8 @@ package struct LiveState: Sendable {
         }
     }
 
+    private static let smallCountMax: Int64 = 10_000, smallByteCountMax = 8 << 20
+
     package let basisFiles, historyFiles: [DataFile]
     /// At most this many records are on top of the basis. With none, the committed state is the live one.
     package let changeCount: Int64
@@ -39,6 +41,8 @@ package struct LiveState: Sendable {
 
     package var schema: IcebergSchema { overlay.layout.schema }
     package var isChangeStream: Bool { overlay.layout.after != nil }
+    /// Whether the records on top cost a query little.
+    package var isSmall: Bool { overlay.isSmall }
     /// The records on top that have no key or cannot be read. `examine` counts them.
     package var skippedCount: Int { overlay.survey.skippedCount }
 
@@ -69,9 +73,12 @@ package struct LiveState: Sendable {
         rowFields = FieldChange(history?.summary[FieldChange.summaryKey])
         let startsLate = history == nil && tail.starts.contains { $0 > .zero }
         lacksRecordsBefore = kept != nil ? nil : startsLate ? Timestamp(.max) : head?.lacksRecordsBefore
+        // Parquet rarely shrinks rows further than this.
+        let byteCount = files.reduce(tail.byteCount) { $0 + 16 * $1.byteCount }
         overlay = StateOverlay(
             layout, marks: head?.current?.marks.mapValues { SourceMarks($0) } ?? [:],
-            from: progress.offsets.isEmpty ? nil : (positions.generation, progress.offsets))
+            from: progress.offsets.isEmpty ? nil : (positions.generation, progress.offsets),
+            isSmall: changeCount <= Self.smallCountMax && byteCount <= Self.smallByteCountMax)
     }
 
     /// The state, once `examine` has found no obstacle.
@@ -90,7 +97,7 @@ package struct LiveState: Sendable {
     ) async throws(DuckDBFault) -> String? {
         let history = withTail(files)
         try await overlay.examine(history, on: basis, in: session, limits: limits)
-        guard overlay.isExact else { return "its keys have to be reviewed" }
+        if let obstacle = overlay.obstacle { return obstacle }
         let survey = overlay.survey
         if let time = lacksRecordsBefore?.rawValue,
             time >= survey.marks.values.map(\.wholeSinceMilliseconds).min() ?? time

@@ -3,6 +3,9 @@ import Iceberg
 
 // The SQL that turns changes into a current state, for the files of the worker and for a query's overlay alike.
 extension StateLayout {
+    /// What DuckDB needs in a fold for each key that has changed.
+    package static let memoryBytesOfKey = 1_024
+
     /// The beginning of a query, whose `every` has the changes that no truncate or snapshot has ended.
     ///
     /// Both arguments are tables with a `WHERE` clause.

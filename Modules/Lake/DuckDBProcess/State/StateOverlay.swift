@@ -20,20 +20,24 @@ package struct StateOverlay: Sendable {
 
     package let layout: StateLayout
     private let start: (generation: Int, offsets: [Int64])?
+    package let isSmall: Bool
     /// It has no counts by slot.
     package private(set) var survey: ChangeSurvey
     private var verdicts: [Substring] = []
     /// Whether `tallies` can find a doubt that the basis does not have.
     package private(set) var mayHaveDoubts = false
-    /// False if only a worker can compute the state: a key has no hash yet, or too many keys were inserted twice.
-    package private(set) var isExact = true
+    /// Why only a worker can compute the state, as a clause.
+    package private(set) var obstacle: String?
 
     /// - Parameters:
     ///   - marks: Those of the rows that the basis has.
     ///   - start: Takes only the rows of this generation from these offsets on, which are by partition.
-    package init(_ layout: StateLayout, marks: [String: SourceMarks], from start: (generation: Int, offsets: [Int64])?)
-    {
-        (self.layout, self.start, survey) = (layout, start, ChangeSurvey(marks: marks))
+    ///   - isSmall: Whether the new rows fit into memory several times. Otherwise each step reads them again.
+    package init(
+        _ layout: StateLayout, marks: [String: SourceMarks], from start: (generation: Int, offsets: [Int64])?,
+        isSmall: Bool
+    ) {
+        (self.layout, self.start, self.isSmall, survey) = (layout, start, isSmall, ChangeSurvey(marks: marks))
     }
 
     /// The state, once `examine` has seen the same tables.
@@ -44,7 +48,7 @@ package struct StateOverlay: Sendable {
                 + "WHERE true\(StateLayout.floors(of: survey.marks))"
             return SQL.oneLine(
                 """
-                \(beginning(history, basis, linesPath)),folded AS MATERIALIZED (\(fold)),
+                \(beginning(history, basis, linesPath)),folded AS \(storage) (\(fold)),
                 live AS NOT MATERIALIZED (\(untouched) UNION ALL BY NAME FROM folded) \(layout.state(of: "live"))
                 """)
         }
@@ -63,22 +67,33 @@ package struct StateOverlay: Sendable {
                 "SELECT to_json({unhashed:true}) FROM \(rows) WHERE \(layout.keyHash) IS NULL AND "
                 + "(\(keys.map { "\($0) IS NOT NULL" }.joined(separator: " OR "))) LIMIT 1"
             let notable =
-                "CREATE TEMP TABLE notable AS SELECT \(columns.map(SQL.name).joined(separator: ",")) "
+                "CREATE TEMP \(isSmall ? "TABLE" : "VIEW") notable AS "
+                + "SELECT \(columns.map(SQL.name).joined(separator: ",")) "
                 + "FROM (\(layout.changes(in: rows, from: start))) "
                 + "WHERE op IS NULL OR \"time\" IS NOT NULL OR lacks IS NOT NULL"
+            let keyCount =
+                "SELECT to_json({keys:approx_count_distinct(hash)}) FROM (\(layout.changes(in: rows, from: start)))"
             return [notable, "SELECT to_json({lacks:true}) FROM notable WHERE lacks IS NOT NULL LIMIT 1"]
                 + ChangeSurvey.statementsWithoutSlots(about: "notable")
-                + (start == nil && !history.files.isEmpty ? [unhashed] : [])
+                + (start == nil && !history.files.isEmpty ? [unhashed] : []) + (isSmall ? [] : [keyCount])
         }
         for line in lines { survey.add(line) }
-        isExact = !lines.contains { $0["unhashed"] != nil }
+        if lines.contains(where: { $0["unhashed"] != nil }) { obstacle = "some of its keys have no hashes yet" }
+        let keyCountMax = limits().memoryBytes / StateLayout.memoryBytesOfKey
+        if lines.contains(where: { $0["keys"].flatMap { Int($0.text) } ?? 0 > keyCountMax }) {
+            obstacle = "a query has the memory for only \(keyCountMax) changed keys (myelin.sql.memory.bytes)"
+        }
         mayHaveDoubts = lines.contains { $0["lacks"] != nil }
-        guard let review = layout.review(inputs) else { return }
+        guard obstacle == nil, let review = layout.review(inputs) else { return }
         let reviews = try await values(reading: history, basis, in: session, limits: limits()) {
             ["\(beginning(history, basis, $0)) FROM (\(review))"]
         }
         let found = reviews.flatMap { KeyReview($0).verdicts.split(separator: "\n") }
-        if found.count > Self.verdictCountMax { isExact = false } else { verdicts = found }
+        guard found.count <= Self.verdictCountMax else {
+            obstacle = "many rows were inserted under keys that had not been deleted"
+            return
+        }
+        verdicts = found
         if !found.isEmpty { mayHaveDoubts = true }
     }
 
@@ -97,10 +112,11 @@ package struct StateOverlay: Sendable {
     private func beginning(_ history: LocalTable, _ basis: LocalTable, _ linesPath: String?) -> String {
         let changes = layout.changes(in: history.storedRows(as: history.schema, withLinesAt: linesPath), from: start)
         return
-            "WITH changes AS MATERIALIZED (FROM (\(changes)) WHERE op IS NOT NULL\(StateLayout.floors(of: survey.marks))),"
-            + "related AS MATERIALIZED (FROM \(rows(of: basis)) SEMI JOIN changes USING (hash))"
+            "WITH changes AS \(storage) (FROM (\(changes)) WHERE op IS NOT NULL\(StateLayout.floors(of: survey.marks))),"
+            + "related AS \(storage) (FROM \(rows(of: basis)) SEMI JOIN changes USING (hash))"
     }
 
+    private var storage: String { isSmall ? "MATERIALIZED" : "NOT MATERIALIZED" }
     private var inputs: String { StateLayout.inputs("changes WHERE true", "related WHERE true", marks: survey.marks) }
     private var fold: String { layout.fold(inputs, verdicts: verdicts.isEmpty ? nil : KeyReview.table(of: verdicts)) }
 

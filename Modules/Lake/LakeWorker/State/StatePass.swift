@@ -17,8 +17,6 @@ internal import Tenancy
 final class StatePass {
     /// Of the history. They bound the scratch space and the open files, and further passes take the rest.
     private static let byteCountMax = 1 << 30, fileCountMax = 4_096
-    /// What DuckDB needs for each key of a bucket whose keys have all changed.
-    private static let memoryBytesOfKey = 1_024
 
     private struct Job {
         let bucket: StateBucket
@@ -104,7 +102,7 @@ final class StatePass {
         let isHalf = files.contains { $0.day < bucket.number }
         guard changeCount > 0 || isHalf || losesRows && !files.isEmpty else { return [] }
 
-        let keyCountMax = round.tools.settings[.lakeMemoryBytes] / Self.memoryBytesOfKey
+        let keyCountMax = round.tools.settings[.lakeMemoryBytes] / StateLayout.memoryBytesOfKey
         let isTooLarge = survey.keyCounts[bucket.slots].reduce(0, +) > keyCountMax
         if !bucket.canSplit || !isTooLarge && !files.contains(where: { $0.day > bucket.number }) {
             do {

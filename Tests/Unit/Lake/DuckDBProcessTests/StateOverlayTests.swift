@@ -30,9 +30,10 @@ struct StateOverlayTests {
                 [], openLines: SharedBytes(open.joined(separator: "\n")), as: stream.history,
                 stored: stream.history, omitted: nil)
             let basis = LocalTable(schema: stream.history, copies: stream.basis.map { [$0.content] } ?? [])
-            var overlay = StateOverlay(stream.engine.layout, marks: stream.survey.marks, from: nil)
+            var overlay = StateOverlay(
+                stream.engine.layout, marks: stream.survey.marks, from: nil, isSmall: stored.isEmpty)
             try await overlay.examine(history, on: basis, in: session) { Self.limits }
-            #expect(overlay.isExact)
+            #expect(overlay.obstacle == nil)
             let table = overlay.table(of: history, on: basis)
             guard overlay.mayHaveDoubts else { return (table, false) }
             return (
@@ -100,12 +101,13 @@ struct StateOverlayTests {
         #expect(try await reader.rows(of: live.table, "SELECT 1 FROM shop.items_current WHERE op='new'").count == 2)
     }
 
-    @Test("a filter does not fail on a value that a newer change has replaced")
-    func replacedValue() async throws {
+    @Test("a filter does not fail on a value that a newer change has replaced", arguments: [true, false])
+    func replacedValue(isSmall: Bool) async throws {
         let stream = try TestStream(.keyed)
         let reader = Reader(stream)
         try await stream.apply([stream.line("u", 1, "n/a"), stream.line("u", 3, "3")])
         let live = try await reader.live(
+            stored: isSmall ? [] : [stream.line("u", 3, "n/a"), stream.line("u", 3, "3")],
             open: [stream.line("u", 1, "1"), stream.line("u", 2, "n/a"), stream.line("u", 2, "2")])
         #expect(try await reader.rows(of: live.table, "FROM shop.items_current WHERE op::INT>1").count == 3)
     }

@@ -118,6 +118,7 @@ extension TopicOpener {
             slot.limits(rowCountMax: 1, byteCountMax: 1 << 20)
         }
         if let obstacle { return .blocked(cause: obstacle, ends: tail.ends) }
+        if !live.isSmall { await hastenWorker(of: source) }
         source.state?.live = live
         return .opened(source)
     }
@@ -153,12 +154,15 @@ extension TopicOpener {
         let cause =
             "a query puts at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB on top "
             + "of what a worker has computed"
-        guard let head = source.state?.history?.head, source.state?.isKept == true else {
-            throw refusal(of: source, because: cause)
-        }
-        // The answer does not depend on it.
-        try? await access.store.change { try $0.demandCommit(of: head.id) }
+        guard source.state?.isKept == true else { throw refusal(of: source, because: cause) }
+        await hastenWorker(of: source)
         return try alone(source, because: cause)
+    }
+
+    /// Spares later queries the records on top. No answer depends on it.
+    private func hastenWorker(of source: QueriedTopic) async {
+        guard source.state?.isKept == true, let head = source.state?.history?.head else { return }
+        try? await access.store.change { try $0.demandCommit(of: head.id) }
     }
 
     /// The committed state, which is right up to an earlier time.
