@@ -66,12 +66,16 @@ public struct LocalTable: Sendable {
     /// - Parameters:
     ///   - shown: The schema without the columns that the query hides.
     ///   - linesPath: A file into which the caller has written `openLines`; nil if there are none.
-    func rows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
-        InfiniteTimes(in: shown).restored(in: storedRows(as: shown, withLinesAt: linesPath))
+    ///   - constant: As for `SQL.rows`.
+    func rows(as shown: IcebergSchema, withLinesAt linesPath: String?, constant: (String) -> String = { $0 }) -> String
+    {
+        InfiniteTimes(in: shown).restored(in: storedRows(as: shown, withLinesAt: linesPath, constant: constant))
     }
 
     /// Like `rows`, with the values as the files have them.
-    func storedRows(as shown: IcebergSchema, withLinesAt linesPath: String?) -> String {
+    func storedRows(as shown: IcebergSchema, withLinesAt linesPath: String?, constant: (String) -> String = { $0 })
+        -> String
+    {
         precondition((linesPath == nil) == (openLines == nil), "a table's open lines and their file do not match")
         if let computation {
             let columns = shown.queriedFields.map { SQL.name($0.name) }.joined(separator: ",")
@@ -80,10 +84,13 @@ public struct LocalTable: Sendable {
         var parts: [String] = []
         if let narrower {
             let names = Set(shown.fields.map(\.name))
-            parts.append(SQL.rows(of: narrower.files, as: narrower.schema.fields.filter { names.contains($0.name) }))
+            let fields = narrower.schema.fields.filter { names.contains($0.name) }
+            parts.append(SQL.rows(of: narrower.files, as: fields, constant: constant))
         }
         let others = Array(files.dropFirst(narrower?.files.count ?? 0))
-        if !others.isEmpty || parts.isEmpty && linesPath == nil { parts.append(SQL.rows(of: others, as: shown.fields)) }
+        if !others.isEmpty || parts.isEmpty && linesPath == nil {
+            parts.append(SQL.rows(of: others, as: shown.fields, constant: constant))
+        }
         if let linesPath, let openLines {
             // DuckDB allocates a multiple of the longest line.
             let lineBytesMax = max(openLines.count, 64 << 10)

@@ -92,7 +92,8 @@ public final class Query: Sendable {
             restoration.append(QueryPlan.restoration)
         }
         for (name, table) in tables {
-            let rows = table.rows(as: aliases.hidingColumns(of: table.schema), withLinesAt: linesPaths[name])
+            let rows = table.rows(
+                as: aliases.hidingColumns(of: table.schema), withLinesAt: linesPaths[name], constant: session.variable)
             statements += name.creation(of: "VIEW", from: rows)
         }
         if toleratesText { statements += QueriedTable.textTolerance }

@@ -65,7 +65,11 @@ enum SQL {
 
     /// A table of the files' rows in the present schema. Columns are found by id: one that a file lacks is null, and so
     /// are those in `emptied`.
-    static func rows(of files: [String], as fields: [IcebergField], emptied: Set<Int> = []) -> String {
+    ///
+    /// - Parameter constant: Gives what stands for an expression that takes DuckDB long to bind.
+    static func rows(
+        of files: [String], as fields: [IcebergField], emptied: Set<Int> = [], constant: (String) -> String = { $0 }
+    ) -> String {
         guard !files.isEmpty else {
             return "(SELECT \(each(fields) { "NULL::\(type($0.type)) AS \(name($0.name))" }) WHERE false)"
         }
@@ -93,7 +97,7 @@ enum SQL {
             return "MAP{\(entries)}"
         }
         let paths = files.map(literal).joined(separator: ",")
-        return "read_parquet([\(paths)],hive_partitioning=false,schema=\(columns(fields)))"
+        return "read_parquet([\(paths)],hive_partitioning=false,schema=\(constant(columns(fields))))"
     }
 
     /// A query for the rows of a file of lines.

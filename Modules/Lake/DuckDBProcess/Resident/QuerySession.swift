@@ -2,7 +2,7 @@
 import Primitives
 import Synchronization
 
-/// A DuckDB for one query after another, of which nothing remains for the next.
+/// A DuckDB for one query after another, of which no table, row or setting remains for the next.
 ///
 /// The sandbox fixes a process's files at its start. So the session starts a process when it first needs one, and
 /// replaces it when a query needs further files. A process can open what this session's queries have been given, and
@@ -26,11 +26,17 @@ public final class QuerySession: Sendable {
         var isRevoked = false
         var startCount = 0
 
-        mutating func endProcess() { process = nil }
+        /// The numbers of the variables, by the expressions that they stand for.
+        var variables: [String: Int] = [:]
+        /// Those that the process has, and those that the next statements need.
+        var setVariables: Set<String> = [], neededVariables: Set<String> = []
+
+        mutating func endProcess() { (process, setVariables) = (nil, []) }
     }
 
     /// What a new process gets of its predecessor's files, beside those that its query needs.
     private static let keptPathCountMax = 64, keptCopyCountMax = 256
+    private static let variableCountMax = 128
     private static let restingBytesMax = 128 << 20
 
     private let duckDB: DuckDB
@@ -83,6 +89,10 @@ public final class QuerySession: Sendable {
         let lines = tables.compactMapValues(\.openLines)
         let scratchFiles = try state.withLock { state throws(DuckDBFault) in
             guard !state.isRevoked else { throw .cancelled }
+            if state.variables.count > Self.variableCountMax {
+                state.endProcess()
+                (state.variables, state.neededVariables) = ([:], [])
+            }
             let wanted = Set(copies.map(ObjectIdentifier.init))
             let known = state.copies.compactMap(\.file)
             let isCovered =
@@ -108,6 +118,19 @@ public final class QuerySession: Sendable {
             linesPaths[name] = file.path
         }
         return linesPaths
+    }
+
+    /// Stands for a constant expression in the statements of the next `run`.
+    ///
+    /// DuckDB binds the list of a table's columns three times for a query, which takes longer than a small query does.
+    /// As a variable, it is bound once for each process.
+    func variable(for constant: String) -> String {
+        state.withLock { state in
+            let number = state.variables[constant] ?? state.variables.count
+            state.variables[constant] = number
+            state.neededVariables.insert(constant)
+            return "getvariable('v\(number)')"
+        }
     }
 
     func eraseLines() {
@@ -137,24 +160,29 @@ public final class QuerySession: Sendable {
     )
         async throws
     {
-        var (statements, restoration) = (statements, restoration)
+        let (process, inherited) = try process(for: limits)
+        defer { withExtendedLifetime(inherited) {} }
+        let unset = state.withLock { state in
+            let needed = exchange(&state.neededVariables, with: []).subtracting(state.setVariables)
+            return needed.compactMap { constant in state.variables[constant].map { (number: $0, constant: constant) } }
+        }
+        var statements = unset.map { "SET VARIABLE v\($0.number)=\($0.constant)" } + statements
+        var restoration = restoration
         if let timeZone {
             statements.insert("SET TimeZone=\(SQL.literal(timeZone))", at: 0)
             restoration.append("SET TimeZone='UTC'")
         }
         // COPY would overtake what the shell has printed on the same line.
         let lines = [["BEGIN"], statements, streamed.map { [ShellInput.streaming($0)] }, ["ROLLBACK"] + restoration]
-        try await send(lines.compactMap(\.self).map(ShellInput.line).joined(), limits: limits, into: reader)
+        try await send(
+            lines.compactMap(\.self).map(ShellInput.line).joined(), to: process, limits: limits, into: reader)
+        state.withLock { if $0.process === process { $0.setVariables.formUnion(unset.map(\.constant)) } }
     }
 
     /// - Parameter input: Lines of `ShellInput`.
-    private func send(_ input: String, limits: QueryLimits, into reader: LineReader) async throws {
-        let (process, inherited) = try process(for: limits)
+    private func send(_ input: String, to process: Session, limits: QueryLimits, into reader: LineReader) async throws {
         var isUsable = false
-        defer {
-            withExtendedLifetime(inherited) {}
-            if !isUsable { endProcess() }
-        }
+        defer { if !isUsable { endProcess() } }
         switch try await process.send(input, within: .milliseconds(limits.timeoutMilliseconds), read: reader.add) {
         case .done: isUsable = true
         case .abandoned: break
