@@ -43,7 +43,7 @@ extension ExpressionLineage {
         let position: [Origin] = lambda["has_index"] == true ? [.computed([])] : []
         let captured = try origins(of: arguments.dropFirst().filter { $0["type"] != "LAMBDA" })
         let body = ExpressionLineage(
-            columns: position + [list.element ?? .computed(list.sources)] + captured, bindings: bindings, focus: focus)
+            columns: position + [list.element ?? .indexed(list)] + captured, bindings: bindings, focus: focus)
         return .computed(try body.origin(of: lambda["lambda_expr"] ?? .null).sources.union(list.changedSources))
     }
 

@@ -264,7 +264,7 @@ struct PlanLineage {
     }
 
     private mutating func withStandIn(_ side: Rows) -> Rows {
-        guard side.tables.isEmpty else { return side }
+        guard focus == .everything, side.tables.isEmpty else { return side }
         let standIn = uses.makeStandIn()
         var side = side
         side.columns = side.columns.map { .computed($0.sources.union([standIn])) }
