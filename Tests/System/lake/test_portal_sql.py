@@ -200,17 +200,19 @@ def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, sho
     body = json.dumps({"query": ENDLESS})
     # The audit log would merge this failure with the recent ones of the team's account.
     account = portal.account()
+    sql(shop.team.account, "SELECT 1")
+    idle = set(engines(portal))
     with socket.create_connection(("127.0.0.1", portal.node.portal_port)) as connection:
         # Closing then resets the connection. A client that only ends its output may still wait for the answer.
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         connection.sendall(
             f"POST /api/v1/sql HTTP/1.1\r\nHost: portal\r\nAuthorization: {account.session.headers['authorization']}\r\n"
             f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
-        assert sql(account, "SELECT 1")["rows"] == [[1]]
+        assert sql(shop.team.account, "SELECT 1")["rows"] == [[1]]
 
         def seen():
             try:
-                process = Path("/proc", engines(portal)[0])
+                process = Path("/proc", sorted(set(engines(portal)) - idle)[0])
                 return (process / "environ").read_text(), len(list((process / "fd").iterdir())), (process / "status").read_text()
             except (IndexError, OSError):
                 return None
@@ -220,7 +222,7 @@ def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, sho
         # The three standard streams, its input as inherited and as opened, and a library that it may be loading.
         assert descriptor_count <= 6 and "NoNewPrivs:\t1" in status
     until(lambda: audited(portal, "hash(range)"))
-    until(lambda: not engines(portal))
+    until(lambda: set(engines(portal)) <= idle)
 
 
 def test_the_page_shows_a_result_as_text_and_leads_to_the_request_for_access(portal, shop):
