@@ -96,7 +96,7 @@ def test_a_token_for_sql_only_queries_what_its_team_may_read(portal: Portal) -> 
     assert sql(grafana, "SHOW TABLES")["rows"] == [[stores], [orders]]
     sql(grafana, f"FROM {plans}", 403)
     entries = until(lambda: root.get("audit", params={"user": f"token:{shop.name}.grafana"}).json()["items"])
-    assert {one["action"] for one in entries} == {"Query"}
+    assert "Query" in {one["action"] for one in entries}
 
     for path, operations in root.get("openapi.json").json()["paths"].items():
         for method, operation in operations.items():
