@@ -411,6 +411,10 @@ class StoredShop:
     def query(self, text: str) -> list[object] | None:
         return self.account.post("sql", {"query": text}).json().get("rows")
 
+    def state(self) -> dict[str, Any]:
+        """What the worker has committed of the customers' current state."""
+        return self.account.get("topics/shop.customers/table").json().get("currentTable", {})
+
     def towns(self) -> list[object] | None:
         return self.query("select town, count(*)::int from shop.customers_current group by town order by town")
 
@@ -438,6 +442,7 @@ def test_the_sender_current_state_and_derived_topic_of_a_release_are_whole_and_g
     node = own_node(data=tmp_path / "data", settings=PROMPT, environment=clock_at(QUERY_WRITTEN_AT, tmp_path))
     assert metadata_level(node.myelin) == LEVEL_MIN
     shop = StoredShop(node, expected["logins"])
+    until(lambda: shop.state().get("completeUntil"), "the worker has the current state", shop.state)
     assert expected["values"] == {
         "towns": until(shop.towns, "the current state can be queried"),
         "orders": count_and_digest(shop.records("shop.orders")), "derived": count_and_digest(shop.records("shop.even")),
@@ -451,7 +456,8 @@ def test_the_sender_current_state_and_derived_topic_of_a_release_are_whole_and_g
     customer = b"\0" + expected["logins"]["shop.customers"].to_bytes(4) + b"\xc6\x01\x0aLeeds"
     producer.produce("shop.customers", customer, "99", timestamp=int(QUERY_WRITTEN_AT.timestamp()) * 1_000)
     assert producer.flush(PATIENCE) == 0
-    until(lambda: shop.towns() == [["Köln", 70], ["Leeds", 1]], "the current state has the new customer", shop.towns)
+    until(lambda: shop.state().get("records") == 71, "the worker's state has the new customer", shop.state)
+    until(lambda: shop.towns() == [["Köln", 70], ["Leeds", 1]], "a query has the new customer", shop.towns)
 
     assert shop.order(1000, customer=0, secret="another secret") == 401
     assert shop.order(1000, customer=0) == 200
