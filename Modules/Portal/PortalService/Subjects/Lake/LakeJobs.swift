@@ -24,6 +24,13 @@ extension Job {
     }
     .woken(by: [.pending { !$0.sql.state.cache.isEmpty }])
 
+    /// Ends DuckDB's idle sessions, and the sessions and spools that have what their account may no longer read.
+    package static let sqlSessions = Job.repeating("SQL sessions", seconds: 1, needs: .nothing) { worker in
+        let sql = worker.service.sql
+        await sql.state.sessions.review(at: worker.clock.uptime, mayKeep: sql.mayKeep)
+    }
+    .woken(by: [.pending { !$0.sql.state.sessions.isEmpty }])
+
     /// Tells the owners of the tables that have stopped or are behind, and of those that have recovered.
     package static let tableNotices = Job("table notices", seconds: 3) { worker, _ in
         // A worker that restarts is no news, so its tables count as suspect for a while first.

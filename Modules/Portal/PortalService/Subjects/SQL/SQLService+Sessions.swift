@@ -69,12 +69,3 @@ extension TableAccess {
         return now
     }
 }
-
-extension Job {
-    /// Ends DuckDB's idle sessions, and the sessions and spools that have what their account may no longer read.
-    package static let sqlSessions = Job.repeating("SQL sessions", seconds: 1, needs: .nothing) { worker in
-        let sql = worker.service.sql
-        await sql.state.sessions.review(at: worker.clock.uptime, mayKeep: sql.mayKeep)
-    }
-    .woken(by: [.pending { !$0.sql.state.sessions.isEmpty }])
-}
