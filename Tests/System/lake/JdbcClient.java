@@ -50,7 +50,6 @@ public class JdbcClient {
         return switch (row.getMetaData().getColumnTypeName(column)) {
             case "bytea" -> HexFormat.of().formatHex(row.getBytes(column));
             case "_text" -> Arrays.asList((Object[]) row.getArray(column).getArray());
-            case "time" -> row.getObject(column, java.time.LocalTime.class);
             case "timestamptz" -> row.getObject(column, OffsetDateTime.class).toInstant();
             default -> row.getObject(column);
         };

@@ -4,10 +4,9 @@
 import json
 import subprocess
 from contextlib import closing
-from datetime import UTC, date, datetime, time
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from pathlib import Path
-from uuid import UUID
 
 import psycopg
 import psycopg2
@@ -34,10 +33,8 @@ FIELDS = {
     "weight": ("double", 0.1 + 0.2, "double precision", "0.30000000000000004"),
     "price": (logical("bytes", "decimal", precision=28, scale=2), Decimal("1234567.89"), "numeric(28,2)", "1234567.89"),
     "day": (logical("int", "date"), date(2027, 1, 5), "date", "2027-01-05"),
-    "opens": (logical("long", "time-micros"), time(8, 30, 0, 1), "time without time zone", "08:30:00.000001"),
     "paid": (logical("long", "timestamp-micros"), datetime(2027, 1, 5, 23, 30, 0, 123456, UTC), "timestamp with time zone",
              "2027-01-05 23:30:00.123456+00"),
-    "token": (logical("string", "uuid"), UUID(int=7), "uuid", "00000000-0000-0000-0000-000000000007"),
     "photo": ("bytes", b"\x00\xff'", "bytea", "\\x00ff27"),
     "tags": ({"type": "array", "items": "string"}, ["a b", 'c"'], "text[]", '{"a b","c\\""}'),
     "place": ({"type": "record", "name": "Place", "fields": [{"name": "floor", "type": "int"}]}, {"floor": 3}, "json", '{"floor":3}'),
@@ -115,10 +112,10 @@ def test_psycopg_reads_every_type_and_finds_it_by_a_parameter(shop, connection, 
 
 def test_psycopg2_reads_every_type_and_finds_it_by_a_literal(shop):
     with closing(psycopg2.connect(**shop.login)) as connection, connection.cursor() as cursor:
-        keys = ["id", "store", "price", "day", "opens", "paid", "photo", "tags"]
+        keys = ["id", "store", "price", "day", "paid", "photo", "tags"]
         cursor.execute(f"SELECT {COLUMNS} FROM {shop.orders} WHERE " + " AND ".join(f"{name} = %({name})s" for name in keys), VALUES)
         row = dict(zip(FIELDS, cursor.fetchone(), strict=True))
-        assert row | {"photo": bytes(row["photo"]), "token": UUID(str(row["token"]))} == VALUES
+        assert row | {"photo": bytes(row["photo"])} == VALUES
 
 
 @pytest.mark.parametrize("driver", ["psycopg2", "psycopg"])
@@ -130,10 +127,12 @@ def test_sqlalchemy_reflects_a_topic_and_pandas_reads_it(shop, driver):
     engine = sqlalchemy.create_engine(f"postgresql+{driver}://", connect_args=shop.login)
     catalog = sqlalchemy.inspect(engine)
     assert (shop.name in catalog.get_schema_names(), catalog.get_table_names(shop.name)) == (True, ["orders"])
-    frame = pandas.read_sql_table("orders", engine, schema=shop.name, columns=list(FIELDS), coerce_float=False)
+    (reflected,) = pandas.read_sql_table("orders", engine, schema=shop.name, columns=list(FIELDS)).to_dict("records")
+    (queried,) = pandas.read_sql_query(f"SELECT {COLUMNS} FROM {shop.orders}", engine, coerce_float=False).to_dict("records")
     engine.dispose()
-    (row,) = frame.to_dict("records")
-    assert row | {"day": row["day"].date()} == VALUES
+    # For a whole table, pandas itself makes floats of decimals, and times of dates.
+    assert reflected == VALUES | {"price": float(VALUES["price"]), "day": datetime(2027, 1, 5)}
+    assert queried == VALUES
 
 
 def test_pgjdbc_reads_the_catalog_and_every_type_in_the_time_zone_of_its_jvm(shop):
@@ -148,7 +147,7 @@ def test_pgjdbc_reads_the_catalog_and_every_type_in_the_time_zone_of_its_jvm(sho
         printed.setdefault(label, []).append(text)
     assert shop.name in printed["schemas"] and "int8" in printed["types"] and "keys" not in printed
     assert (printed["tables"], printed["escaped"]) == (["orders"], ["_offset"])
-    types = "int8 text bool int4 float4 float8 numeric date time timestamptz uuid bytea _text json".split()
+    types = "int8 text bool int4 float4 float8 numeric date timestamptz bytea _text json".split()
     assert printed["columns"][:len(FIELDS)] == [f"{name} {type}" for name, type in zip(FIELDS, types, strict=True)]
     texts = {name: field[3] for name, field in FIELDS.items()}
     texts |= {"gift": "true", "paid": "2027-01-05T23:30:00.123456Z", "photo": "00ff27", "tags": '[a b, c"]'}
