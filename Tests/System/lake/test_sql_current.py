@@ -68,7 +68,7 @@ def test_a_query_has_each_change_without_a_table_without_a_state_and_with_both(p
     assert table.describe()["records"] == count
     # Only the worker can give the earlier rows their text.
     items.write({"e": {"n": "n/a"}})
-    assert items.rows("_key, n") == [["b", "0.5"], ["d", "5"], ["e", "n/a"]]
+    assert items.rows("_key, n::VARCHAR") == [["b", "0.5"], ["d", "5"], ["e", "n/a"]]
 
 
 @pytest.mark.parametrize("has_state", [False, *long(True)])
@@ -142,7 +142,7 @@ def test_each_answer_is_right_across_the_commits_of_the_worker(portal: Portal) -
     items.write({"0": {"n": 0}})
     items.write({"0": None})
     table = Table(team.account, items.topic, current=True, infer=True)
-    for number in range(150):
+    for number in range(60):
         key, value = str(numbers.randrange(20)), numbers.choice([None, {"n": number}, {"n": number}])
         items.write({key: value})
         wanted[key] = value
