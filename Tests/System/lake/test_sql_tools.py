@@ -132,7 +132,7 @@ def test_sqlalchemy_reflects_a_topic_and_pandas_reads_it(shop, driver):
     engine.dispose()
     # For a whole table, pandas itself makes floats of decimals, and times of dates.
     assert reflected == VALUES | {"price": float(VALUES["price"]), "day": datetime(2027, 1, 5)}
-    assert queried == VALUES
+    assert queried | {"photo": bytes(queried["photo"])} == VALUES
 
 
 def test_pgjdbc_reads_the_catalog_and_every_type_in_the_time_zone_of_its_jvm(shop):
