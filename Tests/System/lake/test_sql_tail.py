@@ -106,8 +106,9 @@ def test_a_name_means_one_topic_or_none(portal):
     second = team.topic("a_b")
     produce(portal.node.bootstrap, second, ['{"n": 2}'])
     assert first in sql(team.account, f"FROM {name}", 409)["detail"] and rows(team, "SHOW TABLES") == []
-    Table(team.account, second, infer=True)
-    assert rows(team, f"SELECT n FROM {name}") == [[2]]
+    assert first in answered(team.account.call("PUT", f"topics/{second}/table", {}), 422)["detail"]
+    answered(team.account.call("PUT", f"topics/{second}/table", {"name": "later", "infer": True}))
+    assert rows(team, f"SELECT a.n, b.n AS m FROM {name} a, {team.name}.later b") == [[1, 2]]
 
 
 def test_dead_letters_have_the_present_masks_of_their_origin(portal):

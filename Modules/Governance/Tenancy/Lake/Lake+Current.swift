@@ -137,8 +137,7 @@ extension Lake<Draft> {
         }
         try table.declare(options.columnTypes)
         if options.current == true, present.current != true {
-            try reserveCurrentName(of: table)
-            table.current = true
+            try beginCurrentState(in: &table, of: topic)
         } else if options.current == false, present.current == true {
             guard table.retentionDays == nil else {
                 throw TenancyRefusal.conflict(
@@ -150,6 +149,18 @@ extension Lake<Draft> {
             table.current = nil
         }
         if table != present { put(table) }
+    }
+
+    mutating func beginCurrentState(in table: inout LakeTable, of topic: OwnedTopic) throws {
+        for other in try topicsWithoutTable(beside: topic)
+        where LakeName.standardFullName(for: other) == table.currentName {
+            throw TenancyRefusal.conflict(
+                .inUse,
+                "the current state needs the name '\(table.currentName)', by which SQL knows the topic "
+                    + "'\(other.name)': give one of the two topics a table with another name")
+        }
+        try reserveCurrentName(of: table)
+        table.current = true
     }
 
     mutating func reserveCurrentName(of table: LakeTable) throws {

@@ -39,6 +39,12 @@ extension Lake<Draft> {
                     "has to be given, because the table '\(fullName)' is that of topic "
                         + "'\(holder.topic.name)'", validValue: try freeName(for: topic))
             }
+            if name == nil, let holder = try earlierTopics(than: topic)[fullName] {
+                throw TenancyRefusal.invalid(
+                    field: "name",
+                    "has to be given, because SQL knows the earlier topic '\(holder.name)' as '\(fullName)'",
+                    validValue: try freeName(for: topic))
+            }
             return try add(name ?? standard.name, to: topic, topicID, lagSeconds: lag, by: account.email)
         }
         guard name ?? table.name == table.name else {
@@ -135,12 +141,12 @@ extension Lake<Draft> {
     /// Gives a topic a table with its current state, for a person whose role was checked when they asked for it.
     package mutating func keepCurrentState(of topic: OwnedTopic, _ topicID: TopicID, by email: String) throws {
         try draft.workers.requireNoStorage(topic)
-        let name = try freeName(for: topic)
         let present = try table(of: topic)
         guard present?.current != true else { return }
-        var table = try present ?? add(name, to: topic, topicID, lagSeconds: LakeTable.standardLagSeconds, by: email)
-        try reserveCurrentName(of: table)
-        table.current = true
+        var table =
+            try present
+            ?? add(freeName(for: topic), to: topic, topicID, lagSeconds: LakeTable.standardLagSeconds, by: email)
+        try beginCurrentState(in: &table, of: topic)
         put(table)
     }
 
@@ -167,12 +173,30 @@ extension Lake<Draft> {
     /// The standard name, or that with the first number that makes it free.
     private func freeName(for topic: OwnedTopic) throws -> String {
         let (namespace, standard) = LakeName.standard(for: topic)
+        let earlier = try earlierTopics(than: topic)
         var (name, number) = (standard, 1)
-        while try find(LakeName.self, LakeName.id(topic.environment, "\(namespace).\(name)")) != nil {
+        while case let fullName = "\(namespace).\(name)",
+            try earlier[fullName] != nil || find(LakeName.self, LakeName.id(topic.environment, fullName)) != nil
+        {
             number += 1
             name = "\(standard.prefix(120))_\(number)"
         }
         return name
+    }
+
+    /// The team's topics without a table that were there first, by the names under which SQL knows them. A table that
+    /// took such a name would give its readers the records of another topic.
+    private func earlierTopics(than topic: OwnedTopic) throws -> [String: OwnedTopic] {
+        try topicsWithoutTable(beside: topic).filter { $0.createdAt <= topic.createdAt }
+            .reduce(into: [:]) { $0[LakeName.standardFullName(for: $1)] = $1 }
+    }
+
+    /// The others of the same team and environment.
+    func topicsWithoutTable(beside topic: OwnedTopic) throws -> [OwnedTopic] {
+        try all(OwnedTopic.self, where: "tenant", is: topic.tenant).filter {
+            try $0.environment == topic.environment && $0.id != topic.id && $0.state != .removing
+                && table(of: $0) == nil
+        }
     }
 
     private static func checked(name typed: String, for topic: OwnedTopic) throws -> String {

@@ -128,6 +128,25 @@ struct LakeTests {
         #expect(try tables() == ["pay.orders_2 30", "pay.orders 60"])
     }
 
+    @Test("neither a table nor a current state takes the name by which SQL knows another topic")
+    mutating func namesOfTopics() throws {
+        try portal.act(as: .admin) { draft, _ in
+            for name in ["pay.Orders", "pay.orders-current"] {
+                var topic = try #require(try draft.find(OwnedTopic.self, Self.row))
+                (topic.name, topic.createdAt) = (name, topic.createdAt.advanced(byMilliseconds: 1))
+                draft.put(topic)
+            }
+        }
+        let message = "has to be given, because SQL knows the earlier topic 'pay.orders' as 'pay.orders'"
+        #expect(throws: TenancyRefusal.invalid(field: "name", message, validValue: "orders_2")) {
+            try switchOn("pay.Orders")
+        }
+        try switchOn()
+        #expect(throws: TenancyRefusal.self) { try keepState(true) }
+        try switchOn("pay.orders-current", name: "other")
+        try keepState(true)
+    }
+
     @Test("a developer switches on, an administrator off, and the folder stays known until a worker deletes it")
     mutating func roles() throws {
         #expect(throws: TenancyRefusal.self) { try switchOn(as: .viewer) }

@@ -60,12 +60,12 @@ final class TopicNames: Sendable {
             .compactMap { try rows.find(OwnedTopic.self, $0) }
             .filter { $0.environment == environment && LakeName.standardFullName(for: $0) == fullName }
             .filter { try $0.state != .removing && !rows.workers.isStorage($0) }
-        let topics = try alike.filter { try rows.lake.table(of: $0) == nil }
+        let topics = try alike.filter { try rows.lake.table(of: $0) == nil }.sorted { $0.createdAt < $1.createdAt }
         guard topics.count < 2 else {
             throw TenancyRefusal.conflict(
                 .wrongState,
-                "\(fullName) could mean the topics \(topics.map { "'\($0.name)'" }.joined(separator: " and ")): query "
-                    + "one by the name of its table, which 'myelin table create TOPIC --name NAME' chooses")
+                "\(fullName) could mean the topics \(topics.map { "'\($0.name)'" }.joined(separator: " and ")): give "
+                    + "the later one another name with 'myelin table create \(topics[1].name) --name NAME'")
         }
         if topics.isEmpty, let topic = alike.first, let table = try rows.lake.table(of: topic) {
             throw MissingTable(name: fullName, topic: topic.name, properName: table.fullName)
