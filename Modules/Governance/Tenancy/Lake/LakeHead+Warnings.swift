@@ -34,9 +34,12 @@ extension LakeHead {
         )
     }
 
-    public var errorWarning: String? {
-        guard errorCount > 0 else { return nil }
-        return "\(Wording.count(errorCount, "record was", plural: "records were")) not read in full. "
+    public var errorWarning: String? { Self.warning(ofErrors: errorCount) }
+
+    /// For this number of rows with an `_error`; nil if there are none.
+    public static func warning(ofErrors count: Int64) -> String? {
+        guard count > 0 else { return nil }
+        return "\(Wording.count(count, "record was", plural: "records were")) not read in full. "
             + "See _partition, _offset and _error where _error is not null."
     }
 

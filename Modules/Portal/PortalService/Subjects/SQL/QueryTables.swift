@@ -8,7 +8,6 @@ internal import LakeTail
 internal import PortalAPI
 internal import Primitives
 package import Tenancy
-internal import Text
 
 /// The account may not read a table that its query names.
 package struct TableDenied: Error {
@@ -145,10 +144,9 @@ struct QueryTables: Sendable {
             if let state = source.state, !state.isKept, let count = state.live?.skippedCount, count > 0 {
                 warnings.append("\(source.name): It leaves out records that have no key or cannot be read: \(count).")
             }
-            guard source.errorCount > 0 else { continue }
-            warnings.append(
-                "\(source.name): \(Wording.count(source.errorCount, "record was", plural: "records were")) not read in "
-                    + "full. See _partition, _offset and _error where _error is not null.")
+            if let errors = LakeHead.warning(ofErrors: source.errorCount) {
+                warnings.append("\(source.name): \(errors)")
+            }
         }
         return warnings
     }
