@@ -69,7 +69,7 @@ indirect enum CellSpelling: Sendable {
         }
     }
 
-    /// A time such as `2027-01-31 18:00:00+00` follows RFC 3339. Other years than those of four digits stay as they are.
+    /// A time such as `2027-01-31 18:00:00+00` follows RFC 3339. A year without four digits stays as it is.
     @inline(__always)
     func write(text place: Range<Int>, of line: SharedBytes, to cells: inout ByteWriter) {
         let (gap, end) = (place.lowerBound + 10, place.upperBound)

@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from harness.waiting import briefly
+
 
 def children(pid: int) -> list[int]:
     found: list[int] = []
@@ -36,7 +38,7 @@ def peak_of_children(pid: int) -> Iterator[list[int]]:
     peaks, is_over = [0], threading.Event()
 
     def watch() -> None:
-        while not is_over.wait(0.01):
+        while not is_over.wait(briefly(0.01)):
             for child in children(pid):
                 with suppress(OSError, IndexError):
                     # Until it has started its program, a child has the memory of its parent.
