@@ -52,8 +52,8 @@ extension TopicOpener {
         return source
     }
 
-    /// Where the newest changes cannot be put on top, it has the worker commit them. If that takes more than half of the
-    /// query's time, a committed state answers alone and says why.
+    /// Where the newest changes cannot be put on top, it has the worker commit them. If that takes more than half of
+    /// the query's time, a committed state answers alone and says why.
     ///
     /// - Parameter member: Its session examines the newest changes.
     func open(state found: QueriedTopic, by member: SessionPool.Member, during slot: QuerySlot) async throws
