@@ -14,6 +14,8 @@ package struct TailRows: Sendable {
     package let since: Timestamp?
     /// By partition, the offset before which the table and these rows have all records.
     package let ends: [Offset]
+    /// Whether a partition has records from its end on, which an open transaction holds back.
+    package var isHeldBack = false
     package var files: [UnnamedFile] = []
     /// The rows that are in no file yet; nil if there are none.
     package var openLines: SharedBytes?

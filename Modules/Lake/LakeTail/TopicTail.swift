@@ -37,7 +37,9 @@ final class TopicTail: @unchecked Sendable {
             if look.isErasing { mayKeep = false }
             let chosen = try await reader(for: range, look, source, recordCountMax: recordCountMax)
             do {
-                return try await chosen.rows(at: look, of: source, recordCountMax: recordCountMax)
+                var rows = try await chosen.rows(at: look, of: source, recordCountMax: recordCountMax)
+                rows.isHeldBack = zip(look.partitions, rows.ends).contains { $0.highWatermark > $1 }
+                return rows
             } catch is TailReader.Outdated {
                 reader = nil
             } catch TailRefusal.tooLong {

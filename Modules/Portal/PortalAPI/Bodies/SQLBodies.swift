@@ -19,7 +19,7 @@ package struct QueryAnswer: APIBody {
     /// A table that the query has read.
     package struct Source: Codable, Sendable {
         package var name, topic: String
-        /// It has all records that were committed before this time; absent during its backfill.
+        /// It has all records that were committed before this time; absent if an open transaction hides that.
         package var completeUntil: Moment?
         package var records, sizeBytes: Int64
         /// The size of the files that the query needed, for which it is billed.

@@ -23,6 +23,8 @@ final class ModelTopic: TailBrokers, RegistrySource {
         var (start, end, epoch) = (Int64(0), Int64(0), Int32(0))
         /// The offset at which the epoch before the present one has ended.
         var formerEnd = Int64.max
+        /// The first offset of an open transaction.
+        var unstableStart: Int64?
         var configs: [String: String] = [:]
         var orders: [Admin.ErasureDescription] = []
         var (isReadable, hasRegistry) = (true, true)
@@ -101,6 +103,7 @@ final class ModelTopic: TailBrokers, RegistrySource {
         (partition.logStartOffset, partition.leaderEpoch) = (Offset(state.start), LeaderEpoch(state.epoch))
         let end = Offset(state.end)
         (partition.highWatermark, partition.lastStableOffset, partition.logEndOffset) = (end, end, end)
+        if let start = state.unstableStart { partition.lastStableOffset = Offset(start) }
         partition.byteCount = state.batches.reduce(0) { $0 + Int64($1.bytes.count) }
         if !state.isReadable { partition.error = RPCError(.unavailable, "no leader", remedy: "") }
         (topic.name, topic.topicID, topic.partitions) = (names[0], Self.id, [partition])

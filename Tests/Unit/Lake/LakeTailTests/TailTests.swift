@@ -59,6 +59,17 @@ struct TailTests {
         #expect(rows.recordCount == 1 && !rows.columns.schema.fields.contains { $0.name == "ann" })
     }
 
+    @Test("rows tell when an open transaction holds back later records")
+    func openTransaction() async throws {
+        for number in 0..<3 { topic.write(numbers(number..<number + 1)) }
+        topic.state.withLock { $0.unstableStart = 1 }
+        let held = try await topic.rows()
+        #expect(held.recordCount == 1 && held.isHeldBack)
+        topic.state.withLock { $0.unstableStart = nil }
+        let all = try await topic.rows()
+        #expect(all.recordCount == 3 && !all.isHeldBack)
+    }
+
     @Test("records that retention has deleted are gone")
     func retention() async throws {
         topic.write(numbers(0..<3))

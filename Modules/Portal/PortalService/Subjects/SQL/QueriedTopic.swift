@@ -27,7 +27,7 @@ struct QueriedTopic: Sendable {
     }
 
     /// Whether it has all records that were committed before the query began.
-    var isComplete: Bool { tail != nil || state?.isComplete == true }
+    var isComplete: Bool { state?.isComplete ?? (tail?.isHeldBack == false) }
     var recordCount: Int64 { (filled?.head.recordCount ?? 0) + Int64(tail?.recordCount ?? 0) }
     var errorCount: Int64 { (filled?.head.errorCount ?? 0) + Int64(tail?.errorCount ?? 0) }
 

@@ -95,6 +95,7 @@ extension TopicOpener {
             case .unreadable(let cause): throw unreadable(found, because: cause)
             }
         }
+        source.state?.isComplete = !tail.isHeldBack
         guard var live = LiveState(tail, after: history.table, history.entry?.head, on: committed) else {
             return .blocked(cause: "its table has no hashes of its keys yet", ends: tail.ends)
         }

@@ -72,7 +72,7 @@ struct QueryResultView: PageContent {
         sources = zip(answer.tables, lags).map { table, lag in
             let progress =
                 lag.map { $0 == 0 ? "Complete" : "Complete up to \(Wording.duration(milliseconds: $0)) ago" }
-                ?? "Older records are still being read"
+                ?? "An open transaction holds back records"
             return Source(
                 name: table.name,
                 state:
@@ -98,9 +98,9 @@ struct QueryResultView: PageContent {
         return text + String(repeating: "0", count: max(0, count - own))
     }
 
-    /// - Parameter lags: In milliseconds, for each table; nil for one that is still being filled.
+    /// - Parameter lags: In milliseconds, for each table; nil if an open transaction makes that unknown.
     private static func freshness(of lags: [Int64?]) -> Tag? {
-        guard !lags.contains(nil) else { return Tag("Still being filled", .warning, icon: .warn) }
+        guard !lags.contains(nil) else { return Tag("Open transaction", .neutral, icon: .clock) }
         return lags.compactMap(\.self).max().map { lag in
             guard lag > 0 else { return Tag("Up to date", .good, icon: .check) }
             let words = "\(Wording.duration(milliseconds: lag)) behind the topic\(lags.count == 1 ? "" : "s")"

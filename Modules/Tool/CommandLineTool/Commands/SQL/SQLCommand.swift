@@ -150,7 +150,8 @@ private struct QueryReport: Report {
             answer.columns.enumerated().map { answer.isFigure($0) ? .number($1.printable) : .text($1.printable) },
             answer.rows.map { $0.map { Cell($0 == .null ? "NULL" : $0.stringValue ?? $0.text) } })
         let freshness = answer.tables.map { table in
-            "\(table.name) " + (table.completeUntil.map { "is complete up to \($0.text)" } ?? "is still being filled")
+            table.completeUntil.map { "\(table.name) is complete up to \($0.text)" }
+                ?? "\(table.name) lacks the records that an open transaction holds back"
         }
         return .sections(answer.rows.isEmpty ? ["no rows"] : table.lines(on: terminal), freshness.map(\.printable))
     }
