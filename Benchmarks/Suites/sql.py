@@ -51,7 +51,8 @@ class Queries:
         token = self.account.session.headers["authorization"].removeprefix("Bearer ")
         self.environment = nodes.clean_environment({"MYELIN_PORTAL": self.account.address, "MYELIN_TOKEN": token, "PGPASSWORD": token})
         (home,) = self.account.get("environments").json()["items"]
-        self.psql = ["psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", "--host=127.0.0.1", f"--port={sql_port}", "--csv", home["name"]]
+        self.psql = ["psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1", "--host=127.0.0.1", f"--port={sql_port}",
+                     f"--username={self.account.email}", "--csv", home["name"]]
 
     @cached_property
     def large(self) -> Table:
