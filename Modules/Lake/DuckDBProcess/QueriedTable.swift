@@ -4,7 +4,7 @@ package import Iceberg
 /// A table as queries see it, with the data first.
 struct QueriedTable {
     /// Their second argument is a path, and they fail on a first one that is not JSON.
-    private static let extractors = ["->>", "json_extract_string"]
+    static let extractors = ["->>", "json_extract_string"]
 
     /// After these statements, text that is not JSON has no members, instead of failing the query.
     static let textTolerance = extractors.map(SQL.name).map { name in

@@ -96,7 +96,7 @@ public final class Query: Sendable {
                 as: aliases.hidingColumns(of: table.schema), withLinesAt: linesPaths[name], constant: session.variable)
             statements += name.creation(of: "VIEW", from: rows)
         }
-        if toleratesText { statements += QueriedTable.textTolerance }
+        if toleratesText, syntax.extractsText { statements += QueriedTable.textTolerance }
         let printer = ResultPrinter(of: text, rowCountMax: limits.rowCountMax, into: spool)
         // The shell prints an answer's rows as they come, so the run ends as soon as the answer is full.
         statements += [printer.header] + (spool == nil ? [printer.rows] : [])

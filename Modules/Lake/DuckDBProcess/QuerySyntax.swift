@@ -23,6 +23,8 @@ struct QuerySyntax {
     private(set) var tables: Set<TableName> = []
     /// Whether it changes its process in a way that no ROLLBACK undoes.
     private(set) var outlastsTransaction = false
+    /// Whether it calls one of `QueriedTable.extractors`.
+    private(set) var extractsText = false
     private var describes = false, namesTime = false, hasFilter = false
 
     /// Whether it has a DESCRIBE, or both `_timestamp` and a filter. No other query is worth the time of a plan.
@@ -59,6 +61,7 @@ struct QuerySyntax {
             throw refusal("the function \(function) is not available", at: node)
         }
         if function == "setseed" { outlastsTransaction = true }
+        if QueriedTable.extractors.contains(function) { extractsText = true }
         if node["show_type"] == "DESCRIBE" { describes = true }
         if let name = node.list("column_names").last, Self.text(name) == TableMetadata.timeColumn { namesTime = true }
         if type == "JOIN" || type == "SELECT_NODE" && members.contains(where: { Self.filters.contains($0.name) }) {
