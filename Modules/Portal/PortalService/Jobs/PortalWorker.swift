@@ -26,7 +26,8 @@ package struct PortalWorker: Sendable {
 
     private init(service: SelfService, alarm: JobAlarm) { (self.service, self.alarm) = (service, alarm) }
 
-    /// Works until the task is cancelled, and then saves the clusters' histories and closes the files of the usage.
+    /// Works until the task is cancelled. It then saves what queries have read and the clusters' histories, and closes
+    /// the files of the usage.
     package func run(_ jobs: [Job]) async {
         await service.usage.sources.start()
         let alarms = (jobs + [service.alarms.job]).flatMap { job in
@@ -37,6 +38,7 @@ package struct PortalWorker: Sendable {
             for alarm in alarms { group.addTask { await repeatRounds(wokenBy: alarm) } }
             await service.alarms.run(in: service)
         }
+        await service.lake.queryMeter.save(in: store)
         for environment in service.environments {
             environment.memory.saveHistory(logger: service.logger)
             try? await environment.usage.close()

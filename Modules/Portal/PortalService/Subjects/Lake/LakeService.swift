@@ -61,6 +61,7 @@ package struct LakeService: SubjectService {
     @Given var termsService: TermsService
     /// Nil in a cluster without `myelin.lake.url`.
     package let access: LakeAccess?
+    let queryMeter = QueryMeter()
 
     package func requireAccess() throws -> LakeAccess { try LakeAccess.require(access) }
 
@@ -87,13 +88,8 @@ package struct LakeService: SubjectService {
         reading mayRead: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> LakeEntry {
         let (environment, region) = (try self.environment(environment).name, try requireAccess().region)
-        return try await store.read { rows in
-            guard let entry = try rows.lake.entry(named: fullName, in: environment) else {
-                throw TenancyRefusal.notFound("table", name: fullName)
-            }
-            try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead)
-            try entry.requireCommit()
-            return entry
+        return try await store.read {
+            try $0.served(fullName, in: environment, to: account, inRegion: region, reading: mayRead)
         }
     }
 
@@ -139,9 +135,7 @@ package struct LakeService: SubjectService {
         for (topic, _) in scans { recordService.grantReads.note(topic, readBy: account, at: clock.now) }
         guard scans.contains(where: { $0.1 > 0 }) else { return }
         do {
-            try await provisioner.store.change { draft in
-                for (topic, count) in scans { try draft.lake.meter(queried: count, of: topic, by: account) }
-            }
+            try await store.read { try queryMeter.note(scans, by: account, in: $0) }
         } catch {
             logger.info("a query is not metered: \(error)")
         }
@@ -163,6 +157,19 @@ extension LakeEntry {
 }
 
 extension StoredRows {
+    /// - SeeAlso: `LakeService.served`
+    func served(
+        _ fullName: String, in environment: String, to account: Account, inRegion region: String?,
+        reading mayRead: (String) -> Bool
+    ) throws -> LakeEntry {
+        guard let entry = try lake.entry(named: fullName, in: environment) else {
+            throw TenancyRefusal.notFound("table", name: fullName)
+        }
+        try requireServed(entry, to: account, inRegion: region, reading: mayRead)
+        try entry.requireCommit()
+        return entry
+    }
+
     /// Refuses an account without access, and a table that is withheld.
     func requireServed(
         _ entry: LakeEntry, to account: Account, inRegion region: String?, reading mayRead: (String) -> Bool

@@ -5,6 +5,7 @@ internal import Iceberg
 internal import LakeRows
 internal import LakeTail
 internal import Primitives
+internal import RowStore
 internal import Tenancy
 
 /// What one name in a query stands for: a topic's table, its tail, or both.
@@ -21,6 +22,8 @@ struct QueriedTopic: Sendable {
     var delay: String?
     /// Nil unless the name is that of a current state.
     var state: QueriedState?
+    /// That of the rows in which `TopicOpener.find` has found it.
+    var mark: TableMark?
 
     var schema: IcebergSchema {
         state?.live?.schema ?? tail?.columns.schema ?? table?.metadata.schema ?? IcebergSchema(fields: [])

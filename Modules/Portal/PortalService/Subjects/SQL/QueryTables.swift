@@ -35,8 +35,11 @@ struct QueryTables: Sendable {
     var schemas: [TableName: IcebergSchema] { named(\.schema) }
     /// Whether a column of JSON can have text that is not JSON.
     var hasText: Bool { sources.contains(where: \.hasText) }
-    /// Whatever has seen these tables has to end once `SQLService.isCurrent` denies one of these.
+    /// Whatever has seen these tables has to end once `TableAccess.isCurrent` denies one of these.
     var editions: Set<TableCache.Edition> { Set(sources.flatMap(\.editions)) }
+
+    /// Whether a plan could spare the query a file or a refusal.
+    var maySkipFiles: Bool { sources.contains { $0.omitted != nil || $0.state?.live == nil && $0.filled != nil } }
 
     /// The topics whose current state it reads, and of which no worker keeps one.
     var unkeptStates: [OwnedTopic] { sources.filter { $0.state?.isKept == false }.map(\.topic) }
@@ -89,15 +92,16 @@ struct QueryTables: Sendable {
     }
 
     /// Refuses after an erasure, a mask or a revocation.
-    func requireUnchanged() async throws {
-        let account = try await access.requireEnabled(account)
-        try await access.requireUnchanged(sources.compactMap(\.filled), for: account)
+    func requireUnchanged() async throws { try await access.store.read { try requireUnchanged(in: $0) } }
+
+    func requireUnchanged(in rows: StoredRows) throws {
+        let account = try rows.requireEnabled(account)
+        for entry in sources.compactMap(\.filled) { try access.requireUnchanged(entry, for: account, rows) }
         for source in sources {
-            guard let edition = source.tail?.edition, try await !access.isCurrent([.tail(edition)], for: account)
-            else {
+            guard let edition = source.tail?.edition, try !access.isCurrent([.tail(edition)], for: account, rows) else {
                 continue
             }
-            let isReader = try await access.store.read { try $0.lake.mayRead(source.topic, account, at: $0.now) }
+            let isReader = try rows.lake.mayRead(source.topic, account, at: rows.now)
             guard isReader else { throw TableDenied(topic: source.topic) }
             throw TenancyRefusal.conflict(
                 .busy, "topic '\(source.topic.name)' has had an erasure or another mask meanwhile: ask again")
@@ -186,7 +190,7 @@ extension SQLService {
         if !sources.isEmpty { try await recordService.confirm(sources.map(\.topic.name), in: cluster) }
         var sampled: [Int] = []
         for (index, source) in sources.enumerated() {
-            let found = try await opener.find(source.name, known: source.state == nil ? source.topic : nil)
+            let found = try await opener.findAgain(source)
             guard found.state == nil else {
                 sources[index] = try await opener.open(state: found, by: member, during: slot)
                 continue
@@ -217,11 +221,6 @@ extension SQLService {
             }
         }
         return tables()
-    }
-
-    /// Whether the account may read all these now, and none has had an erasure or a new mask.
-    func isCurrent(_ editions: Set<TableCache.Edition>, for account: Account) async throws -> Bool {
-        try await tableAccess.isCurrent(editions, for: account)
     }
 
     /// The current states that a derived topic joins, as a query that begins now would read them. The caller has had

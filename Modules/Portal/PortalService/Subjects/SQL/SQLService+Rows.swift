@@ -73,9 +73,8 @@ extension SQLService {
     private func rows(of outcome: Outcome) throws -> QueryRows {
         guard let spool = outcome.spool else { preconditionFailure("a query for all rows has a spool") }
         let answer = outcome.answer
-        let check = RepeatedCheck(of: store) { [tables = outcome.tables] in try await tables?.requireUnchanged() }
         return QueryRows(
-            columns: answer.columns, types: answer.types, warnings: answer.warnings ?? [], spool: spool, clock: clock,
-            requireUnchanged: check.run)
+            columns: answer.columns, types: answer.types, warnings: answer.warnings ?? [], spool: spool, clock: clock
+        ) { [check = outcome.check] in try await check?.run() }
     }
 }

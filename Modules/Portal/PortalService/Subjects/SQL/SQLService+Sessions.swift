@@ -49,22 +49,21 @@ extension SQLService {
                 return try await body(member, slot, account)
             } catch DuckDBFault.cancelled where member.session.isRevoked && !Task.isCancelled {
                 guard clock.uptime < slot.end else { throw DuckDBFault.timedOut }
-                account = try await tableAccess.requireEnabled(account)
+                account = try await store.read { [account] in try $0.requireEnabled(account) }
             }
         }
     }
 
     /// False also if the rows cannot be read.
     func mayKeep(_ editions: Set<TableCache.Edition>, for account: Account) async -> Bool {
-        (try? await isCurrent(editions, for: tableAccess.requireEnabled(account))) == true
+        (try? await store.read { try tableAccess.isCurrent(editions, for: $0.requireEnabled(account), $0) }) == true
     }
 }
 
-extension TableAccess {
+extension StoredRows {
     /// The account as it is now. Rights such as a platform administrator's are part of it.
-    func requireEnabled(_ account: Account) async throws -> Account {
-        guard let now = try await store.read({ try $0.accounts.caller(named: account.email) }), !now.isDisabled,
-            now.createdAt == account.createdAt
+    func requireEnabled(_ account: Account) throws -> Account {
+        guard let now = try accounts.caller(named: account.email), !now.isDisabled, now.createdAt == account.createdAt
         else { throw TenancyRefusal.forbidden(needs: "an account that is enabled") }
         return now
     }

@@ -51,7 +51,8 @@ package struct SQLService: SubjectService {
 
     struct Outcome {
         let answer: QueryAnswer
-        var tables: QueryTables?
+        /// Refuses after an erasure, a mask or a revocation.
+        var check: RepeatedCheck?
         /// Has the rows in place of the answer.
         var spool: ResultSpool?
         var mixed = MixedOutputs()
@@ -178,7 +179,8 @@ package struct SQLService: SubjectService {
         case .failure: break
         }
         // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
-        try await tables.requireUnchanged()
+        let check = RepeatedCheck(of: store) { try tables.requireUnchanged(in: $0) }
+        try await check.run()
         if case .failure(.refused(let cause)) = outcome { throw DuckDBFault.refused(tables.explain(cause, of: text)) }
         let result = try outcome.get()
         if let spool { try requireState().sessions.watch(spool, of: tables.editions, for: account) }
@@ -193,10 +195,10 @@ package struct SQLService: SubjectService {
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,
             tables: tables.summaries(of: lent), milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
             warnings: try tables.warnings(about: query.columnCheck, giving: result.columns))
-        guard form == .export else { return Outcome(answer: answer, tables: tables, spool: spool) }
+        guard form == .export else { return Outcome(answer: answer, check: check, spool: spool) }
         let mixed = try await MixedOutputs(
             of: query.columnCheck, on: tables.schemas.mapValues(query.aliases.hidingColumns), limits: limits())
-        return Outcome(answer: answer, tables: tables, spool: spool, mixed: mixed)
+        return Outcome(answer: answer, check: check, spool: spool, mixed: mixed)
     }
 
     private func describe(_ query: Query, written text: String, on tables: QueryTables, _ limits: () -> QueryLimits)
@@ -253,8 +255,8 @@ package struct SQLService: SubjectService {
     {
         try await tables.refusals(for: query).requireExactAnswer(query.columnCheck, limits: limits())
         for attempt in 0...Self.planCountMax {
-            let plan =
-                attempt < Self.planCountMax ? try await query.plan(on: tables.schemas, limits: limits()) : QueryPlan()
+            let isPlanned = tables.maySkipFiles && attempt < Self.planCountMax
+            let plan = isPlanned ? try await query.plan(on: tables.schemas, limits: limits()) : QueryPlan()
             let loan = TableCache.Loan()
             defer { loan.end() }
             let lent = try await tables.lend(by: plan, for: loan)

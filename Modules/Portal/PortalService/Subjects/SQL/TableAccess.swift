@@ -23,47 +23,36 @@ struct TableAccess: Sendable {
     var clock: PortalClock { lakeService.clock }
 
     /// Whether the account may read all these now, and none has had an erasure or a new mask.
-    func isCurrent(_ editions: Set<TableCache.Edition>, for account: Account) async throws -> Bool {
+    func isCurrent(_ editions: Set<TableCache.Edition>, for account: Account, _ rows: StoredRows) throws -> Bool {
         let region = lakeService.access?.region
-        return try await store.read { rows in
-            try editions.allSatisfy { edition in
-                switch edition {
-                case .tail(let tail):
-                    guard let topic = try rows.find(OwnedTopic.self, tail.topic) else { return false }
-                    return try tail.isCurrent(in: rows) && rows.lake.mayRead(topic, account, at: rows.now)
-                case .files(let files):
-                    let history = try rows.lake.entry(files.topic)
-                    guard let entry = files.isCurrentState ? history?.currentState : history else { return false }
-                    let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false
-                    }
-                    return try TableCache.Edition(entry) == edition && reason == nil
-                        && rows.lake.mayRead(entry.topic, account, at: rows.now)
-                }
+        return try editions.allSatisfy { edition in
+            switch edition {
+            case .tail(let tail):
+                guard let topic = try rows.find(OwnedTopic.self, tail.topic) else { return false }
+                return try tail.isCurrent(in: rows) && rows.lake.mayRead(topic, account, at: rows.now)
+            case .files(let files):
+                let history = try rows.lake.entry(files.topic)
+                guard let entry = files.isCurrentState ? history?.currentState : history else { return false }
+                let reason = try rows.lake.reasonToWithhold(entry, inRegion: region, isForReader: true) { _ in false }
+                return try TableCache.Edition(entry) == edition && reason == nil
+                    && rows.lake.mayRead(entry.topic, account, at: rows.now)
             }
         }
     }
 
     /// Refuses if a table has had an erasure, a mask or a revocation since it was served.
-    func requireUnchanged(_ entries: some Sequence<LakeEntry>, for account: Account) async throws {
-        for entry in entries {
-            // The flaws of single columns were checked for the version that was read.
-            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account) { _ in false }
-            guard TableCache.Edition(now) == TableCache.Edition(entry) else {
-                throw TenancyRefusal.conflict(
-                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
-            }
-        }
-    }
-
-    private func served(
-        _ name: String, in environment: String, to account: Account,
-        reading mayRead: @escaping @Sendable (String) -> Bool
-    ) async throws -> LakeEntry {
+    func requireUnchanged(_ entry: LakeEntry, for account: Account, _ rows: StoredRows) throws {
+        let (name, region) = (entry.table.fullName, lakeService.access?.region)
+        let now: LakeEntry
         do {
-            return try await lakeService.served(name, in: environment, to: account, reading: mayRead)
+            // The flaws of single columns were checked for the version that was read.
+            now = try rows.served(name, in: entry.table.environment, to: account, inRegion: region) { _ in false }
         } catch TenancyRefusal.forbidden(let needs) {
-            let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
-            throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
+            let denied = try rows.lake.entry(named: name, in: entry.table.environment)
+            throw denied.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
+        }
+        guard TableCache.Edition(now) == TableCache.Edition(entry) else {
+            throw TenancyRefusal.conflict(.busy, "table '\(name)' was rewritten meanwhile: ask again")
         }
     }
 

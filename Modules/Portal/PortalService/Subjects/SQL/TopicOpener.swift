@@ -8,6 +8,7 @@ internal import LakeTail
 internal import MyelinClient
 internal import PortalAPI
 internal import Primitives
+internal import RowStore
 internal import ServiceSettings
 internal import Settings
 internal import Tenancy
@@ -55,22 +56,33 @@ struct TopicOpener: Sendable {
         return found
     }
 
+    /// What `find` would give now, for a name that it has found a moment ago.
+    func findAgain(_ found: QueriedTopic) async throws -> QueriedTopic {
+        if try await access.store.read({ $0.rows.mark }) == found.mark { return found }
+        return try await find(found.name, known: found.state == nil ? found.topic : nil)
+    }
+
     private func look(for name: TableName, known: OwnedTopic?) async throws -> QueriedTopic? {
-        let region = access.lakeService.access?.region
-        return try await access.store.read { rows in
-            if let state = try state(named: name, rows) { return state }
-            let entry = try rows.lake.entry(named: name.description, in: cluster.name)
-            var topic = entry?.topic
-            if topic == nil, let known, try rows.lake.table(of: known) == nil {
-                topic = try rows.find(OwnedTopic.self, known.id)
-            }
-            guard let topic = try topic ?? TopicNames.topic(named: name.description, in: cluster.name, rows) else {
-                return nil
-            }
-            guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
-            if let entry { try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead) }
-            return QueriedTopic(name: name, topic: topic, entry: entry)
+        try await access.store.read { rows in
+            var found = try state(named: name, rows) ?? history(named: name, known: known, rows)
+            found?.mark = rows.rows.mark
+            return found
         }
+    }
+
+    private func history(named name: TableName, known: OwnedTopic?, _ rows: StoredRows) throws -> QueriedTopic? {
+        let region = access.lakeService.access?.region
+        let entry = try rows.lake.entry(named: name.description, in: cluster.name)
+        var topic = entry?.topic
+        if topic == nil, let known, try rows.lake.table(of: known) == nil {
+            topic = try rows.find(OwnedTopic.self, known.id)
+        }
+        guard let topic = try topic ?? TopicNames.topic(named: name.description, in: cluster.name, rows) else {
+            return nil
+        }
+        guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
+        if let entry { try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead) }
+        return QueriedTopic(name: name, topic: topic, entry: entry)
     }
 
     /// Adds the table's version and the tail, unless that has so many unread records that a plan should come first.
