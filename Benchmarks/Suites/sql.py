@@ -3,7 +3,8 @@
 
     Benchmarks/run sql [--node DIR] [--rows N] [--turns N] [PART...]
 
-    small       the median time of a sum over 1,000 rows, by HTTP and by psql, each on one connection
+    small       the median time of a sum over 1,000 rows, by HTTP and by psql, each on one connection. By psql, it is also
+                measured without a table, after a new record, and with a bound on _timestamp, which has no target
     aggregate   the CPU time of a sum for each town over --rows rows
     export      the CPU time of all rows as CSV through the tool, for flat columns and for all, which are nested too
     psql        the CPU time of the same rows through psql
@@ -31,7 +32,7 @@ from harness.children import seconds_with_children
 from harness.lake.workers import Table, Worker, sql
 from harness.portal.api import Portal
 from harness.ports import free_ports
-from Suites.lake import filled_table
+from Suites.lake import filled_table, sale
 
 SHAPES = {"flat": '_offset, _timestamp, id, total, customer, paid, "at"', "nested": "*"}
 SMALL_QUERY_COUNT = 200
@@ -78,27 +79,44 @@ class Queries:
         print(f"{what}: {cost:.3f} CPU s, of which the client has {own:.3f}; DuckDB alone {alone:.3f}, ratio {cost / alone:.2f}", flush=True)
         return cost / alone
 
+    def median_by_psql(self, what: str, topic: str, query: str, adds_records: bool = False) -> float:
+        """Prints the median time of a query that counts the topic's records first, and the CPU time of the node and its DuckDB."""
+        pid, times = self.bench.node.process.pid, []
+        with subprocess.Popen([*self.psql, "--quiet", "--tuples-only"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                              env=self.environment | {"LC_ALL": "C"}) as psql:
+            assert psql.stdin and psql.stdout
+            print("\\timing on", file=psql.stdin)
+            before = seconds_with_children(pid)
+            for number in range(1, SMALL_QUERY_COUNT + 1):
+                if adds_records:
+                    self.bench.fill(topic, iter([sale(number, 0)]))
+                print(query, file=psql.stdin, flush=True)
+                assert (row := psql.stdout.readline()) == f"{1_000 + number * adds_records},49500\n", row
+                times.append(float(psql.stdout.readline().split()[1]))
+            cost = (seconds_with_children(pid) - before) / SMALL_QUERY_COUNT * 1000
+        print(f"{what}: {statistics.median(times):.1f} ms by psql, with {cost:.1f} ms of CPU time", flush=True)
+        return statistics.median(times)
+
     def small(self) -> bool:
-        table = filled_table(self.bench, self.bench.team.topic("small", partitions=4), 1_000)
-        query, by_http = "SELECT count(*), sum(total) FROM {};\n", []
-        before = seconds_with_children(self.bench.node.process.pid)
+        topic, bare = self.bench.team.topic("small", partitions=4), self.bench.team.topic("bare", partitions=4)
+        table = filled_table(self.bench, topic, 1_000)
+        self.bench.fill(bare, (sale(number, number % 100) for number in range(1_000)))
+        query, by_http = "SELECT count(*), sum(total) FROM {};", []
         for _ in range(SMALL_QUERY_COUNT):
             began = time.perf_counter()
             assert sql(self.account, query.format(table.name))["rows"] == [[1_000, 49_500]]
             by_http.append((time.perf_counter() - began) * 1000)
-        cost = (seconds_with_children(self.bench.node.process.pid) - before) / SMALL_QUERY_COUNT * 1000
-
-        def median(command: list[str], script: str, pattern: str) -> float:
-            printed = subprocess.check_output(command, input=script, text=True, env=self.environment | {"LC_ALL": "C"})
-            assert printed.count("1000,49500") == SMALL_QUERY_COUNT, printed
-            return statistics.median(map(float, re.findall(pattern, printed)))
-        alone = median(
-            [str(nodes.DUCKDB), "-no-init", "-csv"], ".timer on\n" + query.format(parquet(table)) * SMALL_QUERY_COUNT, r"real ([\d.]+)")
-        print(f"a sum over 1,000 rows: {statistics.median(by_http):.1f} ms by HTTP, with {cost:.1f} ms of CPU time; "
-              f"{alone * 1000:.0f} ms in a running DuckDB", flush=True)
-        by_psql = median(self.psql, "\\timing on\n" + query.format(table.name) * SMALL_QUERY_COUNT, r"Time: ([\d.]+) ms")
-        print(f"the same by psql: {by_psql:.1f} ms", flush=True)
-        return by_psql <= 30
+        script = ".timer on\n" + f"{query.format(parquet(table))}\n" * SMALL_QUERY_COUNT
+        printed = subprocess.check_output([str(nodes.DUCKDB), "-no-init", "-csv"], input=script, text=True)
+        assert printed.count("1000,49500") == SMALL_QUERY_COUNT, printed
+        alone = statistics.median(map(float, re.findall(r"real ([\d.]+)", printed)))
+        print(f"a sum over 1,000 rows: {statistics.median(by_http):.1f} ms by HTTP; {alone * 1000:.0f} ms in a running DuckDB", flush=True)
+        medians = []
+        for kind, name, source in (("a table", table.name, topic), ("a topic without a table", bare, bare)):
+            self.median_by_psql(f"{kind}, with a bound", source, query.format(f"{name} WHERE _timestamp > now() - INTERVAL 1 DAY"))
+            medians.append(self.median_by_psql(kind, source, query.format(name)))
+            medians.append(self.median_by_psql(f"{kind}, after a new record", source, query.format(name), adds_records=True))
+        return max(medians) <= 30
 
     def aggregate(self) -> bool:
         query, files = "SELECT store.town, sum(total) FROM {} GROUP BY ALL", parquet(self.large)
