@@ -66,8 +66,8 @@ final class QueryMeter: Sendable {
     }
 }
 
-extension Job {
-    package static let queryMeter = Job.repeating("query meter", seconds: 5) {
+package enum QueryMeterJobs {
+    package static let saving = Job.repeating("query meter", seconds: 5) {
         await $0.service.lake.queryMeter.save(in: $0.store)
     }
     .woken(by: [.pending { !$0.lake.queryMeter.isEmpty }])

@@ -95,7 +95,7 @@ struct QueryTables: Sendable {
     func requireUnchanged() async throws { try await access.store.read { try requireUnchanged(in: $0) } }
 
     func requireUnchanged(in rows: StoredRows) throws {
-        let account = try rows.requireEnabled(account)
+        let account = try access.requireEnabled(account, rows)
         for entry in sources.compactMap(\.filled) { try access.requireUnchanged(entry, for: account, rows) }
         for source in sources {
             guard let edition = source.tail?.edition, try !access.isCurrent([.tail(edition)], for: account, rows) else {

@@ -49,21 +49,24 @@ extension SQLService {
                 return try await body(member, slot, account)
             } catch DuckDBFault.cancelled where member.session.isRevoked && !Task.isCancelled {
                 guard clock.uptime < slot.end else { throw DuckDBFault.timedOut }
-                account = try await store.read { [account] in try $0.requireEnabled(account) }
+                account = try await store.read { [account] in try tableAccess.requireEnabled(account, $0) }
             }
         }
     }
 
     /// False also if the rows cannot be read.
     func mayKeep(_ editions: Set<TableCache.Edition>, for account: Account) async -> Bool {
-        (try? await store.read { try tableAccess.isCurrent(editions, for: $0.requireEnabled(account), $0) }) == true
+        let access = tableAccess
+        return (try? await store.read { try access.isCurrent(editions, for: access.requireEnabled(account, $0), $0) })
+            == true
     }
 }
 
-extension StoredRows {
+extension TableAccess {
     /// The account as it is now. Rights such as a platform administrator's are part of it.
-    func requireEnabled(_ account: Account) throws -> Account {
-        guard let now = try accounts.caller(named: account.email), !now.isDisabled, now.createdAt == account.createdAt
+    func requireEnabled(_ account: Account, _ rows: StoredRows) throws -> Account {
+        guard let now = try rows.accounts.caller(named: account.email), !now.isDisabled,
+            now.createdAt == account.createdAt
         else { throw TenancyRefusal.forbidden(needs: "an account that is enabled") }
         return now
     }

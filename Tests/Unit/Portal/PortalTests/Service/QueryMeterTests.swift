@@ -20,10 +20,10 @@ struct QueryMeterTests {
             #expect(try await portal.rows(LakeUse.self).isEmpty)
             portal.pass(seconds: 86_400)
             await meter(100)
-            try await portal.run(.queryMeter, .queryMeter)
+            try await portal.run(QueryMeterJobs.saving, QueryMeterJobs.saving)
             #expect(try await portal.rows(LakeUse.self).map(\.queriedBytes) == [[12, 100]])
             await meter(1)
-            try await portal.run(.queryMeter)
+            try await portal.run(QueryMeterJobs.saving)
             #expect(try await portal.rows(LakeUse.self).map(\.queriedBytes) == [[12, 101]])
         }
     }
