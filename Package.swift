@@ -507,7 +507,7 @@ let portal: [Target] = [
             "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RowStore", "PortalAPI",
             "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
             "ClusterSecurity", "ReviewsModel", "ReviewsPortal", "TokenCheck", "PostgresPortal", "TestServer",
-            "Logging", "ObjectStorage", "Settings", "DuckDBProcess", "TestDuckDB", "ResultRows",
+            "Logging", "ObjectStorage", "Settings", "DuckDBProcess", "TestDuckDB", "ResultRows", "ServiceSettings",
         ],
         exclude: ["Snapshots"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore", "GRDB"]),

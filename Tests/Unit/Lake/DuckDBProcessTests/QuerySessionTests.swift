@@ -65,7 +65,7 @@ struct QuerySessionTests {
             let left = """
                 CREATE TEMP TABLE rest AS \
                 SELECT current_setting('disabled_optimizers'), count(*) FROM (SELECT view_name FROM duckdb_views \
-                UNION ALL SELECT table_name FROM duckdb_tables \
+                UNION ALL SELECT table_name FROM duckdb_tables WHERE table_name <> 'rest' \
                 UNION ALL SELECT name FROM duckdb_variables() WHERE name NOT LIKE 'v%' \
                 UNION ALL SELECT function_name FROM duckdb_functions() WHERE NOT internal)
                 """

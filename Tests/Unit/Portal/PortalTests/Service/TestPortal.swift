@@ -11,6 +11,7 @@ import PortalWeb
 import Primitives
 import Synchronization
 import RowStore
+import ServiceSettings
 import Settings
 import Tenancy
 import TestNode
@@ -76,7 +77,7 @@ final class TestPortal: Sendable {
         let access = try lake.map {
             LakeAccess(
                 location: .folder(folder + "/lake"), store: FolderStore(at: folder + "/lake"),
-                settings: try BrokerSettings(SettingLayers(file: $0)), dataDirectory: folder)
+                settings: try BrokerSettings(SettingLayers(file: $0), table: .node), dataDirectory: folder)
         }
         let service = try SelfService(
             store: store, environments: [environment], signInRules: SignInRules(), registration: .open,
