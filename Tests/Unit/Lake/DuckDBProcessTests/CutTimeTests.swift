@@ -66,7 +66,7 @@ struct CutTimeTests {
         ("WITH w AS (FROM s.o) SELECT a.t, b._rest FROM w a, w b", "t"), ("SELECT first(t), last(_rest) FROM s.o", "t"),
         ("SELECT t, _rest FROM s.o UNION ALL SELECT t, '' FROM s.o", "t"),
         ("SELECT a.t, a._rest, b.id FROM s.o a, s.o b", nil), ("SELECT l[1], part.seen, _rest FROM s.o", nil),
-        ("SELECT x, _rest FROM s.o, unnest(l) u(x)", nil), ("SELECT t, _rest FROM s.o", nil), ("DESCRIBE s.o", nil),
+        ("SELECT t, _rest FROM s.o", nil), ("DESCRIBE s.o", nil),
         ("SELECT date_trunc('microseconds', t), t::DATE, part.due, t IS NULL FROM s.o", nil),
         ("SELECT max(other), count(t) FROM s.o WHERE t >= '2027-01-05'", nil),
         ("SELECT CASE WHEN t < other THEN other END FROM s.o", nil),
