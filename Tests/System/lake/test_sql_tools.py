@@ -204,6 +204,34 @@ def test_literals_and_parameters_keep_their_meaning(connection):
         assert refusal(connection, f"SELECT {expression}") != "XX000"
 
 
+def test_patterns_match_as_in_postgresql(connection):
+    for condition in (
+        "'ford t' SIMILAR TO 'ford%'", "'abc' NOT SIMILAR TO 'a.c'", "'a_1' SIMILAR TO '(a|b)[[:alpha:]_]_'::text",
+        "'a%' SIMILAR TO 'a#%' ESCAPE '#'", r"'ab' NOT SIMILAR TO 'a\%'", "'abc' ~ 'b'", r"E'a\nb' ~* 'A.B'",
+        r"'A_B' LIKE upper('a\_b')", r"'a_b' LIKE '%' || '\_' || '%' AND true",
+    ):
+        assert one(connection, f"SELECT {condition}") is True, condition
+    for expression in ("'a' SIMILAR TO lower('A')", "substring('a12' FROM '2')", r"'a_' ~~ 'a\_'"):
+        assert refusal(connection, f"SELECT {expression}") == "0A000", expression
+
+
+def test_a_parameter_without_a_type_gets_that_of_its_place(shop, connection):
+    query = f"""SELECT $1::numeric FROM {shop.orders} o WHERE o.id >= $2 AND day BETWEEN $3 AND $4 AND units = ANY($5)
+        AND store IN ($6) AND paid > CAST($7 AS timestamp with time zone) LIMIT $8"""
+    connection.pgconn.prepare(b"open", query.encode())
+    described = connection.pgconn.describe_prepared(b"open")
+    assert [described.param_type(place) for place in range(described.nparams)] == [1700, 20, 1082, 1082, 1007, 25, 1184, 20]
+    connection.pgconn.prepare(b"id", f"SELECT count(*) FROM {shop.orders} WHERE id = $1".encode())
+    assert connection.pgconn.exec_prepared(b"id", [VALUES["id"].to_bytes(8, "big")], [1]).get_value(0, 0) == b"1"
+    # As pgJDBC's setTimestamp sends them.
+    times = "2027-01-05 00:00:00+01", "2027-01-06 00:30:00.123456+01"
+    assert one(connection, f"SELECT count(*) FROM {shop.orders} WHERE day = %s AND paid = %s", *times) == 1
+    # asyncpg sends these.
+    assert one(connection, "SELECT set_config('jit', 'off', false)") == "off"
+    assert one(connection, "SELECT pg_advisory_unlock_all()") is None
+    assert connection.execute("SELECT array_agg(oid) AS attrtypoids FROM pg_type").description[0].type_code == 1028
+
+
 def test_the_time_filters_of_superset_work_on_a_topic(shop, connection):
     assert one(connection, f"""SELECT count(*) FROM {shop.orders} WHERE day >= TO_DATE('2027-01-05', 'YYYY-MM-DD')
         AND paid >= TO_TIMESTAMP('2027-01-05 23:30:00.123456', 'YYYY-MM-DD HH24:MI:SS.US') AND paid < to_timestamp(1799191801)""") == 1

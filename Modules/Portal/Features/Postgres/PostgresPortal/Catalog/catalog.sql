@@ -83,6 +83,7 @@ CREATE TEMP MACRO pg_get_userbyid(id) AS (SELECT login_user FROM login);
 CREATE TEMP MACRO as_regrole(x text) AS 10::oid, (x) AS pg_get_userbyid(x);
 CREATE TEMP MACRO pg_encoding_to_char(id) AS 'UTF8';
 CREATE TEMP MACRO pg_is_in_recovery() AS false;
+CREATE TEMP MACRO pg_advisory_unlock_all() AS NULL::text;
 -- A connection has no process of its own.
 CREATE TEMP MACRO pg_backend_pid() AS NULL::int4;
 

@@ -51,13 +51,15 @@ extension Connection {
         }
         let formats = try bind.parameterFormats.each(of: bind.values.count)
         // Only its type tells what a binary value means.
-        if formats.indices.contains(where: {
+        let isUntold = formats.indices.contains {
             formats[$0] == .binary && bind.values[$0] != nil && prepared.parameterTypes[$0] == nil
-        }) {
-            _ = try await description(of: prepared)
         }
-        let parameters = try formats.indices.map {
-            try Parameter(bind.values[$0], in: formats[$0], as: prepared.parameterTypes[$0])
+        if isUntold, prepared.describedParameterTypes == nil { _ = try await description(of: prepared) }
+        let parameters = try formats.indices.map { place in
+            // Text stays a string in quotes, which is refused if its context would round it.
+            let isText = formats[place] == .text && bind.values[place] != nil
+            let type = prepared.parameterTypes[place] ?? (isText ? nil : prepared.describedParameterTypes?[place])
+            return try Parameter(bind.values[place], in: formats[place], as: type)
         }
         try objects.add(Cursor(prepared, parameters: parameters, formats: bind.resultFormats), as: bind.portal)
         stream.send(.bindComplete)
@@ -121,7 +123,7 @@ extension Connection {
         let description = try await asAccount {
             try await interpreter.describe(statement, parameterTypes: prepared.parameterTypes, for: $0)
         }
-        prepared.parameterTypes = description.parameterTypes
+        prepared.describedParameterTypes = description.parameterTypes
         return description
     }
 

@@ -6,8 +6,10 @@ final class PreparedStatement {
     /// Nil for an empty text.
     let statement: Statement?
     let byteCount: Int
-    /// Nil where the type is open, until the statement is described.
-    var parameterTypes: [PostgresType?]
+    /// Nil where the type is open.
+    let parameterTypes: [PostgresType?]
+    /// As the client was last told them. It encodes binary values by them.
+    var describedParameterTypes: [PostgresType]?
     /// The types of the columns as the client was last told them. It decodes later results by them.
     var describedOIDs: [UInt32]?
 

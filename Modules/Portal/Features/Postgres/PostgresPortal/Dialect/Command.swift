@@ -37,7 +37,7 @@ enum Command {
         let first = tokens.key(at: 0)
         if first == "copy", tokens.contains(where: { $0.key == "to" }) {
             throw PostgresError(
-                .featureNotSupported, "COPY is not supported",
+                .featureNotSupported, "COPY is not supported: with connectorx or polars, pass protocol='cursor'",
                 hint: "Run the SELECT itself, as with psql --csv, or export it with myelin sql --format csv.")
         }
         if Self.writes.contains(first) || Self.changesRows(tokens) {

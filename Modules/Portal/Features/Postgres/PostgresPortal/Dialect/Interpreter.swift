@@ -70,13 +70,16 @@ final class Interpreter {
     func describe(_ statement: Statement, parameterTypes: [PostgresType?], for account: Account) async throws
         -> Description
     {
-        var description = Description(parameterTypes: parameterTypes.map { $0 ?? .text })
-        switch try command(of: statement, parameters: parameterTypes.map(Parameter.null)) {
+        let open = parameterTypes.indices.filter { parameterTypes[$0] == nil }
+        let inferred = try await types(at: open, of: statement, with: parameterTypes.map(Parameter.null), for: account)
+        let types = parameterTypes.indices.map { parameterTypes[$0] ?? inferred[$0] }
+        var description = Description(parameterTypes: types.map { $0 ?? .text })
+        switch try command(of: statement, parameters: types.map(Parameter.null)) {
         case .query(let tokens):
             let runner = runner(for: account)
             let query = try await runner.translate(tokens)
             let columns = try await locatingErrors(in: query, of: statement) { try await runner.columns(of: query) }
-            description.columns = OutputNames(of: tokens).applied(to: columns)
+            description.columns = OutputNames(of: tokens).applied(to: query.withCatalogTypes(columns))
         case .show(let name): description.columns = try show(name).columns
         case .fetch: throw PostgresError(.featureNotSupported, "FETCH cannot be described as a prepared statement")
         default: break
@@ -86,6 +89,7 @@ final class Interpreter {
 
     /// A Describe of a portal also calls this, and the following Execute sends the outcome.
     func execute(_ statement: Statement, parameters: [Parameter], for account: Account) async throws -> Outcome {
+        let parameters = try await withoutIdleOffsets(parameters, of: statement, for: account)
         switch try command(of: statement, parameters: parameters) {
         case .query(let tokens): return try await query(tokens, of: statement, for: account)
         case .set(let assignments, let isLocal, let tag):
@@ -141,6 +145,41 @@ final class Interpreter {
         }
     }
 
+    /// The types that the statement implies for the parameters at these places.
+    private func types(at places: [Int], of statement: Statement, with parameters: [Parameter], for account: Account)
+        async throws -> [Int: PostgresType]
+    {
+        guard !places.isEmpty else { return [:] }
+        let uses = try ParameterUses(of: statement)
+        // The most common filter needs no look-up.
+        var columns = [PostgresColumn(name: "_timestamp", type: PostgresType(.timestamptz))]
+        if places.flatMap(uses.columnNames).contains(where: { $0 != "_timestamp" }) {
+            switch try command(of: statement, parameters: parameters) {
+            case .query(let tokens), .declare(_, let tokens):
+                columns += try await runner(for: account).topicColumns(of: tokens)
+            default: break
+            }
+        }
+        return places.reduce(into: [:]) { $0[$1] = uses.type(of: $1, among: columns) }
+    }
+
+    /// pgJDBC sends each time as text with the offset of its JVM, which PostgreSQL ignores for a type without a zone.
+    private func withoutIdleOffsets(_ parameters: [Parameter], of statement: Statement, for account: Account)
+        async throws -> [Parameter]
+    {
+        var local: [Int: Parameter] = [:]
+        for (place, parameter) in parameters.enumerated() where (24...40).contains(parameter.literal.utf8.count) {
+            guard let time = parameter.literal.wholeMatch(of: #/('[0-9-]{10} [0-9:.]+)[+-]([0-9:]+)'/#), time.2 != "00"
+            else { continue }
+            local[place] = Parameter(literal: "\(time.1)'")
+        }
+        let types = try await types(at: Array(local.keys), of: statement, with: parameters, for: account)
+        return parameters.indices.map { place in
+            let hasNoZone = types[place] == PostgresType(.timestamp) || types[place] == PostgresType(.date)
+            return (hasNoZone ? local[place] : nil) ?? parameters[place]
+        }
+    }
+
     private func command(of statement: Statement, parameters: [Parameter]) throws(PostgresError) -> Command {
         let command = try Command(statement.tokens(with: parameters))
         guard state.status != .failed || command.endsFailure else {
@@ -161,7 +200,7 @@ final class Interpreter {
         if query.readsTopics { try state.noteReadOfTopics() }
         let answer = try await locatingErrors(in: query, of: statement) { try await runner.answer(query) }
         var rows = ResultRows(answer.rows)
-        rows.columns = OutputNames(of: tokens).applied(to: rows.columns)
+        rows.columns = OutputNames(of: tokens).applied(to: query.withCatalogTypes(rows.columns))
         let warnings = state.settings.wantsWarnings ? answer.warnings : []
         return Outcome(rows: rows, notices: warnings.map { PostgresError(.warning, $0) })
     }

@@ -40,6 +40,18 @@ struct QueryRunner: Sendable {
         return zip(names, types).map { PostgresColumn(name: $0, type: PostgresType(duckDB: $1)) }
     }
 
+    /// The columns of the topics that a query names.
+    func topicColumns(of tokens: [Token]) async throws -> [PostgresColumn] {
+        var found: [PostgresColumn] = []
+        do {
+            for topic in try await translate(tokens).topics { found += try await columns(ofTopic: topic) }
+        } catch is TenancyRefusal {
+            // The query itself gets that refusal, with its audit.
+            return []
+        }
+        return found
+    }
+
     /// It keeps to the client's `statement_timeout`, which can only shorten the portal's limit.
     func answer(_ query: Translation) async throws -> Answer {
         guard settings.timeoutMilliseconds > 0 else { return try await unlimitedAnswer(query) }

@@ -19,7 +19,7 @@ struct Rewriter {
     }
 
     mutating func rewritten(_ original: [Token]) throws(PostgresError) -> [Token] {
-        var tokens = Self.withoutSystemSchemas(original)
+        var tokens = try Patterns.rewritten(Self.withoutSystemSchemas(original))
         for index in tokens.indices where tokens[index].kind == .group {
             tokens[index].children = try rewritten(tokens[index].children)
         }
@@ -66,13 +66,6 @@ struct Rewriter {
         if next.key != "(", let constant = constant(token.key) { return (constant, 1) }
         switch token.key {
         case "collate" where ["default", "c"].contains(next.name?.lowercased()): return ("", 2)
-        case "like", "ilike":
-            // PostgreSQL's patterns have the backslash as their escape, and DuckDB's have none.
-            let count = Self.hasCastToText(tokens, at: index + 1) ? 4 : 2
-            guard next.string?.utf8.contains(UInt8(ascii: "\\")) == true,
-                !["escape", "|", "::", "("].contains(tokens.key(at: index + count))
-            else { return nil }
-            return ("\(token.text) \(next.sql) ESCAPE '\\'", count)
         default:
             guard next.kind == .string, token.kind == .word, let type = CastType([token]), type.isNumber else {
                 return nil
@@ -107,6 +100,15 @@ struct Rewriter {
             guard let name = strings[0] else { return nil }
             if arguments.last?.first?.key == "true", (try? settings.value(of: name)) == nil { return "NULL::VARCHAR" }
             return Token.literal(try settings.value(of: name).value)
+        // asyncpg does this before it looks up a type.
+        case ("set_config", 3) where strings[0] == "jit" && strings[1] == "off": return Token.literal("off")
+        case ("substring", 1...2):
+            let last = inner.count - (Self.hasCastToText(inner, at: inner.count - 3) ? 3 : 1)
+            guard inner[last].kind == .string, ["from", ","].contains(inner.key(at: last - 1)) else { return nil }
+            // DuckDB would take a pattern of digits for a position.
+            throw PostgresError(
+                .featureNotSupported, "substring takes no pattern",
+                hint: "Use regexp_extract(text, pattern), or give the position as an integer.")
         case ("cast", 1...), ("try_cast", 1...):
             guard let mark = inner.lastIndex(where: { $0.key == "as" }), let type = CastType(inner[(mark + 1)...]),
                 mark + 1 + type.tokenCount == inner.count
@@ -129,13 +131,13 @@ struct Rewriter {
     }
 
     /// SQLAlchemy casts each parameter, as in `$1::VARCHAR`. A string or a null is the same without that.
-    private static func hasCastToText(_ tokens: [Token], at index: Int) -> Bool {
-        tokens.key(at: index + 1) == "::" && ["varchar", "text"].contains(tokens.key(at: index + 2))
+    static func hasCastToText(_ tokens: [Token], at index: Int) -> Bool {
+        index >= 0 && tokens.key(at: index + 1) == "::" && ["varchar", "text"].contains(tokens.key(at: index + 2))
             && (tokens[index].kind == .string || isNull([tokens[index]]))
     }
 
     /// Whether it is a parameter of a statement that is being described, or one without a value.
-    private static func isNull(_ argument: [Token]) -> Bool {
+    static func isNull(_ argument: [Token]) -> Bool {
         argument.count == 1 && argument[0].kind == .verbatim
             && (argument[0].text == "(NULL)" || argument[0].text.hasPrefix("(CAST(NULL AS "))
     }

@@ -9,6 +9,8 @@ struct Translation: Sendable {
     let text: String
     /// If it names none, it is for the catalog.
     let readsTopics: Bool
+    /// Those that it names, as `namespace.name`.
+    let topics: Set<String>
     /// The tables of the catalog and the functions that it names.
     let names: Set<String>
 
@@ -20,6 +22,7 @@ struct Translation: Sendable {
     /// - Parameter topics: Those that the account may read, as `namespace.name`, if the query `needsTopics`.
     init(_ tokens: [Token], topics: [String], settings: SessionSettings) throws {
         var (readsTopics, tables) = (tokens.key(at: 0) == "show", Set<String>())
+        var named = Set<String>()
         let references = TableReferences { written in
             var path = written
             if path.count == 3, path[0] == settings.database.lowercased() { path.removeFirst() }
@@ -30,6 +33,7 @@ struct Translation: Sendable {
             guard path.count != 2 || !Catalog.isSystem(path[0]) else { throw Self.missing(path) }
             readsTopics = true
             if path.count == 1 { path.insert(try Self.namespace(of: path[0], among: topics, settings), at: 0) }
+            named.insert(path.joined(separator: "."))
             // DuckDB has databases of these names.
             if path.count == 2, ["temp", "system"].contains(path[0]) { path.insert("memory", at: 0) }
             return path == written ? nil : path
@@ -40,7 +44,18 @@ struct Translation: Sendable {
         }
         var rewriter = Rewriter(settings: settings, isForCatalog: !readsTopics)
         text = try rewriter.rewritten(resolved).sql
-        (self.readsTopics, names) = (readsTopics, tables.union(rewriter.functions))
+        (self.readsTopics, self.topics, names) = (readsTopics, named, tables.union(rewriter.functions))
+    }
+
+    /// DuckDB's `oid` is a `BIGINT`. asyncpg's look-up of types has to get this column as `oid[]`, or else it would look
+    /// up that column's type without end.
+    func withCatalogTypes(_ columns: [PostgresColumn]) -> [PostgresColumn] {
+        columns.map { column in
+            guard !readsTopics, column.name == "attrtypoids", column.type == PostgresType(.int8, isArray: true) else {
+                return column
+            }
+            return PostgresColumn(name: column.name, type: PostgresType(.oid, isArray: true))
+        }
     }
 
     /// The first one on the search path that has the topic. Unless the client has set a path, a name that only one
