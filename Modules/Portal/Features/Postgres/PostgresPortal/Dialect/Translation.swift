@@ -47,7 +47,7 @@ struct Translation: Sendable {
         (self.readsTopics, self.topics, names) = (readsTopics, named, tables.union(rewriter.functions))
     }
 
-    /// DuckDB's `oid` is a `BIGINT`. asyncpg's look-up of types has to get this column as `oid[]`, or else it would look
+    /// DuckDB's `oid` is a `BIGINT`. asyncpg's look-up of types has to get this column as `oid[]`, or it would look
     /// up that column's type without end.
     func withCatalogTypes(_ columns: [PostgresColumn]) -> [PostgresColumn] {
         columns.map { column in
