@@ -57,7 +57,8 @@ package struct ColumnRefusals {
         guard let misuse = try await check.misuse(of: marked, on: schemas, showsResult: showsResult, limits: limits)
         else { return }
         let remedies = misuse.column.map { advice(for: $0, offersOriginals: showsResult) }
-        throw .refused(([misuse.problem] + [remedies].compactMap(\.self)).joined(separator: ". "))
+        let separator = misuse.problem.hasSuffix(".") ? " " : ". "
+        throw .refused(([misuse.problem] + [remedies].compactMap(\.self)).joined(separator: separator))
     }
 
     /// How SQL reads a column with all digits. `_rest` has only the values that their column has changed.

@@ -41,9 +41,7 @@ final class TailReader {
             guard var positions = TablePositions(summary: table?.summary ?? [:]),
                 positions.count <= look.partitions.count
             else { throw TailRefusal.tableIsApart("its offsets do not fit the topic") }
-            guard positions.align(with: look.partitions, at: .none).isEmpty else {
-                throw TailRefusal.tableIsApart("the topic has deleted records that the table lacks")
-            }
+            guard positions.align(with: look.partitions, at: .none).isEmpty else { throw TailRefusal.tableHasGap }
             self.positions = positions
             if let committed, OwnColumn.hasFirstRules(committed) || identity?.isForeign(to: committed) ?? true {
                 throw TailRefusal.tableIsApart("its worker has yet to rewrite it")

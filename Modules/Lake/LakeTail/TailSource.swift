@@ -100,6 +100,8 @@ package enum TailRefusal: Error, Equatable, Sendable {
     case tooLong(recordCount: Int64?)
     /// The table's files must not be read before its worker has applied a mask.
     case tableLacksMask
+    /// The topic has deleted records that the table has not read. Its worker withholds it once it sees that.
+    case tableHasGap
     /// The records do not continue the table's rows, which are right as far as they go.
     case tableIsApart(String)
     /// A record waits for something, and holds back the later ones.

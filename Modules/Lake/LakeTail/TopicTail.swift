@@ -9,7 +9,7 @@ internal import Tenancy
 package enum TailRange: Sendable {
     /// All of them, unless more than this many offsets have not been read yet.
     case whole(unreadCountMax: Int64 = .max)
-    /// At least those with a timestamp from this one on.
+    /// At least those with a timestamp from this one on, and those of the sample if the limits allow that.
     case since(Timestamp)
     /// A few of the latest, only for their columns.
     case sample
@@ -32,7 +32,7 @@ final class TopicTail: @unchecked Sendable {
         // The portal may be in another region than the topic has to stay in.
         var mayKeep = source.topic.residency == nil
         defer { if !mayKeep { reader = nil } }
-        for _ in 0..<Self.attemptCountMax {
+        for attempt in 1...Self.attemptCountMax {
             let look = try await TopicLook(at: source)
             if look.isErasing { mayKeep = false }
             let chosen = try await reader(for: range, look, source, recordCountMax: recordCountMax)
@@ -45,8 +45,8 @@ final class TopicTail: @unchecked Sendable {
             } catch TailRefusal.tooLong {
                 overflow = (look.topic.topicID, chosen.starts, look.byteCount)
                 reader = nil
-                // A reading that was kept may have begun earlier than this caller needs.
-                guard case .since(let time) = range, chosen.since != time else {
+                // The reading may have begun earlier than this caller needs.
+                guard case .since = range, attempt < Self.attemptCountMax else {
                     throw TailRefusal.tooLong(recordCount: nil)
                 }
             } catch TailRefusal.tableLacksMask {
@@ -79,6 +79,8 @@ final class TopicTail: @unchecked Sendable {
             return zip(starts, overflow.starts).allSatisfy(<=) ? .tooLong(recordCount: nil) : nil
         }
         var (starts, since) = (basis.positions.offsets, Timestamp?.none)
+        let share = max(1, min(Self.sampleCount, Int64(recordCountMax / 2)) / Int64(max(1, starts.count)))
+        let sample = zip(starts, look.ends).map { max($0, Offset(max(0, $1.rawValue - share))) }
         switch range {
         case .whole(let unreadCountMax):
             if known?.since != nil { known = nil }
@@ -93,13 +95,18 @@ final class TopicTail: @unchecked Sendable {
             let first = starts.indices.map {
                 max(starts[$0], min(found[look.partition($0)] ?? Offset(.max), look.ends[$0]))
             }
-            if first != starts { (starts, since) = (first, time) }
+            // A quiet period would otherwise have no columns.
+            let wider = zip(first, sample).map { min($0, $1) }
+            let chosen = excess(from: wider) == nil ? wider : first
+            if chosen != starts { (starts, since) = (chosen, time) }
             if let excess = excess(from: starts) { throw excess }
         case .sample:
-            if let known, known.since != nil, excess(from: known.starts) == nil { return known }
-            let count = max(1, Self.sampleCount / Int64(max(1, starts.count)))
-            starts = zip(starts, look.ends).map { max($0, Offset(max(0, $1.rawValue - count))) }
-            return TailReader(basis, from: starts, since: Timestamp(.max), edition: edition)
+            if let known, zip(known.starts, sample).allSatisfy(<=), known.since != nil,
+                excess(from: known.starts) == nil
+            {
+                return known
+            }
+            return TailReader(basis, from: sample, since: Timestamp(.max), edition: edition)
         }
         let new = TailReader(basis, from: starts, since: since, edition: edition)
         reader = new

@@ -153,4 +153,4 @@ def test_a_query_creates_a_table_only_on_request(portal: Portal, tmp_path: Path)
     empty = team.topic("empty")
     myelin("table", "create", empty)
     assert myelin.json("sql", f"SELECT count(*) FROM {empty}")["rows"] == [[0]]
-    assert "has no rows yet" in sql(team.account, f"SELECT cents FROM {empty}", 422)["detail"]
+    assert "has no rows" in sql(team.account, f"SELECT cents FROM {empty}", 422)["detail"]

@@ -12,7 +12,7 @@ from harness.marks import long
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, until
 from lake.derived import Derived
 
 RECORD_COUNT_MAX = 2_000
@@ -106,6 +106,19 @@ def test_a_state_without_a_worker_tells_masked_keys_apart_and_is_refused_if_it_w
     assert "keys may be missing" in trimmed.refusal()
     many.write({str(key): {"n": 1} for key in range(RECORD_COUNT_MAX + 1)})
     assert f"myelin table create {many.topic} --current" in many.refusal()
+
+
+def test_a_query_outlasts_a_rewrite_and_waits_for_a_state_far_behind(portal: Portal) -> None:
+    items = Stream(portal, Team(portal, "shop"))
+    items.write({"a": {"n": 1}})
+    table = Table(items.team.account, items.topic, current=True, infer=True)
+    table.until_served()
+    items.write({"b": {"n": 0.5}})
+    now = time.time()
+    until(lambda: (items.rows("sum(n)::DOUBLE") == [[1.5]] or pytest.fail("the sum is wrong")) and table.current_until() >= now)
+    Table(items.team.account, items.topic, lag_seconds=DAY)
+    items.write({str(key): {"n": 1} for key in range(RECORD_COUNT_MAX + 1)})
+    assert items.rows("count(*)") == [[RECORD_COUNT_MAX + 3]]
 
 
 def test_a_join_needs_no_set_up_and_sees_the_row_before_its_record(portal: Portal) -> None:

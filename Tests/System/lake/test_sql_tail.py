@@ -6,12 +6,14 @@ import random
 from contextlib import ExitStack, closing
 from decimal import Decimal
 
+import psycopg
 import pytest
 
 from harness.lake.schemas import Story
 from harness.lake.workers import PROMPT, Table, Worker, produce, sql
 from harness.marks import long
 from harness.portal.api import Portal
+from harness.portal.command_line import Tool
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.waiting import PATIENCE, until
@@ -71,7 +73,7 @@ def test_a_tail_that_widens_a_column_of_the_table_gives_exact_answers(portal):
     assert "is text" in sql(team.account, f"SELECT max(n) FROM {topic}", 422)["detail"]
 
 
-def test_a_long_topic_needs_a_bound_or_a_table_and_a_table_far_behind_says_so(portal):
+def test_a_long_topic_needs_a_bound_or_a_table_and_waits_for_a_table_far_behind(portal):
     team, count = Team(portal, "shop"), RECORD_COUNT_MAX + 1
     topic = team.topic("clicks", partitions=2)
     produce(portal.node.bootstrap, topic, count * ['{"n": 0}'], timestamp=1_700_000_000_000)
@@ -83,9 +85,67 @@ def test_a_long_topic_needs_a_bound_or_a_table_and_a_table_far_behind_says_so(po
     table = Table(team.account, topic, lag_seconds=DAY, infer=True)
     table.until(state="current", records=count + 2)
     produce(portal.node.bootstrap, topic, count * ['{"n": 0}'])
-    answer = sql(team.account, f"SELECT count(*) FROM {topic}")
-    assert answer["rows"] == [[count + 2]] and "complete only until" in answer["warnings"][0]
-    table.until(records=2 * count + 2)
+    assert rows(team, f"SELECT count(*) FROM {topic}") == [[2 * count + 2]]
+
+
+def test_a_quiet_period_of_a_long_topic_has_the_latest_columns_and_the_tool_creates_what_it_needs(portal, tmp_path):
+    team, count = Team(portal, "shop"), RECORD_COUNT_MAX + 1
+    topic, lately = team.topic("visits", partitions=1), "WHERE _timestamp >= now() - INTERVAL 1 HOUR"
+    produce(portal.node.bootstrap, topic, ['{"early": 1}'] + count * ['{"n": 1}'], key="a", timestamp=1_700_000_000_000)
+    assert rows(team, f"SELECT sum(n) FROM {topic} {lately}") == [[None]]
+    assert ["n"] in rows(team, f"SELECT column_name FROM (DESCRIBE {topic})")
+    assert f"myelin table create {topic}" in sql(team.account, f"SELECT early FROM {topic} {lately}", 422)["detail"]
+    assert "lower bound" in sql(team.account, f"FROM {topic} WHERE _timestamp >= TIMESTAMPTZ '2023-11-14'", 422)["detail"]
+    myelin = Tool(portal, team.account, tmp_path)
+    assert f"the query reads {topic}" in myelin("sql", f"FROM {topic}", status=1)
+    assert myelin.json("sql", "--create-table", f"SELECT sum(n) FROM {topic}")["rows"] == [[count]]
+    assert myelin.json("sql", "--create-table", f"SELECT count(*) FROM {topic}_current")["rows"] == [[1]]
+    assert team.get(f"topics/{topic}/table")["current"]
+
+
+@pytest.mark.long
+def test_only_an_answer_in_json_comes_from_a_table_that_no_worker_brings_up_to_date():
+    with ExitStack() as stack:
+        portal = stack.enter_context(closing(Portal(**PORTAL_SETTINGS, **{"myelin.lake.concurrency": 0})))
+        worker, team = stack.enter_context(closing(Worker(portal.node, PROMPT))).start(), Team(portal, "shop")
+        topic = team.topic("clicks")
+        produce(portal.node.bootstrap, topic, ['{"n": 0}'])
+        Table(team.account, topic, infer=True).until(state="current", records=1)
+        worker.kill()
+        produce(portal.node.bootstrap, topic, (RECORD_COUNT_MAX + 1) * ['{"n": 0}'])
+        answer = sql(team.account, f"SELECT count(*) FROM {topic}")
+        assert answer["rows"] == [[1]] and "complete only until" in answer["warnings"][0]
+        assert "would lack" in sql(team.account, f"SELECT count(*) FROM {topic}", 409, format="csv")["detail"]
+
+
+def test_a_gap_is_refused_before_the_worker_has_seen_it(portal):
+    team = Team(portal, "shop")
+    topic = team.topic("trimmed", partitions=1)
+    produce(portal.node.bootstrap, topic, ['{"n": 1}'], key="a")
+    table = Table(team.account, topic, lag_seconds=DAY, infer=True)
+    table.until(state="current", records=1)
+    produce(portal.node.bootstrap, topic, ['{"n": 2}', '{"n": 4}'], key="a")
+    portal.node.myelin("topic", "trim", topic, "--before", "2", "--yes")
+    for name in (f"{topic}_current", topic):
+        assert f"accept-loss {topic}" in sql(team.account, f"SELECT sum(n) FROM {name}", 409)["detail"]
+    table.until(state="withheld")
+    assert table.accept_flaws() == ["gap"] and sql(team.account, f"SELECT sum(n) FROM {topic}")["rows"] == [[5]]
+
+
+def test_an_open_cursor_ends_with_a_mask_that_was_set_in_the_cluster(portal):
+    team = Team(portal, "shop")
+    topic = team.topic("people")
+    produce(portal.node.bootstrap, topic, 3 * ['{"email": "ann@example.org"}'])
+    (home,) = team.get("environments")["items"]
+    token = team.account.session.headers["authorization"].removeprefix("Bearer ")
+    login = {"host": "127.0.0.1", "port": portal.node.sql_port, "dbname": home["name"], "user": team.account.email, "password": token}
+    with closing(psycopg.connect(**login)) as connection:
+        cursor = connection.cursor("people").execute(f"SELECT email FROM {topic}")
+        assert cursor.fetchone() == ("ann@example.org",)
+        portal.node.myelin("topic", "alter", topic, "--set=myelin.masked.fields=email", "--yes")
+        with pytest.raises(psycopg.Error, match="mask"):
+            cursor.fetchone()
+        cursor.close()
 
 
 def test_an_export_of_a_table_and_its_tail_has_whole_rows(portal):

@@ -41,6 +41,8 @@ struct QueryTables: Sendable {
     /// Whether a plan could spare the query a file or a refusal.
     var maySkipFiles: Bool { sources.contains { $0.omitted != nil || $0.state?.live == nil && $0.filled != nil } }
 
+    var topicNames: [String] { sources.map(\.topic.name) }
+
     /// The topics whose current state it reads, and of which no worker keeps one.
     var unkeptStates: [OwnedTopic] { sources.filter { $0.state?.isKept == false }.map(\.topic) }
 
@@ -91,6 +93,17 @@ struct QueryTables: Sendable {
         await Task { await access.lakeService.meter(scans, by: account) }.value
     }
 
+    /// For a result that cannot say up to when it is complete.
+    func requireTails() throws {
+        for source in sources {
+            guard let delay = source.delay else { continue }
+            throw TenancyRefusal.conflict(
+                .busy,
+                "the result would lack the newest records of '\(source.name)', because \(delay). Ask again once its "
+                    + "worker has caught up, which 'myelin table describe \(source.topic.name)' shows")
+        }
+    }
+
     /// Refuses after an erasure, a mask or a revocation.
     func requireUnchanged() async throws { try await access.store.read { try requireUnchanged(in: $0) } }
 
@@ -110,14 +123,22 @@ struct QueryTables: Sendable {
 
     /// DuckDB's error for a query, with what the tables can add to it.
     func explain(_ cause: String, of text: String) -> String {
+        let inferring = sources.filter { OwnColumn.infersColumns($0.schema) }
         if cause.hasPrefix("Binder Error"),
-            let empty = sources.first(where: { OwnColumn.infersColumns($0.schema) && $0.recordCount == 0 })
+            let empty = inferring.first(where: { $0.recordCount == 0 && $0.tail?.since == nil })
         {
-            return "\(empty.name) has no rows yet, and gets its columns from the first ones. \(cause)"
+            return "\(empty.name) has no rows, and gets its columns from its records. \(cause)"
         }
         for topic in sources.map(\.topic) {
             guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
-            return "'\(mask)' is masked in '\(topic.name)', so its table lacks it. \(cause)"
+            return "'\(mask)' is masked in '\(topic.name)', so SQL has no such column. \(cause)"
+        }
+        if ColumnRefusals.isAboutMissingColumn(cause),
+            let long = inferring.first(where: { $0.entry == nil && $0.tail?.since != nil })
+        {
+            return "\(long.name) is long and has no table, so it has only the columns of its latest records and of "
+                + "those since the query's lower bound on _timestamp. For all columns, run 'myelin table create "
+                + "\(long.topic.name)'. \(cause)"
         }
         let advice =
             (ColumnRefusals.isAboutMissingColumn(cause) ? lacking.map(\.advice) : [])
@@ -205,19 +226,20 @@ extension SQLService {
         }
         guard !sampled.isEmpty else { return tables() }
         // A sample may lack a column that the query names, so this plan's error counts only if nothing else helps.
-        var (plan, mistake) = (QueryPlan(), DuckDBFault?.none)
+        var (plan, mistake) = (QueryPlan(), String?.none)
         do throws(DuckDBFault) {
             plan = try await query.plan(
                 on: tables().schemas, limits: slot.limits(rowCountMax: 1, byteCountMax: 1 << 20))
         } catch {
-            guard case .refused = error else { throw error }
-            mistake = error
+            guard case .refused(let cause) = error else { throw error }
+            mistake = cause
         }
         for index in sampled {
             do {
                 sources[index] = try await opener.finish(sources[index], since: sources[index].earliestTime(in: plan))
-            } catch is LongTopic where mistake != nil {
-                throw mistake ?? .cancelled
+            } catch let long as LongTopic {
+                guard let mistake else { throw long }
+                throw DuckDBFault.refused(tables().explain(mistake, of: ""))
             }
         }
         return tables()
@@ -239,7 +261,11 @@ extension SQLService {
         for name in names {
             let found = try await opener.find(name)
             guard found.state != nil else { throw TenancyRefusal.notFound("current state", name: name.description) }
-            sources.append(try await opener.open(state: found, by: member, during: slot))
+            do {
+                sources.append(try await opener.open(state: found, by: member, during: slot))
+            } catch let long as LongTopic {
+                throw TenancyRefusal.invalid(field: "query", long.rule, validValue: "")
+            }
         }
         return QueryTables(
             sources: sources, access: tableAccess, cluster: cluster, account: account, start: start, end: slot.end)

@@ -26,8 +26,8 @@ extension SQLService {
 
     /// Waits for a turn, and runs `body` with a session of the account.
     ///
-    /// A session also ends for a table that only an earlier query has read. `body` then runs again in another one, with
-    /// the account as it is now, and within the same time limit.
+    /// A session also ends for a table that only an earlier query has read, and by `restart`. `body` then runs again in
+    /// another one, with the account as it is now, and within the same time limit.
     func withSession<Value>(
         of kind: SessionPool.Kind, in cluster: ClusterEnvironment, for account: Account, timeZone: String? = nil,
         _ body: (SessionPool.Member, QuerySlot, Account) async throws -> Value
@@ -52,6 +52,12 @@ extension SQLService {
                 account = try await store.read { [account] in try tableAccess.requireEnabled(account, $0) }
             }
         }
+    }
+
+    /// The error by which the body of `withSession` runs again, because a table has changed under it.
+    func restart(_ member: SessionPool.Member) -> DuckDBFault {
+        member.session.revoke()
+        return .cancelled
     }
 
     /// False also if the rows cannot be read.

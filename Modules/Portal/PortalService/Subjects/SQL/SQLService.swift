@@ -169,18 +169,29 @@ package struct SQLService: SubjectService {
         let tables = try await tables(
             of: query, by: member, during: slot, in: cluster, for: account, noting: &resources)
         member.note(tables.editions)
-        guard form != .description else { return try await describe(query, written: text, on: tables, limits) }
+        guard form != .description else {
+            do { return try await describe(query, written: text, on: tables, limits) } catch TenancyRefusal.conflict {
+                throw restart(member)
+            }
+        }
+        if form.isSpooled { try tables.requireTails() }
         let spool = form.isSpooled ? try spool(for: account) : nil
         let (lent, outcome) = try await execute(query, on: tables, into: spool, limits)
+        // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
+        let (records, topics) = (recordService, tables.topicNames)
+        let check = RepeatedCheck(
+            of: store, confirmedAt: start,
+            confirm: { if !topics.isEmpty { try await records.confirm(topics, in: cluster) } },
+            check: { try tables.requireUnchanged(in: $0) })
+        var objection: (any Error)?
+        do { try await check.run() } catch TenancyRefusal.conflict { throw restart(member) } catch { objection = error }
         // A query that has run costs the size of the files that it needs, also if it ran away or its caller has left.
         switch outcome {
         case .failure(.cancelled) where member.session.isRevoked: break
         case .success, .failure(.timedOut), .failure(.outOfMemory), .failure(.cancelled): await tables.meter(lent)
         case .failure: break
         }
-        // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
-        let check = RepeatedCheck(of: store) { try tables.requireUnchanged(in: $0) }
-        try await check.run()
+        if let objection { throw objection }
         if case .failure(.refused(let cause)) = outcome { throw DuckDBFault.refused(tables.explain(cause, of: text)) }
         let result = try outcome.get()
         if let spool { try requireState().sessions.watch(spool, of: tables.editions, for: account) }

@@ -7,7 +7,7 @@ internal import ServiceSettings
 internal import Settings
 internal import Tenancy
 
-/// A query needs more records of a topic than it may read without a table.
+/// A query needs more of a topic than it can get without a table, or without a current state that a worker keeps.
 package struct LongTopic: Error {
     package let topic: String
     /// Continues a sentence that begins with the query.
@@ -91,11 +91,14 @@ struct TableAccess: Sendable {
             source.entry == nil
             ? ("no table", "run 'myelin table create \(source.topic.name)'")
             : ("a table that lacks them", "wait until the table is filled")
+        let (extent, bound) =
+            isBounded
+            ? (" from the query's lower bound on _timestamp to its end", "Raise that bound")
+            : ("", "Bound _timestamp from below")
         let rule =
-            "reads \(source.name), which has \(size)\(isBounded ? " in that period" : "") and \(lack). A query reads "
-            + "at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB from a topic. "
-            + "Bound _timestamp\(isBounded ? " more closely" : ""), as in WHERE _timestamp >= now() - INTERVAL 1 HOUR, "
-            + "or \(remedy)"
+            "reads \(source.name), which has \(size)\(extent), and \(lack). A query reads at most \(limit) records "
+            + "(myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB from a topic, and an upper bound does not "
+            + "reduce them. \(bound), as in WHERE _timestamp >= now() - INTERVAL 1 HOUR, or \(remedy)"
         return LongTopic(topic: source.topic.name, rule: rule)
     }
 }

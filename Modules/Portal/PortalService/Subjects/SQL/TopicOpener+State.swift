@@ -43,7 +43,9 @@ extension TopicOpener {
             let (history, committed) = try await parts(of: source)
             let tail = try await tail(range, of: history, keySecret: Self.keySecret)
             source.state?.live = LiveState(tail, after: history.table, history.entry?.head, on: committed)
-        } catch TailRefusal.tableLacksMask, TailRefusal.tableIsApart, TailRefusal.waiting, TailRefusal.unreadable {
+        } catch TailRefusal.tableLacksMask, TailRefusal.tableHasGap, TailRefusal.tableIsApart, TailRefusal.waiting,
+            TailRefusal.unreadable
+        {
             // The committed state has columns too.
         }
         guard source.state?.live != nil || source.entry?.isCurrentState == true else {
@@ -59,7 +61,7 @@ extension TopicOpener {
     func open(state found: QueriedTopic, by member: SessionPool.Member, during slot: QuerySlot) async throws
         -> QueriedTopic
     {
-        let patience = clock.uptime + (end - clock.uptime) / 2
+        let patience = self.patience
         var (source, goal) = (found, [Offset]?.none)
         while true {
             source = try await withTable(source)
@@ -89,7 +91,8 @@ extension TopicOpener {
             tail = try await self.tail(.whole(), of: history, keySecret: Self.keySecret)
         } catch let refusal as TailRefusal {
             switch refusal {
-            case .tooLong: return .opened(try await tooLong(found))
+            case .tooLong: return .blocked(cause: excess)
+            case .tableHasGap: throw await self.refusal(ofGapIn: history)
             case .tableLacksMask: return .blocked(cause: "its topic has a new mask", needsState: false)
             case .tableIsApart(let cause), .waiting(let cause): return .opened(try alone(found, because: cause))
             case .unreadable(let cause): throw unreadable(found, because: cause)
@@ -101,7 +104,7 @@ extension TopicOpener {
         }
         if live.hasBasis, live.changeCount == 0 { return .opened(source) }
         guard live.changeCount <= access.cache.settings[.sqlTailRecordCountMax] else {
-            return .opened(try await tooLong(found))
+            return .blocked(cause: excess, ends: tail.ends)
         }
         var reader = self
         if live.isChangeStream { reader.mayRead = { _ in true } }
@@ -119,7 +122,7 @@ extension TopicOpener {
             slot.limits(rowCountMax: 1, byteCountMax: 1 << 20)
         }
         if let obstacle { return .blocked(cause: obstacle, ends: tail.ends) }
-        if !live.isSmall { await hastenWorker(of: source) }
+        if !live.isSmall, source.state?.isKept == true { await hastenWorker(of: history.entry) }
         source.state?.live = live
         return .opened(source)
     }
@@ -143,27 +146,16 @@ extension TopicOpener {
             guard let now = next.state?.history, now.head.metadataFile == head.metadataFile,
                 now.head.maskedFields == head.maskedFields, now.head.current?.servedFile == head.current?.servedFile
             else { return next }
-            guard now.lease?.isLive(at: clock.now) == true, now.head.state != .stopped, now.head.current?.trouble == nil
-            else { break }
+            guard mayCommit(now), now.head.current?.trouble == nil else { break }
             try await clock.sleep(for: Self.commitPause)
         }
         return nil
     }
 
-    private func tooLong(_ source: QueriedTopic) async throws -> QueriedTopic {
-        let limit = access.cache.settings[.sqlTailRecordCountMax]
-        let cause =
-            "a query puts at most \(limit) records (myelin.sql.tail.records) and \(Tails.byteCountMax >> 20) MiB on top "
-            + "of what a worker has computed"
-        guard source.state?.isKept == true else { throw refusal(of: source, because: cause) }
-        await hastenWorker(of: source)
-        return try alone(source, because: cause)
-    }
-
-    /// Spares later queries the records on top. No answer depends on it.
-    private func hastenWorker(of source: QueriedTopic) async {
-        guard source.state?.isKept == true, let head = source.state?.history?.head else { return }
-        try? await access.store.change { try $0.demandCommit(of: head.id) }
+    /// The cause for too many changes.
+    private var excess: String {
+        "a query puts at most \(access.cache.settings[.sqlTailRecordCountMax]) records (myelin.sql.tail.records) and "
+            + "\(Tails.byteCountMax >> 20) MiB on top of what a worker has computed"
     }
 
     /// The committed state, which is right up to an earlier time.
@@ -178,10 +170,10 @@ extension TopicOpener {
     }
 
     /// For a state that no worker keeps.
-    private func refusal(of source: QueriedTopic, because cause: String) -> TenancyRefusal {
+    private func refusal(of source: QueriedTopic, because cause: String) -> LongTopic {
         let rule =
             "reads \(source.name), which needs a lake worker, because \(cause). Run 'myelin table create "
             + "\(source.topic.name) --current', or query the records of '\(source.topic.name)' themselves"
-        return .invalid(field: "query", rule, validValue: "")
+        return LongTopic(topic: source.topic.name, rule: rule)
     }
 }

@@ -32,6 +32,8 @@ struct TopicOpener: Sendable {
     var mayRead: @Sendable (String) -> Bool
 
     var clock: PortalClock { access.clock }
+    /// The uptime until which a query waits for a worker to catch up. The other half of its time is for running it.
+    var patience: Duration { clock.uptime + (end - clock.uptime) / 2 }
 
     /// The rows of a name, without its table's files or its tail.
     ///
@@ -97,18 +99,24 @@ struct TopicOpener: Sendable {
         }
     }
 
-    /// Adds the table's version and the tail, or says why the table answers alone.
+    /// Adds the table's version and the tail. While that is too long, it has the table's worker commit. If that takes
+    /// too long, it says why the table answers alone.
     func finish(_ found: QueriedTopic, since: Timestamp?) async throws -> QueriedTopic {
-        do { return try await open(found, since.map(TailRange.since) ?? .whole()) } catch TailRefusal.tooLong(let count)
-        {
-            guard let entry = found.filled, entry.completeUntil != nil else {
-                throw access.refusal(ofLong: found, recordCount: count, isBounded: since != nil)
+        let (range, patience) = (since.map(TailRange.since) ?? .whole(), self.patience)
+        var source = found
+        while true {
+            do { return try await open(source, range) } catch TailRefusal.tooLong(let count) {
+                if let next = try await nextVersion(of: source, until: patience) {
+                    source = next
+                    continue
+                }
+                guard source.filled?.completeUntil != nil else {
+                    throw access.refusal(ofLong: source, recordCount: count, isBounded: since != nil)
+                }
+                var alone = try await withTable(source)
+                alone.delay = "the table is further behind its topic than a query reads (myelin.sql.tail.records)"
+                return alone
             }
-            // The answer does not depend on it.
-            try? await access.store.change { try $0.demandCommit(of: entry.head.id) }
-            var alone = try await withTable(found)
-            alone.delay = "the table is further behind its topic than a query reads (myelin.sql.tail.records)"
-            return alone
         }
     }
 
@@ -128,14 +136,22 @@ struct TopicOpener: Sendable {
                 obstacle = "new records have changed the type of its column \(unsettled)"
             } catch TailRefusal.tableLacksMask {
                 obstacle = "its topic has a new mask"
+            } catch TailRefusal.tableHasGap {
+                guard isExact else { return source }
+                throw await refusal(ofGapIn: source)
             } catch TailRefusal.tableIsApart(let cause), TailRefusal.waiting(let cause) {
+                if isExact { await hastenWorker(of: source.entry) }
                 guard source.filled?.completeUntil != nil else { throw unreadable(source, because: cause) }
                 source.delay = cause
                 return source
             } catch TailRefusal.unreadable(let cause) {
                 throw unreadable(source, because: cause)
             }
-            source = try await nextVersion(of: source, because: obstacle)
+            guard let next = try await nextVersion(of: source, until: end) else {
+                throw TenancyRefusal.conflict(
+                    .busy, "table '\(source.name)' has to be rewritten first, because \(obstacle): ask again later")
+            }
+            source = next
         }
     }
 
@@ -186,21 +202,41 @@ struct TopicOpener: Sendable {
                 + "\(source.topic.name)' and accept that flaw")
     }
 
-    /// Asks the table's worker to read now, and waits for its commit.
-    private func nextVersion(of source: QueriedTopic, because obstacle: String) async throws -> QueriedTopic {
-        let refusal = TenancyRefusal.conflict(
-            .busy, "table '\(source.name)' has to be rewritten first, because \(obstacle): ask again later")
-        guard let entry = source.entry else { throw refusal }
+    /// Asks the table's worker to read now, and waits for its commit; nil if there is none.
+    private func nextVersion(of source: QueriedTopic, until patience: Duration) async throws -> QueriedTopic? {
+        guard let entry = source.entry else { return nil }
         try await access.store.change { try $0.demandCommit(of: entry.head.id) }
-        while clock.uptime + Self.commitPause < end {
+        while clock.uptime + Self.commitPause < patience {
             let next = try await find(source.name, known: source.topic)
             guard let now = next.entry, now.head.metadataFile == entry.head.metadataFile,
                 now.head.maskedFields == entry.head.maskedFields
             else { return next }
-            guard now.lease?.isLive(at: clock.now) == true, now.head.state != .stopped else { break }
+            guard mayCommit(now) else { break }
             try await clock.sleep(for: Self.commitPause)
         }
-        throw refusal
+        return nil
+    }
+
+    /// Whether a worker has the table, or has yet to take a new one.
+    func mayCommit(_ entry: LakeEntry) -> Bool {
+        entry.head.state != .stopped && (entry.lease?.isLive(at: clock.now) ?? (entry.head.metadataFile == nil))
+    }
+
+    /// Asks the table's worker to read now, for the sake of later queries. No answer depends on it.
+    func hastenWorker(of entry: LakeEntry?) async {
+        guard let head = entry?.head else { return }
+        try? await access.store.change { try $0.demandCommit(of: head.id) }
+    }
+
+    /// Also has the worker record the gap, which gives it its name.
+    func refusal(ofGapIn source: QueriedTopic) async -> TenancyRefusal {
+        await hastenWorker(of: source.entry)
+        let topic = source.topic.name
+        return .conflict(
+            .withheld,
+            "table '\(source.name)' is withheld: it lacks records that left the topic before they were read. To use "
+                + "it as it is, an administrator of the team can run 'myelin table accept-loss \(topic) NAME', with "
+                + "the name that 'myelin table describe \(topic)' shows once the worker has recorded the gap")
     }
 
     func unreadable(_ source: QueriedTopic, because cause: String) -> ClusterTrouble {

@@ -35,7 +35,7 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     @Option(help: "Prints all rows as CSV for a spreadsheet.")
     var format: Format?
 
-    @Flag(help: "Also creates the table of each topic of the query that has none.")
+    @Flag(help: "Also creates each table and current state that the query reads, if it does not exist.")
     var createTable = false
 
     @OptionGroup var environment: EnvironmentOptions
@@ -71,21 +71,29 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         -> QueryReport
     {
         let report = try QueryReport(try await answer(query, at: portal, in: context).body)
-        for table in report.answer.tables { try await maybeCreateTable(of: table.topic, at: portal, in: context) }
+        for table in report.answer.tables {
+            try await maybeCreateTable(of: table.topic, readAs: table.name, at: portal, in: context)
+        }
         return report
     }
 
-    /// Returns whether `--create-table` has created one.
+    /// Returns whether `--create-table` has created a table or a current state.
     @discardableResult
-    private func maybeCreateTable(of topic: String, at portal: PortalSession, in context: CommandEnvironment)
-        async throws -> Bool
-    {
+    private func maybeCreateTable(
+        of topic: String, readAs name: String, at portal: PortalSession, in context: CommandEnvironment
+    ) async throws -> Bool {
         guard createTable else { return false }
         let existing = try await portal.answer(to: PortalCall(LakeEndpoints.table, topic, query: environment.query))
-        guard existing.problem?.code == .notFound else { return false }
-        let wish = TableWish(lagSeconds: nil, infer: true)
+        guard existing.problem == nil || existing.problem?.code == .notFound else { return false }
+        let table: JSONValue? = existing.problem == nil ? try JSONValue(parsing: existing.body, depthMax: 128) : .none
+        // The name of a topic or of its table may end with that word too.
+        let own = table?["name"]?.stringValue ?? topic.lowercased()
+        let isState = name.hasSuffix(own.hasSuffix("current") ? "current_current" : "_current")
+        let (needsTable, needsState) = (existing.problem != nil, isState && table?["currentTable"] == .none)
+        guard needsTable || needsState else { return false }
+        let wish = TableWish(lagSeconds: nil, current: needsState ? true : nil, infer: needsTable ? true : nil)
         try await portal.perform(PortalCall(LakeEndpoints.switchOn, topic, query: environment.query, body: wish))
-        context.console.tell("created the table of \(topic)")
+        context.console.tell("created the \(needsState ? "current state" : "table") of \(topic)")
         return true
     }
 
@@ -121,15 +129,19 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         patient.client.sink = sink
         patient.client.retries = false
         let response = try await patient.answer(to: call)
-        // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
-        if let lines = response.problem?.detail.split(separator: "\n").map(String.init), lines.count > 1 {
-            throw Failure(lines[0], advice: Array(lines.dropFirst()))
+        let detail = response.problem?.detail ?? ""
+        // The portal names a topic that needs a table, with the command that creates it. It then waits for that table.
+        if let topic = response.problem?.topic {
+            let name = topic.lowercased() + (detail.contains("\(topic) --current") ? "_current" : "")
+            if try await maybeCreateTable(of: topic, readAs: name, at: portal, in: context) {
+                return try await answer(query, at: portal, in: context, sink: sink)
+            }
         }
-        // The portal names a topic that is too long to be read without a table.
-        if let topic = response.problem?.topic, try await maybeCreateTable(of: topic, at: portal, in: context) {
-            throw Failure(
-                "\(topic) is too long to be queried before its table is filled",
-                advice: ["Watch the table, and run the query again: myelin table describe \(topic)"])
+        // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
+        let field = "'query' "
+        let text = detail.hasPrefix(field) ? "the query \(detail.dropFirst(field.count))" : detail
+        if case let lines = text.split(separator: "\n").map(String.init), lines.count > 1 || text != detail {
+            throw Failure(lines[0], advice: Array(lines.dropFirst()))
         }
         return try patient.checked(response, to: call)
     }
