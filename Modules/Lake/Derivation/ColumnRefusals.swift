@@ -57,8 +57,10 @@ package struct ColumnRefusals {
         guard let misuse = try await check.misuse(of: marked, on: schemas, showsResult: showsResult, limits: limits)
         else { return }
         let remedies = misuse.column.map { advice(for: $0, offersOriginals: showsResult) }
-        let separator = misuse.problem.hasSuffix(".") ? " " : ". "
-        throw .refused(([misuse.problem] + [remedies].compactMap(\.self)).joined(separator: separator))
+        var problem = misuse.problem
+        // DuckDB ends some of its own messages with a full stop.
+        if remedies != nil, problem.last == "." { problem.removeLast() }
+        throw .refused(([problem] + [remedies].compactMap(\.self)).joined(separator: ". "))
     }
 
     /// How SQL reads a column with all digits. `_rest` has only the values that their column has changed.

@@ -88,6 +88,7 @@ extension Problem {
         case let long as LongTopic:
             self.init(TenancyRefusal.invalid(field: "query", long.rule, validValue: ""))
             details.topic = long.topic
+            details.resource = long.needsState ? "current state" : "table"
         case let refusal as TooManyUses:
             self.init(
                 .tooManyRequests, "too many requests: the next one is answered in \(refusal.seconds) s",

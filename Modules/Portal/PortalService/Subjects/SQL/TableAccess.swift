@@ -12,6 +12,7 @@ package struct LongTopic: Error {
     package let topic: String
     /// Continues a sentence that begins with the query.
     package let rule: String
+    package var needsState = false
 }
 
 /// What queries need for their tables and tails while they run, and for as long as their results are kept.

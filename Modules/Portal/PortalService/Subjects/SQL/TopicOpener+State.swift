@@ -174,6 +174,6 @@ extension TopicOpener {
         let rule =
             "reads \(source.name), which needs a lake worker, because \(cause). Run 'myelin table create "
             + "\(source.topic.name) --current', or query the records of '\(source.topic.name)' themselves"
-        return LongTopic(topic: source.topic.name, rule: rule)
+        return LongTopic(topic: source.topic.name, rule: rule, needsState: true)
     }
 }

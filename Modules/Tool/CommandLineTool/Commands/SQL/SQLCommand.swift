@@ -129,18 +129,16 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         patient.client.sink = sink
         patient.client.retries = false
         let response = try await patient.answer(to: call)
-        let detail = response.problem?.detail ?? ""
-        // The portal names a topic that needs a table, with the command that creates it. It then waits for that table.
-        if let topic = response.problem?.topic {
-            let name = topic.lowercased() + (detail.contains("\(topic) --current") ? "_current" : "")
+        // The portal names a topic that needs a table or a current state. It then waits for that.
+        if let problem = response.problem, let topic = problem.topic {
+            let name = topic.lowercased() + (problem.resource == "current state" ? "_current" : "")
             if try await maybeCreateTable(of: topic, readAs: name, at: portal, in: context) {
                 return try await answer(query, at: portal, in: context, sink: sink)
             }
         }
-        // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
-        let field = "'query' "
-        let text = detail.hasPrefix(field) ? "the query \(detail.dropFirst(field.count))" : detail
-        if case let lines = text.split(separator: "\n").map(String.init), lines.count > 1 || text != detail {
+        if let problem = response.problem, problem.field == "query", let rule = problem.rule {
+            // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
+            let lines = "the query \(rule)".split(separator: "\n").map(String.init)
             throw Failure(lines[0], advice: Array(lines.dropFirst()))
         }
         return try patient.checked(response, to: call)
