@@ -12,7 +12,7 @@ package import Tenancy
 package struct LiveState: Sendable {
     /// The version of a state that a worker has committed.
     package struct Committed: Sendable {
-        fileprivate let served: IcebergSchema
+        private let served: IcebergSchema
         fileprivate let basis: IcebergTable
         fileprivate let progress: StateProgress
 
@@ -22,8 +22,17 @@ package struct LiveState: Sendable {
         }
 
         /// Whether it has all records before these offsets, which are by partition.
-        package func reaches(_ ends: [Offset]) -> Bool {
-            ends.indices.allSatisfy { ends[$0].rawValue <= ($0 < progress.offsets.count ? progress.offsets[$0] : 0) }
+        package func reaches(_ ends: [Offset], of history: IcebergTable?) -> Bool {
+            let offsets = progress.offsets
+            return continues(history)
+                && ends.indices.allSatisfy { ends[$0].rawValue <= ($0 < offsets.count ? offsets[$0] : 0) }
+        }
+
+        /// False if the worker will compute it again. Its offsets can then be those of another generation.
+        fileprivate func continues(_ history: IcebergTable?) -> Bool {
+            guard let history, let layout = StateLayout(of: history.metadata.schema) else { return false }
+            let positions = TablePositions(summary: history.summary) ?? TablePositions()
+            return progress.continues(served, by: layout, generation: positions.generation)
         }
     }
 
@@ -56,12 +65,7 @@ package struct LiveState: Sendable {
         let positions = TablePositions(summary: history?.summary ?? [:]) ?? TablePositions()
         let start = StateProgress(layout, generation: positions.generation)
         // A column that only the tail has widened keeps its values.
-        let kept = committed.flatMap { committed in
-            let isContinued = history.flatMap { StateLayout(of: $0.metadata.schema) }.map {
-                committed.progress.continues(committed.served, by: $0, generation: positions.generation)
-            }
-            return isContinued == true && committed.progress.rules == start.rules ? committed : nil
-        }
+        let kept = committed.flatMap { $0.continues(history) && $0.progress.rules == start.rules ? $0 : nil }
         let progress = kept?.progress ?? start
         let offsets = positions.offsets.map(\.rawValue)
         let files = progress.offsets == offsets ? [] : history?.files(addedAfter: progress.version).map(\.file) ?? []

@@ -79,7 +79,8 @@ public final class QuerySession: Sendable {
         }
     }
 
-    func endProcess() { state.withLock { $0.endProcess() } }
+    /// The next statements start another process.
+    package func endProcess() { state.withLock { $0.endProcess() } }
 
     /// Lets the next statements read the tables. The caller has to keep the tables until those have run.
     ///

@@ -34,6 +34,9 @@ struct QueriedTopic: Sendable {
     var recordCount: Int64 { (filled?.head.recordCount ?? 0) + Int64(tail?.recordCount ?? 0) }
     var errorCount: Int64 { (filled?.head.errorCount ?? 0) + Int64(tail?.errorCount ?? 0) }
 
+    /// The table of all records of the topic; nil if it has none.
+    var history: LakeEntry? { state == nil ? entry : state?.history }
+
     /// The entry of a table whose files the query reads.
     var filled: LakeEntry? { entry?.head.metadataFile == nil ? nil : entry }
 

@@ -11,6 +11,9 @@ struct QuerySlot: Sendable {
     let processorCount: Int
     let clock: PortalClock
     let release: @Sendable () -> Void
+    /// Lets another query have the turn. The caller must not run DuckDB until `resume` has returned.
+    let pause: @Sendable () -> Void
+    let resume: @Sendable () async throws -> Void
 
     /// With the time that is left.
     func limits(rowCountMax: Int, byteCountMax: Int) -> QueryLimits {

@@ -196,7 +196,7 @@ extension SQLService {
         let start = clock.now
         let opener = TopicOpener(
             access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
-            mayRead: query.columnCheck.columnFilter)
+            mayRead: query.columnCheck.columnFilter, held: (slot, member.session))
         var sources: [QueriedTopic] = []
         for name in query.tables {
             do { sources.append(try await opener.find(name)) } catch {
@@ -251,12 +251,12 @@ extension SQLService {
         async throws -> QueryTables
     {
         let start = clock.now
-        let opener = TopicOpener(
-            access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
-            mayRead: { _ in true })
         // The session is in no pool, and ends with this call.
         let session = QuerySession(slot.duckDB, scratchFolder: state.cache.folder)
         let member = SessionPool.Member(session, of: .tables, for: account, in: cluster.name)
+        let opener = TopicOpener(
+            access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
+            mayRead: { _ in true }, held: (slot, session))
         var sources: [QueriedTopic] = []
         for name in names {
             let found = try await opener.find(name)

@@ -1,72 +1,108 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Synchronization
-internal import Tenancy
+package import Tenancy
 
 /// Lets a few queries run at a time. The next turn goes to the account that has the fewest, so that one person's
 /// script does not shut others out.
-final class QueryTurns: Sendable {
-    final class Turn: Sendable {
+package final class QueryTurns: Sendable {
+    package final class Turn: Sendable {
         let account: String
-        /// Ends when the turn begins.
-        fileprivate let wait = AsyncStream.makeStream(of: Never.self)
 
         init(of account: String) { self.account = account }
     }
 
+    /// Its stream ends when the turn begins.
+    private typealias Waiter = (turn: Turn, start: AsyncStream<Never>.Continuation)
+
     private struct Turns {
-        /// Each oldest first.
-        var running: [Turn] = [], waiting: [Turn] = []
+        var running: [Turn] = [], paused: [Turn] = []
+        /// Of those whose accounts have equally many running, the first is next.
+        var waiting: [Waiter] = []
 
         mutating func admit(upTo countMax: Int) {
-            while running.count < countMax, let next = waiting.min(by: { load(of: $0) < load(of: $1) }) {
-                waiting.removeAll { $0 === next }
-                running.append(next)
-                next.wait.continuation.finish()
+            while running.count < countMax, let next = waiting.min(by: { load(of: $0.turn) < load(of: $1.turn) }) {
+                remove(next.turn)
+                running.append(next.turn)
+                next.start.finish()
             }
+        }
+
+        mutating func remove(_ turn: Turn) {
+            running.removeAll { $0 === turn }
+            paused.removeAll { $0 === turn }
+            waiting.removeAll { $0.turn === turn }
         }
 
         private func load(of turn: Turn) -> Int { running.count { $0.account == turn.account } }
     }
 
-    private static let waitingCountMax = 64
-    private static let waitingCountMaxOfAccount = 16
+    /// Both include the paused queries.
+    private static let waitingCountMax = 64, waitingCountMaxOfAccount = 16
 
     private let countMax: Int
     private let turns = Mutex(Turns())
 
-    init(countMax: Int) { self.countMax = countMax }
+    package init(countMax: Int) { self.countMax = countMax }
 
     /// Nil if the queue is full, or `patience` runs out. The caller has to `end` its turn.
-    func take(for account: Account, within patience: Duration, _ clock: PortalClock) async throws -> Turn? {
+    package func take(for account: Account, within patience: Duration, _ clock: PortalClock) async throws -> Turn? {
         let turn = Turn(of: account.email)
-        let isWaiting = turns.withLock { turns in
-            guard turns.waiting.count < Self.waitingCountMax,
-                turns.waiting.count(where: { $0.account == turn.account }) < Self.waitingCountMaxOfAccount
-            else { return false }
-            turns.waiting.append(turn)
+        let isRunning = try await wait(for: turn, within: patience, clock) { turns, waiter in
+            let queued = turns.waiting.map(\.turn) + turns.paused
+            guard queued.count < Self.waitingCountMax,
+                queued.count(where: { $0.account == turn.account }) < Self.waitingCountMaxOfAccount
+            else { return }
+            turns.waiting.append(waiter)
+        }
+        return isRunning ? turn : nil
+    }
+
+    /// Lets another query run. This one keeps a place in the queue until `resume` or `end`.
+    package func pause(_ turn: Turn) {
+        turns.withLock { turns in
+            turns.remove(turn)
+            turns.paused.append(turn)
             turns.admit(upTo: countMax)
-            return turns.waiting.last === turn
+        }
+    }
+
+    /// Waits at the head of the queue; false if `patience` runs out.
+    package func resume(_ turn: Turn, within patience: Duration, _ clock: PortalClock) async throws -> Bool {
+        try await wait(for: turn, within: patience, clock) { turns, waiter in
+            turns.remove(turn)
+            turns.waiting.insert(waiter, at: 0)
+        }
+    }
+
+    package func end(_ turn: Turn) {
+        turns.withLock { turns in
+            turns.remove(turn)
+            turns.admit(upTo: countMax)
+        }
+    }
+
+    /// - Returns: Whether the turn has begun. Otherwise it has ended.
+    private func wait(
+        for turn: Turn, within patience: Duration, _ clock: PortalClock, enqueue: (inout Turns, Waiter) -> Void
+    ) async throws -> Bool {
+        let (stream, start) = AsyncStream.makeStream(of: Never.self)
+        let isWaiting = turns.withLock { turns in
+            enqueue(&turns, (turn, start))
+            turns.admit(upTo: countMax)
+            return turns.waiting.contains { $0.turn === turn }
         }
         if isWaiting {
             await withTaskGroup { group in
-                group.addTask { for await _ in turn.wait.stream {} }
+                group.addTask { for await _ in stream {} }
                 group.addTask { try? await clock.sleep(for: patience) }
                 await group.next()
                 group.cancelAll()
             }
         }
-        if !Task.isCancelled, turns.withLock({ $0.running.contains { $0 === turn } }) { return turn }
+        if !Task.isCancelled, turns.withLock({ $0.running.contains { $0 === turn } }) { return true }
         end(turn)
         try Task.checkCancellation()
-        return nil
-    }
-
-    func end(_ turn: Turn) {
-        turns.withLock { turns in
-            turns.running.removeAll { $0 === turn }
-            turns.waiting.removeAll { $0 === turn }
-            turns.admit(upTo: countMax)
-        }
+        return false
     }
 }

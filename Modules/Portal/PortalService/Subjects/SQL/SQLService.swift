@@ -248,16 +248,20 @@ package struct SQLService: SubjectService {
         let settings = state.cache.settings
         let duckDB = try DuckDB(setting: settings[.duckDBPath], requiresSandbox: settings.requiresSQLSandbox)
         let timeout = Duration.milliseconds(timeoutMilliseconds)
+        let (turns, clock) = (state.turns, self.clock)
         let end = clock.uptime + timeout
         // A query that has waited keeps most of its time.
         let patience = min(clock.duration(of: .queryTurn), timeout / 3)
-        guard let turn = try await state.turns.take(for: account, within: patience, clock) else {
-            let cause = "the portal runs \(settings[.sqlConcurrency]) queries already (myelin.sql.concurrency)"
-            throw ClusterTrouble.unable(environment: cluster.name, because: cause)
-        }
+        let cause = "the portal runs \(settings[.sqlConcurrency]) queries already (myelin.sql.concurrency)"
+        let busy = ClusterTrouble.unable(environment: cluster.name, because: cause)
+        guard let turn = try await turns.take(for: account, within: patience, clock) else { throw busy }
         return QuerySlot(
             duckDB: duckDB, end: end, memoryBytes: settings[.sqlMemoryBytes], processorCount: state.processorCount,
-            clock: clock, release: { state.turns.end(turn) })
+            clock: clock, release: { turns.end(turn) }, pause: { turns.pause(turn) },
+            resume: {
+                let timeLeft = max(.zero, end - clock.uptime)
+                guard try await turns.resume(turn, within: min(patience, timeLeft), clock) else { throw busy }
+            })
     }
 
     /// Runs a query on the files that it needs.

@@ -12,9 +12,12 @@ internal import Tenancy
 extension TopicOpener {
     private enum Attempt {
         case opened(QueriedTopic)
-        /// Only a worker can go on. The cause is a clause, and `ends` are those of the tail if that was read.
-        case blocked(cause: String, ends: [Offset]? = nil, needsState: Bool = true)
+        /// Only a worker can go on. The cause is a clause, and there is a goal if the tail was read.
+        case blocked(cause: String, goal: Goal? = nil, needsState: Bool = true)
     }
+
+    /// Those of a tail that was read since the query began.
+    private typealias Goal = (ends: [Offset], isHeldBack: Bool)
 
     /// The topics without a table hash their keys by it. No query sees those hashes.
     private static let keySecret = UInt128.random(in: 0 ... .max)
@@ -62,15 +65,15 @@ extension TopicOpener {
         -> QueriedTopic
     {
         let patience = self.patience
-        var (source, goal) = (found, [Offset]?.none)
+        var (source, goal) = (found, Goal?.none)
         while true {
             source = try await withTable(source)
             switch try await attempt(source, upTo: goal, by: member, during: slot) {
             case .opened(let opened): return opened
-            case .blocked(let cause, let ends, let needsState):
-                goal = goal ?? ends
+            case .blocked(let cause, let newGoal, let needsState):
+                goal = goal ?? newGoal
                 guard source.state?.isKept == true || !needsState else { throw refusal(of: source, because: cause) }
-                guard let next = try await nextCommit(of: source, until: patience) else {
+                guard let next = try await nextVersion(of: source, until: patience) else {
                     return try alone(source, because: cause)
                 }
                 source = next
@@ -78,14 +81,16 @@ extension TopicOpener {
         }
     }
 
-    /// - Parameter goal: The ends of the topic at some time since the query began.
+    /// - Parameter goal: A committed state that has reached it answers without another tail.
     private func attempt(
-        _ found: QueriedTopic, upTo goal: [Offset]?, by member: SessionPool.Member, during slot: QuerySlot
+        _ found: QueriedTopic, upTo goal: Goal?, by member: SessionPool.Member, during slot: QuerySlot
     ) async throws -> Attempt {
         var source = found
-        source.state?.isComplete = true
         let (history, committed) = try await parts(of: found)
-        if let goal, committed?.reaches(goal) == true { return .opened(source) }
+        if let goal, committed?.reaches(goal.ends, of: history.table) == true {
+            source.state?.isComplete = !goal.isHeldBack
+            return .opened(source)
+        }
         let tail: TailRows
         do {
             tail = try await self.tail(.whole(), of: history, keySecret: Self.keySecret)
@@ -99,18 +104,19 @@ extension TopicOpener {
             }
         }
         source.state?.isComplete = !tail.isHeldBack
+        let newGoal: Goal = (tail.ends, tail.isHeldBack)
         guard var live = LiveState(tail, after: history.table, history.entry?.head, on: committed) else {
-            return .blocked(cause: "its table has no hashes of its keys yet", ends: tail.ends)
+            return .blocked(cause: "its table has no hashes of its keys yet", goal: newGoal)
         }
         if live.hasBasis, live.changeCount == 0 { return .opened(source) }
         guard live.changeCount <= access.cache.settings[.sqlTailRecordCountMax] else {
-            return .blocked(cause: excess, ends: tail.ends)
+            return .blocked(cause: excess, goal: newGoal)
         }
         var reader = self
         if live.isChangeStream { reader.mayRead = { _ in true } }
         if let column = try reader.unsettledColumn(in: tail, of: history) {
             let cause = "new records have changed the type of its column \(column)"
-            return .blocked(cause: cause, ends: tail.ends, needsState: false)
+            return .blocked(cause: cause, goal: newGoal, needsState: false)
         }
         source.tail = tail
         member.note(Set(source.editions))
@@ -121,7 +127,7 @@ extension TopicOpener {
         let obstacle = try await live.examine(files, on: basis, in: member.session) {
             slot.limits(rowCountMax: 1, byteCountMax: 1 << 20)
         }
-        if let obstacle { return .blocked(cause: obstacle, ends: tail.ends) }
+        if let obstacle { return .blocked(cause: obstacle, goal: newGoal) }
         if !live.isSmall, source.state?.isKept == true { await hastenWorker(of: history.entry) }
         source.state?.live = live
         return .opened(source)
@@ -135,21 +141,6 @@ extension TopicOpener {
         let cache = access.cache
         let basis = try await access.fetching(until: end, in: cluster) { try await cache.basis(of: entry) }
         return (history, LiveState.Committed(served: served, basis: basis))
-    }
-
-    /// Asks the worker to read now, and waits until the history or the state has another version; nil if neither has.
-    private func nextCommit(of source: QueriedTopic, until patience: Duration) async throws -> QueriedTopic? {
-        guard let head = source.state?.history?.head else { return nil }
-        try await access.store.change { try $0.demandCommit(of: head.id) }
-        while clock.uptime + Self.commitPause < patience {
-            let next = try await find(source.name)
-            guard let now = next.state?.history, now.head.metadataFile == head.metadataFile,
-                now.head.maskedFields == head.maskedFields, now.head.current?.servedFile == head.current?.servedFile
-            else { return next }
-            guard mayCommit(now), now.head.current?.trouble == nil else { break }
-            try await clock.sleep(for: Self.commitPause)
-        }
-        return nil
     }
 
     /// The cause for too many changes.

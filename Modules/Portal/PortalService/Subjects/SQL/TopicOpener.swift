@@ -20,7 +20,7 @@ internal import WireProtocol
 struct TopicOpener: Sendable {
     /// A query that would have to read more is first planned, because it may need only the latest records.
     private static let unplannedCountMax: Int64 = 20_000
-    static let commitPause = Duration.milliseconds(50)
+    private static let commitPause = Duration.milliseconds(50)
 
     let access: TableAccess
     let cluster: ClusterEnvironment
@@ -30,6 +30,8 @@ struct TopicOpener: Sendable {
     let end: Duration
     /// Whether the caller may read a top-level column.
     var mayRead: @Sendable (String) -> Bool
+    /// What a query gives up while it waits for a worker; nil for a caller that has no turn.
+    var held: (slot: QuerySlot, session: QuerySession)?
 
     var clock: PortalClock { access.clock }
     /// The uptime until which a query waits for a worker to catch up. The other half of its time is for running it.
@@ -202,23 +204,38 @@ struct TopicOpener: Sendable {
                 + "\(source.topic.name)' and accept that flaw")
     }
 
-    /// Asks the table's worker to read now, and waits for its commit; nil if there is none.
-    private func nextVersion(of source: QueriedTopic, until patience: Duration) async throws -> QueriedTopic? {
-        guard let entry = source.entry else { return nil }
-        try await access.store.change { try $0.demandCommit(of: entry.head.id) }
+    /// Asks the table's worker to read now, and waits for its commit; nil if there is none. For a current state, a
+    /// commit of the history counts too.
+    ///
+    /// Other queries have the caller's turn meanwhile. Its DuckDB ends, because only the turns bound their memory.
+    func nextVersion(of source: QueriedTopic, until patience: Duration) async throws -> QueriedTopic? {
+        guard let head = source.history?.head else { return nil }
+        try await access.store.change { try $0.demandCommit(of: head.id) }
+        held?.session.endProcess()
+        held?.slot.pause()
+        let next = try await version(of: source, after: head, until: patience)
+        try await held?.slot.resume()
+        return next
+    }
+
+    private func version(of source: QueriedTopic, after head: LakeHead, until patience: Duration) async throws
+        -> QueriedTopic?
+    {
+        let isState = source.state != nil
         while clock.uptime + Self.commitPause < patience {
-            let next = try await find(source.name, known: source.topic)
-            guard let now = next.entry, now.head.metadataFile == entry.head.metadataFile,
-                now.head.maskedFields == entry.head.maskedFields
+            let next = try await find(source.name, known: isState ? nil : source.topic)
+            guard let now = next.history, now.head.metadataFile == head.metadataFile,
+                now.head.maskedFields == head.maskedFields,
+                !isState || now.head.current?.servedFile == head.current?.servedFile
             else { return next }
-            guard mayCommit(now) else { break }
+            guard mayCommit(now), !isState || now.head.current?.trouble == nil else { break }
             try await clock.sleep(for: Self.commitPause)
         }
         return nil
     }
 
     /// Whether a worker has the table, or has yet to take a new one.
-    func mayCommit(_ entry: LakeEntry) -> Bool {
+    private func mayCommit(_ entry: LakeEntry) -> Bool {
         entry.head.state != .stopped && (entry.lease?.isLive(at: clock.now) ?? (entry.head.metadataFile == nil))
     }
 
