@@ -51,7 +51,8 @@ jobs:
           - fuzz
           - sanitizers
           - librdkafka common-programs patterns kafka-differential kafka-tools
-          - oracles contracts lakehouse change-streams identities encryption superset
+          - oracles contracts lakehouse change-streams identities encryption
+          - superset
           - current-state database-model client-examples connectors exactly-once-zones
           - machines-maintenance machines-upgrade machines-total-loss machines-failover
           - kubernetes-upgrade kubernetes-broker-down kubernetes-total-loss kubernetes-failover

@@ -62,7 +62,8 @@ package struct PortalProcess: Server {
     package static func check(_ settings: BrokerSettings) throws {
         var preflight = Preflight(settings, role: .portal)
         preflight.checkPorts([
-            "myelin.portal.port": settings[.portalPort], "myelin.portal.sql.port": PortalSettings.chosenSQLPort(in: settings),
+            "myelin.portal.port": settings[.portalPort],
+            "myelin.portal.sql.port": PortalSettings.chosenSQLPort(in: settings),
             "myelin.admin.port": settings[.adminPort],
         ])
         let portal = preflight.attempt {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The bounds of the SQL port. docs/reference/postgres.md lists them.
+/// The bounds of the SQL port. docs/reference/sql-tools.md lists them.
 package struct PostgresLimits: Sendable {
     package var connectionCountMax = 256
     package var accountConnectionCountMax = 64

@@ -7,7 +7,7 @@ package import Transport
 
 /// The port on which a portal speaks PostgreSQL's protocol.
 ///
-/// - SeeAlso: docs/reference/postgres.md
+/// - SeeAlso: docs/reference/sql-tools.md
 package struct PostgresListener: FeatureListener {
     /// Room for the connections that are being told why they are refused. Further ones are closed without a word.
     private static let refusedCountMax = 64
