@@ -22,8 +22,8 @@ EXAMPLES = sorted(path.stem for path in (INFRA / "systemd").glob("*.yaml"))
 # What only the site knows. A setting that protects data or access does not belong here: change its default instead.
 SITE_DATA = {
     "names and places of nodes": r"node.id|broker.rack|rack.subnets|bootstrap.name|controller.quorum.(voters|bootstrap.servers)",
-    "addresses": r"(advertised.)?listeners|listener.security.protocol.map|(rpc|admin|registry|portal).(port|host)"
-                 r"|rpc.advertised.host|portal.(address|cluster|environment)",
+    "addresses": r"(advertised.)?listeners|listener.security.protocol.map|(rpc|admin|registry|portal|portal.sql).(port|host)"
+                 r"|(rpc|portal.sql).advertised.host|portal.(address|cluster|environment)",
     "folders": r"log.dirs|journal.dir",
     "certificates and keys": r"(.*\.)?ssl.(keystore|truststore|key|crl).location|snapshot.key.file",
     "buckets": r"(store|lake).url|store.(region|endpoint|encryption|kms.key.id)",

@@ -90,7 +90,11 @@ def refusal(future):
 
 def send(producer, topic, value=b"x"):
     """The error that a record is answered with; 0 for none."""
-    producer.produce(topic, value)
+    try:
+        producer.produce(topic, value)
+    except KafkaException as error:
+        # The client refuses the record itself if the topic's metadata has arrived first.
+        return error.args[0].code()
     return next((error.code() for error in producer.refusals()), 0)
 
 
