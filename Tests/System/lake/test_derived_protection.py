@@ -357,7 +357,7 @@ def test_a_later_subject_is_found_in_the_columns_or_is_a_gap(portal: Portal, sho
     assert named.rows(2) and loud.rows(2)
     portal.node.myelin("topic", "alter", orders.topic, "--set", f"{SUBJECT}=field:buyer")
     until(lambda: "field:person" in str(shop.get(f"topics/{named.topic}")))
-    assert "have a gap" in str(loud.show()["warnings"])
+    until(lambda: "have a gap" in str(loud.show()["warnings"]))
     assert erase(portal, orders.topic, "ann") == [f"table:lake/derived:{loud.topic}"]
     assert named.rows(1) == [{"person": "bob"}]
 

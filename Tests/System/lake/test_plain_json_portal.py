@@ -132,7 +132,7 @@ def test_a_query_creates_a_table_only_on_request(portal: Portal, tmp_path: Path)
     myelin = Tool(portal, team.account, tmp_path)
     assert myelin.json("sql", query)["rows"] == [[350]]
     assert team.account.get(f"topics/{topic}/table").status_code == 404
-    assert myelin("sql", "--create-table", "--format", "csv", query).split() == ["cents", "350"]
+    assert myelin("sql", "--create-table", "--format", "csv", query).split() == ["\ufeffcents", "350"]
     assert team.get(f"topics/{topic}/table")["name"] == "paid_orders"
     myelin("table", "create", topic, "--lag", "1s")
     assert myelin.json("sql", "--create-table", query)["rows"] == [[350]]
