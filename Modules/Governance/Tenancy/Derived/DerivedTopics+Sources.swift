@@ -5,8 +5,6 @@ public import Primitives
 /// What a table's name in a query stands for.
 public struct NamedSource: Sendable {
     public let topic: OwnedTopic
-    /// Whether the name is that of the topic's current state.
-    public let isLookup: Bool
     /// The team's; nil if it may not read the topic.
     public let right: TopicAccess.Right?
 
@@ -26,9 +24,7 @@ extension DerivedTopics {
             try entry?.topic ?? find(OwnedTopic.self, OwnedTopic.id(environment, table))
             ?? topic(withTableName: table, for: tenant, in: environment)
         try rows.workers.requireNoStorage(topic)
-        return NamedSource(
-            topic: topic, isLookup: entry?.isCurrentState ?? false,
-            right: try right(of: tenant, to: topic, at: now))
+        return NamedSource(topic: topic, right: try right(of: tenant, to: topic, at: now))
     }
 
     /// Refuses sources that the team may not read, or that are made from the derived topic's own records.
@@ -70,9 +66,7 @@ extension DerivedTopics {
             return topic.environment == environment && "\(standard.namespace).\(standard.name)" == table
         }
         guard let match = matches.first else {
-            let advice =
-                table.hasSuffix(LakeCurrent.nameSuffix) ? ": a lookup needs a table with its current state" : ""
-            throw Self.refusal("names '\(table)', which is not a topic or table that team \(tenant) may read\(advice)")
+            throw Self.refusal("names '\(table)', which is not a topic or table that team \(tenant) may read")
         }
         guard matches.count == 1 else {
             throw Self.refusal(

@@ -35,7 +35,7 @@ public struct LakeUse: Row, Hashable {
         return use
     }
 
-    fileprivate mutating func add(_ quantity: Int64, to days: WritableKeyPath<Self, [Int64]>, at time: Timestamp) {
+    package mutating func add(_ quantity: Int64, to days: WritableKeyPath<Self, [Int64]>, at time: Timestamp) {
         guard quantity > 0 else { return }
         // The clock of another portal or worker may be behind.
         let index = max(0, time.dayNumber - createdAt.dayNumber)

@@ -56,12 +56,7 @@ final class QueryMeter: Sendable {
 
     private static func add(_ entry: Entry, to draft: inout Draft) throws {
         var use = try draft.find(LakeUse.self, entry.blank.id) ?? entry.blank
-        for (day, byteCount) in entry.byteCounts {
-            // The clock of the portal or worker that has created the row may be ahead.
-            let index = max(0, Day(use.createdAt).distance(to: day))
-            use.queriedBytes += repeatElement(0, count: max(0, index + 1 - use.queriedBytes.count))
-            use.queriedBytes[index].addClamping(byteCount)
-        }
+        for (day, byteCount) in entry.byteCounts { use.add(byteCount, to: \.queriedBytes, at: day.start) }
         draft.put(use)
     }
 }
