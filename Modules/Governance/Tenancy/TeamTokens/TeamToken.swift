@@ -33,8 +33,8 @@ public struct TeamToken: Row {
     var secretHash: String
     /// The issuer and `sub` of the JWTs that stand in for a secret, with a space between them.
     public var identity: String?
-    /// The email address of the administrator who was shown the secret. A pipeline's token needs that person to have
-    /// its role.
+    /// The email address of the administrator to whom the portal showed the secret. The portal accepts a pipeline's
+    /// token only while that administrator has the token's role.
     public var createdBy: String
     public var createdAt: Timestamp
     public var expiresAt: Timestamp

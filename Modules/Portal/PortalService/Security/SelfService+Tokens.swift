@@ -4,7 +4,7 @@ internal import Primitives
 package import Tenancy
 
 extension SelfService {
-    /// Who holds a program's token, which is one of the portal's or a JWT; nil if it is unknown.
+    /// The account for a token that a client has sent, which is the portal's own or a JWT; nil if it is unknown.
     ///
     /// - Throws: `CredentialRefusal` if it is genuine and does not work.
     package func holder(ofToken token: String) async throws -> Holder? {
@@ -14,7 +14,7 @@ extension SelfService {
         return try await tokenVerifier.holder(of: token)
     }
 
-    /// Who may query with the user name and the password of a SQL tool.
+    /// The account as which a SQL client may query, given the user name and the password that it has sent.
     ///
     /// A connection outlasts revocations, so it has to ask again for each query.
     /// - Parameter user: A person's address, or the team of a token for SQL.
