@@ -38,7 +38,6 @@ package struct SQLState: Hashable, Sendable {
     package static let programLimitExceeded = SQLState("54000")
     package static let objectNotInPrerequisiteState = SQLState("55000")
     package static let queryCanceled = SQLState("57014")
-    package static let cannotConnectNow = SQLState("57P03")
     package static let idleSessionTimeout = SQLState("57P05")
     package static let internalError = SQLState("XX000")
 }

@@ -98,7 +98,7 @@ struct SessionSettings: Sendable {
             try set(String(parts.1.replacing("-", with: "_")), to: String(parts.2))
         }
         for (name, value) in startup.sorted(by: <)
-        where !["user", "database", "options", "replication"].contains(name) && !name.hasPrefix("_pq_.") {
+        where !["user", "database", "options", "replication"].contains(name) {
             try set(name, to: value)
         }
         startValues = values
