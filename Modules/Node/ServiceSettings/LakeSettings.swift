@@ -7,7 +7,7 @@ let lakeSettings: [BrokerSetting] = tableSettings + catalogSettings + vendingSet
 
 private let tableSettings: [BrokerSetting] = [
     .lakeRegionName, .duckDBPath, .lakeConcurrency, .lakeMemoryBytes, .derivedConcurrency, .derivedMemoryBytes,
-    .derivedResidentCountMax, .lakeFileBytes, .lakeLeaseMilliseconds,
+    .derivedResidentCountMax, .derivedGroupCountMax, .lakeFileBytes, .lakeLeaseMilliseconds,
     .lakeTakeoverGraceMilliseconds, .lakeDeleteDelayMilliseconds, .lakeSnapshotRetentionMilliseconds,
     .lakeSnapshotCountMax,
 ]
@@ -38,6 +38,9 @@ extension BrokerSetting {
         "myelin.lake.derived.resident.max.count", .int, default: "16", .between(0, 1_024),
         meaning: "Busy derived topics whose DuckDB a lake worker keeps running between slices. One team gets at most "
             + "half. The others start DuckDB and load their lookup tables for each slice.")
+    public static let derivedGroupCountMax = BrokerKey<Int>(
+        "myelin.lake.derived.max.groups", .int, default: "5000000", .atLeast(1),
+        meaning: "Groups that a derived topic with GROUP BY may have. It stops before the record that would add more.")
     public static let lakeFileBytes = BrokerKey<Int>(
         "myelin.lake.file.bytes", .int, default: "67108864", .between(4_096, 201_326_592), .bytes,
         meaning: "Size up to which small data files are merged.")

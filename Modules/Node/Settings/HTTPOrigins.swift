@@ -5,8 +5,8 @@ let topicHTTPSettings: [TopicSetting] = [.httpOrigins]
 extension TopicSetting {
     public static let httpOrigins = TopicKey<HTTPOrigins>(
         "myelin.http.origins", .list, default: "", .httpOrigins, link: .behaviour,
-        meaning: "Sites whose pages may send events to the topic over HTTP (CORS), such as https://shop.example, and "
-            + "the DNS names of CloudEvents senders that ask for consent. * allows all. A sender still has to log in.")
+        meaning: "Sites whose pages may write and read the topic over HTTP (CORS), such as https://shop.example, and "
+            + "the DNS names of CloudEvents senders that ask for consent. * allows all. A caller still has to log in.")
 }
 
 /// The web sites and CloudEvents senders from which a topic takes events.
