@@ -40,6 +40,8 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     /// The place of `body` in the budget of the section.
     private var share: MemoryBudget.Share?
     private let deadline = ConnectionDeadline()
+    /// Nil before the first request.
+    private var door: ConnectionDoor?
     /// Completes when the socket has taken the latest answer.
     private var sent: EventLoopFuture<Void>?
 
@@ -82,6 +84,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     func channelInactive(context: ChannelHandlerContext) {
         deadline.cancel()
+        door?.close()
         if case .answering(let task, _) = state { task.cancel() }
         if case .streaming(let task) = state { task.cancel() }
         state = .closing
@@ -183,18 +186,21 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         let loopBound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         let request = head.request(with: exchange(&body, with: []), from: peer)
         let held = share.take()
-        let task = Task { [respond, section = chosen, eventLoop = context.eventLoop] in
+        let door = door ?? ConnectionDoor(to: context.eventLoop)
+        self.door = door
+        let task = Task { [respond, section = chosen] in
             let answer =
                 if let section { HTTPAnswer(await section.respond(to: request)) } else { await respond(request) }
             withExtendedLifetime(held) {}
             guard let stream = answer.stream, head.method != .HEAD else {
-                return eventLoop.execute {
+                door.maybeExecute {
                     let (handler, context) = loopBound.value
                     handler.finishAnswering(answer.response, to: head, context)
                 }
+                return
             }
             @Sendable func send(_ part: HTTPPart<HTTPResponseHead, ByteBuffer>) async throws {
-                try await eventLoop.flatSubmit { loopBound.value.0.send(part, loopBound.value.1) }.get()
+                try await door.submit { loopBound.value.0.send(part, loopBound.value.1) }
             }
             do {
                 try await send(.head(HTTPResponseHead(answer.response, to: head, isLast: true, isStreamed: true)))
@@ -203,7 +209,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
             } catch {
                 // The stream has logged the cause, and the missing last chunk tells the client.
             }
-            eventLoop.execute { loopBound.value.0.closeWhenSent(loopBound.value.1) }
+            door.maybeExecute { loopBound.value.0.closeWhenSent(loopBound.value.1) }
         }
         state = .answering(task, isLast: !head.allowsNextRequest)
         setDeadline(limits.handlerMilliseconds, context) {
