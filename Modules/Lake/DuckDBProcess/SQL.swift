@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Iceberg
+import ResultRows
 import Text
 
 /// Pieces of DuckDB's SQL for Iceberg's types.
@@ -7,14 +8,8 @@ import Text
 /// *Lines* are rows as JSON: field ids for keys, times as integers, bytes in
 /// Base64, and maps as lists of `k` and `v`.
 enum SQL {
-    static func literal(_ text: String) -> String { quoted(text, by: "'") }
-    static func name(_ text: String) -> String { quoted(text, by: "\"") }
-
-    private static func quoted(_ text: String, by mark: Unicode.Scalar) -> String {
-        // By bytes, because a mark with an accent behind it is another character, and still ends the text.
-        let parts = text.utf8.split(separator: UInt8(ascii: mark), omittingEmptySubsequences: false)
-        return "\(mark)\(parts.map { String(Substring($0)) }.joined(separator: "\(mark)\(mark)"))\(mark)"
-    }
+    static func literal(_ text: String) -> String { SQLQuoting.literal(text) }
+    static func name(_ text: String) -> String { SQLQuoting.name(text) }
 
     static func oneLine(_ query: String) -> String { query.split(separator: "\n").joined(separator: " ") }
 

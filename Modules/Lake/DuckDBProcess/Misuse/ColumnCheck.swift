@@ -139,8 +139,9 @@ package struct ColumnCheck: Sendable {
         let own = SQL.plan(of: SQL.encoded(source.text))
         let plan = variant.map(SQL.plan(of:)) ?? own
         let error = "SELECT if((plan->>'error')='true',plan,'{}') FROM (SELECT \(own) AS plan)"
+        let marked = read.isEmpty ? [] : tables(marking: read)
         let answers = try await session.values(
-            of: tables(marking: []) + [error] + tables(marking: read) + ["SELECT \(plan)"], about: source,
+            of: tables(marking: []) + [error] + marked + ["SELECT \(plan)"], about: source,
             limits: limits)
         guard answers.count == 2 else { throw .failed("it left a question unanswered") }
         return (answers[0], answers[1])

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ResultRows
+
 /// The target of a cast that DuckDB does not know, or knows with another meaning.
 struct CastType {
     private static let renamed = ["float": "DOUBLE", "name": "VARCHAR", "jsonb": "JSON", "xid": "BIGINT"]
@@ -32,7 +34,7 @@ struct CastType {
         if operand.count == 1, let text = operand[0].string {
             if isArray, let list = operand[0].list { value = list }
             if name == "bytea", text.hasPrefix("\\x") {
-                value = "from_hex(\(Token.literal(String(text.dropFirst(2)))))"
+                value = "from_hex(\(SQLQuoting.literal(String(text.dropFirst(2)))))"
             }
         }
         if let function { return "\(function)(\(value))" }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PostgresProtocol
+internal import ResultRows
 
 /// Rewrites what tools send to PostgreSQL, and DuckDB would refuse or silently read in another way.
 ///
@@ -76,9 +77,10 @@ struct Rewriter {
 
     private func constant(_ word: String) -> String? {
         switch word {
-        case "user" where isForCatalog, "current_user", "session_user", "current_role": Token.literal(settings.user)
-        case "current_catalog": Token.literal(settings.database)
-        case "current_schema": settings.currentSchemas.first.map(Token.literal) ?? "NULL"
+        case "user" where isForCatalog, "current_user", "session_user", "current_role":
+            SQLQuoting.literal(settings.user)
+        case "current_catalog": SQLQuoting.literal(settings.database)
+        case "current_schema": settings.currentSchemas.first.map(SQLQuoting.literal) ?? "NULL"
         default: nil
         }
     }
@@ -88,20 +90,21 @@ struct Rewriter {
         let strings = arguments.map { $0.count == 1 ? $0[0].string : nil }
         switch (function, arguments.count) {
         case ("operator", 1): return " " + inner.map(\.sql).joined() + " "
-        case ("version", 0): return Token.literal("PostgreSQL \(SessionSettings.serverVersion) (Myelin, DuckDB's SQL)")
+        case ("version", 0):
+            return SQLQuoting.literal("PostgreSQL \(SessionSettings.serverVersion) (Myelin, DuckDB's SQL)")
         case ("current_database", 0): return constant("current_catalog")
         case ("current_schema", 0): return constant(function)
         case ("current_schemas", 1) where ["true", "false"].contains(inner.key(at: 0)):
             let schemas = (inner[0].key == "true" ? ["pg_catalog"] : []) + settings.currentSchemas
-            return "CAST([\(schemas.map(Token.literal).joined(separator: ", "))] AS VARCHAR[])"
+            return "CAST([\(schemas.map(SQLQuoting.literal).joined(separator: ", "))] AS VARCHAR[])"
         case ("json_build_object", _): return "json_object(\(inner.sql))"
         case ("current_setting", 1...2):
             if Self.isNull(arguments[0]) { return "CAST(NULL AS VARCHAR)" }
             guard let name = strings[0] else { return nil }
             if arguments.last?.first?.key == "true", (try? settings.value(of: name)) == nil { return "NULL::VARCHAR" }
-            return Token.literal(try settings.value(of: name).value)
+            return SQLQuoting.literal(try settings.value(of: name).value)
         // asyncpg does this before it looks up a type.
-        case ("set_config", 3) where strings[0] == "jit" && strings[1] == "off": return Token.literal("off")
+        case ("set_config", 3) where strings[0] == "jit" && strings[1] == "off": return SQLQuoting.literal("off")
         case ("substring", 1...2):
             let last = inner.count - (Self.hasCastToText(inner, at: inner.count - 3) ? 3 : 1)
             guard inner[last].kind == .string, ["from", ","].contains(inner.key(at: last - 1)) else { return nil }
@@ -120,7 +123,7 @@ struct Rewriter {
             guard let pattern = strings[1] ?? (Self.isNull(arguments[1]) ? "YYYY" : nil) else {
                 throw PostgresError(.featureNotSupported, "the format of \(function) has to be a constant")
             }
-            let format = strings[1] == nil ? "NULL" : Token.literal(try DateFormat.strftime(of: pattern))
+            let format = strings[1] == nil ? "NULL" : SQLQuoting.literal(try DateFormat.strftime(of: pattern))
             if function == "to_char" { return "strftime(\(arguments[0].sql), \(format))" }
             return "CAST(strptime(\(arguments[0].sql), \(format)) AS \(function == "to_date" ? "DATE" : "TIMESTAMPTZ"))"
         case ("format", 2...): return strings[0].flatMap { format($0, arguments.dropFirst()) }
@@ -148,7 +151,7 @@ struct Rewriter {
         guard marks.count == arguments.count, !template.contains("{") else { return nil }
         var (parts, rest) = ([String](), template.startIndex)
         func text(upTo end: String.Index) -> String {
-            Token.literal(String(template[rest..<end].replacing("%%", with: "%")))
+            SQLQuoting.literal(String(template[rest..<end].replacing("%%", with: "%")))
         }
         for (mark, argument) in zip(marks, arguments) {
             let function = ["%I": "quote_ident", "%L": "quote_literal"][mark.output] ?? ""

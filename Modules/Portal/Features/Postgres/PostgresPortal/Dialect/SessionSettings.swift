@@ -83,7 +83,14 @@ struct SessionSettings: Sendable {
 
     let user, database: String
     /// By their names in lower case.
-    private var values: [String: String] = [:]
+    private var values: [String: String] = [:] {
+        didSet {
+            guard values["timezone"] != oldValue["timezone"] else { return }
+            timeZone = Self.duckDBZone(self["timezone"]).flatMap { $0 == "UTC" ? nil : $0 }
+        }
+    }
+    /// As DuckDB calls it; nil for UTC.
+    private(set) var timeZone: String?
     /// Those of the start-up, to which RESET returns.
     private var startValues: [String: String] = [:]
 
@@ -114,8 +121,6 @@ struct SessionSettings: Sendable {
         Self.definitions.reduce(into: [:]) { if $1.value.isReported { $0[$1.value.name] = self[$1.key] } }
     }
 
-    /// As DuckDB calls it; nil for UTC.
-    var timeZone: String? { Self.duckDBZone(self["timezone"]).flatMap { $0 == "UTC" ? nil : $0 } }
     /// It is 0 for none.
     var timeoutMilliseconds: Int { Self.milliseconds(self["statement_timeout"]) ?? 0 }
     var wantsWarnings: Bool { self["client_min_messages"] != "error" }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PostgresProtocol
+internal import ResultRows
 
 /// A part of a statement. A pair of brackets is one token, which has the tokens between them as its children.
 struct Token: Sendable {
@@ -35,19 +36,11 @@ struct Token: Sendable {
 
     var sql: String {
         switch kind {
-        case .string: Self.quoted(text, by: "'")
-        case .quotedName: Self.quoted(text, by: "\"")
+        case .string: SQLQuoting.literal(text)
+        case .quotedName: SQLQuoting.name(text)
         case .group: text + children.sql + closing
         default: text
         }
-    }
-
-    static func literal(_ text: String) -> String { quoted(text, by: "'") }
-
-    private static func quoted(_ text: String, by mark: Unicode.Scalar) -> String {
-        // By bytes, because a mark with an accent behind it is another character, and still ends the text.
-        let parts = text.utf8.split(separator: UInt8(ascii: mark), omittingEmptySubsequences: false)
-        return "\(mark)\(parts.map { String(Substring($0)) }.joined(separator: "\(mark)\(mark)"))\(mark)"
     }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Primitives
+internal import ResultRows
 internal import Text
 
 extension Parameter {
@@ -118,11 +119,11 @@ extension Parameter {
         func literal(of value: SharedBytes) throws(PostgresError) -> String {
             var (text, name) = (ByteWriter(), scalar.duckDBName ?? "")
             switch scalar {
-            case .text, .varchar, .bpchar, .name, .char: return try Self.quoted(value)
+            case .text, .varchar, .bpchar, .name, .char: return SQLQuoting.literal(try value.checkedText())
             case .json, .jsonb:
                 let versionCount = isBinary && scalar == .jsonb ? 1 : 0
                 guard versionCount == 0 || !value.isEmpty && value[0] == 1 else { throw misfit }
-                return "CAST(\(try Self.quoted(value.slice(versionCount..<value.count))) AS JSON)"
+                return "CAST(\(SQLQuoting.literal(try value.slice(versionCount..<value.count).checkedText())) AS JSON)"
             case .bytea:
                 guard let bytes = isBinary ? value.array : Self.bytes(ofText: value) else { throw misfit }
                 return "from_hex('\(bytes.hexadecimal)')"
@@ -217,18 +218,6 @@ extension Parameter {
                 }
             }
             return bytes
-        }
-
-        /// It works on bytes, because an apostrophe with an accent is another character, and still ends a string.
-        private static func quoted(_ value: SharedBytes) throws(PostgresError) -> String {
-            var writer = ByteWriter(capacity: value.count + 2)
-            writer.write("'")
-            for byte in try value.checkedText().utf8 {
-                if byte == .apostrophe { writer.write("'") }
-                writer.writeUInt8(byte)
-            }
-            writer.write("'")
-            return writer.text
         }
     }
 }
