@@ -143,7 +143,8 @@ package final class SelfService: Sendable {
             context: context, applicationService: applications, productService: products, tenantService: tenants,
             termsService: terms, topicService: topics)
         lake = LakeService(
-            context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess)
+            context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess,
+            queryMeter: QueryMeter(in: environments[0].dataDirectory, logger: logger))
         lineage = LineageService(context: context, regionService: regions, topicService: topics)
         map = MapService(context: context, lineageService: lineage)
         notices = NoticeService(context: context)

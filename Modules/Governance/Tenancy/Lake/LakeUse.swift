@@ -6,7 +6,17 @@ public import Primitives
 ///
 /// - SeeAlso: docs/guides/costs.md
 public struct LakeUse: Row, Hashable {
+    /// The queries that a portal stores together. A portal stores the batches of one run in the order of their numbers.
+    public struct Batch: Codable, Hashable, Sendable {
+        public let run: String
+        public let number: Int
+
+        public init(run: String, number: Int) { (self.run, self.number) = (run, number) }
+    }
+
     public static let kind = "lake-use"
+    /// More than the portals that start while one that has crashed is away.
+    fileprivate static let batchCountMax = 16
 
     public var environment, topic: String
     /// The tenant that pays for these queries; empty in the row of the topic's owner, which has the storage too.
@@ -18,6 +28,8 @@ public struct LakeUse: Row, Hashable {
     /// The table's size since `measuredAt`, which `byteHours` does not count yet.
     var byteCount: Int64 = 0
     var measuredAt: Timestamp
+    /// The last batch of each of the latest runs that have added to `queriedBytes`.
+    var batches: [Batch]?
 
     /// The topic comes first, so that a prefix selects the rows of a tenant's topics in all environments.
     public var id: String { "\(topic)/\(environment)/\(tenant)" }
@@ -35,12 +47,34 @@ public struct LakeUse: Row, Hashable {
         return use
     }
 
-    package mutating func add(_ quantity: Int64, to days: WritableKeyPath<Self, [Int64]>, at time: Timestamp) {
+    public mutating func addQueries(of other: LakeUse) {
+        for (day, byteCount) in other.queriedBytes.enumerated() {
+            let time = other.createdAt.advanced(byMilliseconds: Int64(day) * Timestamp.dayMilliseconds)
+            add(byteCount, to: \.queriedBytes, at: time)
+        }
+    }
+
+    mutating func add(_ quantity: Int64, to days: WritableKeyPath<Self, [Int64]>, at time: Timestamp) {
         guard quantity > 0 else { return }
         // The clock of another portal or worker may be behind.
         let index = max(0, time.dayNumber - createdAt.dayNumber)
         self[keyPath: days] += repeatElement(0, count: max(0, index + 1 - self[keyPath: days].count))
         self[keyPath: days][index].addClamping(quantity)
+    }
+}
+
+extension Lake {
+    /// What one query has read of a topic and its table. The team through which the account reads it pays, or else the
+    /// owner.
+    public func use(queried byteCount: Int64, of topic: OwnedTopic, by account: Account, at now: Timestamp) throws
+        -> LakeUse
+    {
+        let isOwn = try rows.membership(of: account, in: topic.tenant) != nil
+        let grant = try isOwn ? nil : readGrants(for: topic, heldBy: account).first { $0.person == nil }
+        let payer = grant.map { String($0.application.prefix { $0 != "." }) } ?? ""
+        return LakeUse(
+            environment: topic.environment, topic: topic.name, tenant: payer, createdAt: now, queriedBytes: [byteCount],
+            measuredAt: now)
     }
 }
 
@@ -74,15 +108,15 @@ extension Lake<Draft> {
         return head
     }
 
-    /// Meters what a query has read of a topic and its table. The team through which the account reads it pays, or else
-    /// the owner.
-    public mutating func meter(queried byteCount: Int64, of topic: OwnedTopic, by account: Account) throws {
-        let isOwn = try draft.membership(of: account, in: topic.tenant) != nil
-        let grant = try isOwn ? nil : readGrants(for: topic, heldBy: account).first { $0.person == nil }
-        let payer = grant.map { String($0.application.prefix { $0 != "." }) } ?? ""
-        var use = try use(of: topic.name, in: topic.environment, paidBy: payer)
-        use.add(byteCount, to: \.queriedBytes, at: now)
-        if byteCount > 0 { put(use) }
+    /// Adds what queries have read to its row, unless the row has that batch already.
+    public mutating func meter(queries: LakeUse, of batch: LakeUse.Batch) throws {
+        let stored = try find(LakeUse.self, queries.id)
+        let batches = stored?.batches ?? []
+        guard !batches.contains(where: { $0.run == batch.run && $0.number >= batch.number }) else { return }
+        var use = stored ?? queries
+        if stored != nil { use.addQueries(of: queries) }
+        use.batches = (batches.filter { $0.run != batch.run } + [batch]).suffix(LakeUse.batchCountMax)
+        put(use)
     }
 
     /// Drops the days of a row that lie before the day that begins at `start`, and the row if nothing is left.

@@ -505,7 +505,13 @@ struct LakeTests {
         portal.now += TermsWorld.day + 2 * 3_600_000
         let (entry, reader) = (try entry, try portal.world.account(.stranger))
         #expect(try reads(reader))
-        try portal.act(as: .stranger) { try $0.lake.meter(queried: 50, of: entry.topic, by: $1) }
+        // The third batch repeats the first, after another portal's.
+        for (run, byteCount) in [("one", Int64(20)), ("other", 30), ("one", 20)] {
+            try portal.act(as: .stranger) {
+                let use = try $0.lake.use(queried: byteCount, of: entry.topic, by: $1, at: $0.now)
+                try $0.lake.meter(queries: use, of: LakeUse.Batch(run: run, number: 0))
+            }
+        }
         try portal.act(as: .admin) { try $0.lake.switchOff("pay.orders", in: "production", by: $1) }
         let uses = try portal.rows.all(LakeUse.self, where: "topic", is: "pay.orders")
             .map { $0.accrued(until: Timestamp(9 * TermsWorld.day)) }

@@ -61,7 +61,7 @@ package struct LakeService: SubjectService {
     @Given var termsService: TermsService
     /// Nil in a cluster without `myelin.lake.url`.
     package let access: LakeAccess?
-    let queryMeter = QueryMeter()
+    let queryMeter: QueryMeter
 
     package func requireAccess() throws -> LakeAccess { try LakeAccess.require(access) }
 
@@ -130,12 +130,16 @@ package struct LakeService: SubjectService {
         return result.adding(credentials?.json ?? [:]).text
     }
 
-    /// Puts the bytes that a query has read of each topic on the bill. If that fails, the query is free.
+    /// Puts the bytes that a query has read of each topic on the bill, of the team that pays at this moment. If the
+    /// rows cannot be read, the query is free.
     package func meter(_ scans: [(OwnedTopic, Int64)], by account: Account) async {
         for (topic, _) in scans { recordService.grantReads.note(topic, readBy: account, at: clock.now) }
         guard scans.contains(where: { $0.1 > 0 }) else { return }
         do {
-            try await store.read { try queryMeter.note(scans, by: account, in: $0) }
+            let uses = try await store.read { rows in
+                try scans.filter { $1 > 0 }.map { try rows.lake.use(queried: $1, of: $0, by: account, at: rows.now) }
+            }
+            for use in uses { queryMeter.note(use) }
         } catch {
             logger.info("a query is not metered: \(error)")
         }

@@ -1,63 +1,91 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Logging
-internal import OrderedCollections
-internal import Primitives
 internal import Synchronization
 internal import Tenancy
-internal import Usage
 
 /// The bytes that queries have read and that a job has yet to put on the bills, so that no query waits for that write.
 ///
-/// It has one entry at most for each topic and each tenant that pays.
+/// A query is in the `QueryJournal` before it is answered. Each row knows the last batch that it has got, so a batch
+/// that is stored again, after a crash or a lost response, counts once.
 final class QueryMeter: Sendable {
-    private struct Entry {
-        /// The row in case that none is stored.
-        let blank: LakeUse
-        var byteCounts: [Day: Int64] = [:]
-    }
+    private struct Batch {
+        let id: LakeUse.Batch
+        /// By their ids, so one at most for each topic and each tenant that pays.
+        private(set) var uses: [String: LakeUse] = [:]
+        var lineCount = 0
 
-    /// By the id of the `LakeUse`.
-    private let entries = Mutex<[String: Entry]>([:])
+        init(_ id: LakeUse.Batch, uses: [LakeUse] = []) {
+            self.id = id
+            for use in uses { add(use) }
+        }
 
-    var isEmpty: Bool { entries.withLock { $0.isEmpty } }
-
-    /// The payer and the day are those of these rows, so a grant that ends before the next `save` changes nothing.
-    func note(_ scans: [(OwnedTopic, Int64)], by account: Account, in rows: StoredRows) throws {
-        for (topic, byteCount) in scans {
-            var draft = Draft(rows, at: rows.now)
-            try draft.lake.meter(queried: byteCount, of: topic, by: account)
-            guard var blank = draft.changes.values.first as? LakeUse else { continue }
-            (blank.byteHours, blank.readBytes, blank.queriedBytes) = ([], [], [])
-            entries.withLock {
-                $0[blank.id, default: Entry(blank: blank)].byteCounts[Day(rows.now), default: 0]
-                    .addClamping(byteCount)
-            }
+        mutating func add(_ use: LakeUse) {
+            if uses[use.id] == nil { uses[use.id] = use } else { uses[use.id]?.addQueries(of: use) }
         }
     }
 
-    /// Stores all entries, also if the caller's task is cancelled. A change that fails may have been stored, so it is
-    /// not repeated, and its queries are free.
+    private struct State {
+        /// Those of earlier runs, or one of this run. A row may have them in part, so they must not change.
+        var closed: [Batch]
+        var open: Batch
+    }
+
+    /// Some 20 MB. A batch grows so long only while the rows cannot be changed.
+    private static let lineCountMax = 100_000
+
+    private let journal: QueryJournal
+    private let logger: Logger
+    private let state: Mutex<State>
+
+    /// Reads what earlier runs have left.
+    init(in dataDirectory: String, logger: Logger) {
+        (journal, self.logger) = (QueryJournal(in: dataDirectory), logger)
+        let first = Batch(LakeUse.Batch(run: Secret.random(count: 12), number: 0))
+        state = Mutex(State(closed: journal.read().map { Batch($0.batch, uses: $0.uses) }, open: first))
+    }
+
+    var isEmpty: Bool { state.withLock { $0.closed.isEmpty && $0.open.uses.isEmpty } }
+
+    func note(_ use: LakeUse) {
+        let isKept = state.withLock { state in
+            state.open.add(use)
+            state.open.lineCount += 1
+            return state.open.lineCount <= Self.lineCountMax && journal.append(use, to: state.open.id)
+        }
+        if !isKept { logger.info("the data folder has not taken the bill of a query, so a crash now would lose it") }
+    }
+
+    /// Stores all batches, also if the caller's task is cancelled. After a failure, the next call goes on.
     func save(in store: TenancyStore) async {
-        var rest = Array(entries.withLock { exchange(&$0, with: [:]) }.values)[...]
         await Task {
             do {
-                while case let batch = rest.prefix(PortalWorker.batchCount), !batch.isEmpty {
-                    try await store.change { draft in
-                        for entry in batch { try Self.add(entry, to: &draft) }
-                    }
-                    rest = rest.dropFirst(batch.count)
+                try await saveClosed(in: store)
+                state.withLock { state in
+                    guard !state.open.uses.isEmpty else { return }
+                    state.closed.append(state.open)
+                    state.open = Batch(LakeUse.Batch(run: state.open.id.run, number: state.open.id.number + 1))
                 }
+                try await saveClosed(in: store)
             } catch {
-                store.logger.info("queries are not metered: \(error)")
+                logger.info("the bills of queries are not stored yet: \(error)")
             }
         }.value
     }
 
-    private static func add(_ entry: Entry, to draft: inout Draft) throws {
-        var use = try draft.find(LakeUse.self, entry.blank.id) ?? entry.blank
-        for (day, byteCount) in entry.byteCounts { use.add(byteCount, to: \.queriedBytes, at: day.start) }
-        draft.put(use)
+    private func saveClosed(in store: TenancyStore) async throws {
+        while let batch = state.withLock({ $0.closed.first }) {
+            let uses = Array(batch.uses.values)
+            for start in stride(from: 0, to: uses.count, by: PortalWorker.batchCount) {
+                try await store.change { draft in
+                    for use in uses[start...].prefix(PortalWorker.batchCount) {
+                        try draft.lake.meter(queries: use, of: batch.id)
+                    }
+                }
+            }
+            journal.remove(batch.id)
+            state.withLock { $0.closed.removeAll { $0.id == batch.id } }
+        }
     }
 }
 
