@@ -25,6 +25,12 @@ package final class RowWriter {
         package init() {}
     }
 
+    /// A schema by which the writer has read keys or values.
+    package struct UsedSchema: Hashable, Sendable {
+        let tag: SchemaTag
+        let part: RecordPart
+    }
+
     /// Each day of a call becomes a file.
     private static let dayCountMax = 16
 
@@ -104,6 +110,13 @@ package final class RowWriter {
 
     /// The masks that the schemas have added to the topic's. The caller stores them with the table.
     package var learnedMasks: [String] { plans.masks.learnedMasks }
+
+    /// Unless it is nil, the writer adds to it, and `prepare` also learns the masks of these schemas' subjects. Those
+    /// need not be named after the topic, as on a mirror or under `RecordNameStrategy`.
+    package var usedSchemas: Set<UsedSchema>? {
+        get { plans.usedSchemas }
+        set { plans.usedSchemas = newValue }
+    }
 
     /// Looks at the topic's subject without any record: a new table gets the columns of its latest version, and the
     /// tags and aliases of all versions count.

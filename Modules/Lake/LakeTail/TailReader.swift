@@ -18,7 +18,6 @@ final class TailReader {
         let topicID: TopicID
         let masks, withdrawnMasks, learnedMasks: [String]
         let rules: RowRules
-        let orders: Set<String>
         let committed: IcebergSchema?
         /// The table's, or without one the start of the log.
         let positions: TablePositions
@@ -32,7 +31,6 @@ final class TailReader {
             masks = table == nil ? own : head?.maskedFields ?? []
             withdrawnMasks = head?.custody.masking.withdrawnMasks ?? []
             learnedMasks = head?.learnedMasks(of: table, under: masks) ?? []
-            orders = look.orders
             committed = table?.metadata.schema
             let identity = (source.table?.secret ?? source.keySecret).map {
                 RowIdentity(of: look.topic, secret: $0, stampSecret: source.table?.stampSecret)
@@ -91,7 +89,7 @@ final class TailReader {
     func rows(at look: TopicLook, of source: TailSource, recordCountMax: Int) async throws -> TailRows {
         let isCompactable = source.table?.committed == nil && look.topic.isCompacted
         try await verifyEpochs(look, source)
-        guard basis.committed == nil || look.distance(from: starts) > 0 else { return snapshot(of: source) }
+        guard basis.committed == nil || look.distance(from: starts) > 0 else { return snapshot(of: source, at: look) }
         for index in starts.indices where starts[index] < look.ends[index] {
             guard basis.positions.returnable(to: index, logStart: look.partitions[index].logStartOffset).isEmpty else {
                 throw TailRefusal.tableIsApart("the topic may have got back records that it had lost")
@@ -116,10 +114,10 @@ final class TailReader {
         }
         logByteCounts = zip(look.partitions, positions).map { $0.logEndOffset == $1.offset ? $0.byteCount : nil }
         if buffer.lines.count > TailBuffer.openByteCountMax { try await seal(source) }
-        return snapshot(of: source)
+        return snapshot(of: source, at: look)
     }
 
-    private func snapshot(of source: TailSource) -> TailRows {
+    private func snapshot(of source: TailSource, at look: TopicLook) -> TailRows {
         let schema =
             (buffer.recordCount > 0 ? nil : basis.committed) ?? writer?.rows.schema ?? IcebergSchema(fields: [])
         if columns?.schema != schema {
@@ -133,8 +131,17 @@ final class TailReader {
         }
         return TailRows(
             columns: columns ?? CombinedColumns(schema), edition: edition, since: since, ends: positions.map(\.offset),
+            link: look.link, schemaWatch: schemaWatch(of: source, at: look),
             files: buffer.files.map(\.content), openLines: buffer.openLines(), recordCount: buffer.recordCount,
             errorCount: buffer.errorCount, byteCount: buffer.readByteCount, starts: starts, rowTimes: buffer.rowTimes)
+    }
+
+    private func schemaWatch(of source: TailSource, at look: TopicLook) -> SchemaWatch {
+        let (masks, rules, edition) = (basis.masks, basis.rules, edition)
+        let (learned, used) = (writer?.rows.learnedMasks ?? [], writer?.rows.usedSchemas ?? [])
+        return SchemaWatch(source, at: look.registry?.end) {
+            TailWriter(source, masks: masks, learned: learned, using: used, rules: rules, edition: edition)
+        }
     }
 
     private func rewind() {
@@ -192,7 +199,7 @@ final class TailReader {
             writer
             ?? TailWriter(source, masks: basis.masks, learned: learnedMasks, rules: basis.rules, edition: firstEdition)
         self.writer = writer
-        try await writer.prepare(for: look, source)
+        try await writer.prepare(at: look.registry, source)
         var emptyCount = 0
         while case let open = positions.indices.filter({ positions[$0].offset < look.ends[$0] }), !open.isEmpty {
             let (before, wideningCount) = (positions, writer.rows.wideningCount)

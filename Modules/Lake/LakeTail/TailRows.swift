@@ -14,6 +14,9 @@ package struct TailRows: Sendable {
     package let since: Timestamp?
     /// By partition, the offset before which the table and these rows have all records.
     package let ends: [Offset]
+    /// Nil unless the topic follows a source.
+    package let link: LinkProgress?
+    package let schemaWatch: SchemaWatch
     /// Whether a partition has records from its end on, which an open transaction holds back.
     package var isHeldBack = false
     package var files: [UnnamedFile] = []

@@ -15,8 +15,8 @@ package protocol TailBrokers: Sendable {
     var registry: any RegistrySource { get }
 
     func describeTopics(_ names: [String]) async throws(RPCError) -> [Admin.TopicDescription]
-    /// Without ids, all orders.
-    func erasures(_ ids: [String]) async throws(RPCError) -> [Admin.ErasureDescription]
+    /// Ascending by index; empty if no link fills the topic.
+    func progress(ofMirror name: String) async throws -> [Admin.MirrorPartition]
     /// For a reader of committed records.
     func offsets(of partitions: [TopicPartition], at place: OffsetPlace) async throws -> [TopicPartition: Offset]
     func continuations(of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int) async
@@ -41,27 +41,30 @@ package struct TailSource: Sendable {
 
     let topic: OwnedTopic
     let table: Table?
+    /// As the cluster has listed them since the caller's query began.
+    let orders: TopicOrders
     let brokers: any TailBrokers
     let parquet: ParquetFiles
-    /// Reads the present `TailEdition` for these origins of dead letters.
+    /// Reads the present `TailEdition` under `orders`, for these origins of dead letters.
     let edition: @Sendable (_ origins: Set<String>) async throws -> TailEdition?
     /// Gives the rows the hashes of their keys while no table has a secret. Such a tail is kept apart from the other.
     package var keySecret: UInt128?
 
     package init(
-        _ topic: OwnedTopic, table: Table?, brokers: any TailBrokers, parquet: ParquetFiles,
+        _ topic: OwnedTopic, table: Table?, orders: TopicOrders, brokers: any TailBrokers, parquet: ParquetFiles,
         edition: @escaping @Sendable (Set<String>) async throws -> TailEdition?
     ) {
         self.topic = topic
         self.table = table
+        self.orders = orders
         self.brokers = brokers
         self.parquet = parquet
         self.edition = edition
     }
 }
 
-/// A topic between two erasures or new masks, as far as the portal's rows tell. Whatever has rows of a tail has to
-/// give them up once their edition is over.
+/// A topic between two erasures or new masks, as far as the portal's rows and the cluster's list of orders tell.
+/// Whatever has rows of a tail has to give them up once their edition is over.
 package struct TailEdition: Hashable, Sendable {
     /// The id of the `OwnedTopic`.
     package let topic: String
@@ -73,7 +76,9 @@ package struct TailEdition: Hashable, Sendable {
     var letterMasks: [String: [String]] = [:]
 
     /// Nil if the topic is gone, or nobody may read its records.
-    package init?(ofTopic id: String, origins: some Sequence<String>, _ rows: some Rows) throws {
+    package init?(
+        ofTopic id: String, origins: some Sequence<String>, orders: (OwnedTopic) -> TopicOrders, _ rows: some Rows
+    ) throws {
         guard let row = try rows.find(OwnedTopic.self, id), row.state != .removing, try !rows.workers.isStorage(row)
         else { return nil }
         topic = id
@@ -84,13 +89,14 @@ package struct TailEdition: Hashable, Sendable {
         let open = try rows.all(
             Erasure.self, matching: ["environment": row.environment, "state": "open"], atMost: .max)
         erasures = Set((own + open.filter { $0.copies?.contains(row.name) == true }).map(\.order))
+            .union(orders(row).ids)
         for origin in origins {
             letterMasks[origin] = try rows.topics.masksOfDeadLetters(from: origin, in: row.environment)
         }
     }
 
-    package func isCurrent(in rows: some Rows) throws -> Bool {
-        try TailEdition(ofTopic: topic, origins: letterMasks.keys, rows) == self
+    package func isCurrent(in rows: some Rows, orders: (OwnedTopic) -> TopicOrders) throws -> Bool {
+        try TailEdition(ofTopic: topic, origins: letterMasks.keys, orders: orders, rows) == self
     }
 }
 

@@ -24,8 +24,8 @@ final class TailWriter {
 
     let rows: RowWriter
     private(set) var edition: TailEdition
+    let masks: [String]
     private let topic: String
-    private let masks: [String]
     private let masking: TopicMasking
     private var rules: RowRules
     private var mark: TopicLook.RegistryMark?
@@ -34,17 +34,21 @@ final class TailWriter {
     /// Those under which all lines were written.
     private var learnedMasks: Set<String> = []
 
-    init(_ source: TailSource, masks: [String], learned: [String], rules: RowRules, edition: TailEdition) {
+    init(
+        _ source: TailSource, masks: [String], learned: [String], using schemas: Set<RowWriter.UsedSchema> = [],
+        rules: RowRules, edition: TailEdition
+    ) {
         topic = source.topic.name
         (self.masks, self.rules, self.edition) = (masks, rules, edition)
         masking = TopicMasking(of: topic, source.brokers.registry)
         rows = RowWriter(
             of: topic, continuing: source.table?.committed, source.table?.entry.head, masks: masks, learned: learned)
+        rows.usedSchemas = schemas
     }
 
     /// Reads the registry if it has changed.
-    func prepare(for look: TopicLook, _ source: TailSource) async throws {
-        guard mark == nil || mark != look.registry else { return }
+    func prepare(at newMark: TopicLook.RegistryMark?, _ source: TailSource) async throws {
+        guard mark == nil || mark != newMark else { return }
         try await askRegistry(masking.refresh)
         let registry = masking.registry ?? RegistryImage()
         let subject = SubjectName(RecordPart.value.subject(of: topic).rawValue, in: rules.home.context ?? .default)
@@ -60,7 +64,7 @@ final class TailWriter {
         try await following(source, hasLines: versions != nil) {
             try await rows.prepare(masking) { try await askRegistry(masking.resolve) }
         }
-        (versions, mark) = (present, look.registry)
+        (versions, mark) = (present, newMark)
     }
 
     /// The lines of the first records of `batches`, with the masks of their dead letters.

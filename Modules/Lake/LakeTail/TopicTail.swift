@@ -30,11 +30,10 @@ final class TopicTail: @unchecked Sendable {
 
     func rows(_ range: TailRange, of source: TailSource, recordCountMax: Int) async throws -> TailRows {
         // The portal may be in another region than the topic has to stay in.
-        var mayKeep = source.topic.residency == nil
+        let mayKeep = source.topic.residency == nil && !source.orders.isErasing
         defer { if !mayKeep { reader = nil } }
         for attempt in 1...Self.attemptCountMax {
             let look = try await TopicLook(at: source)
-            if look.isErasing { mayKeep = false }
             let chosen = try await reader(for: range, look, source, recordCountMax: recordCountMax)
             do {
                 var rows = try await chosen.rows(at: look, of: source, recordCountMax: recordCountMax)
@@ -65,7 +64,7 @@ final class TopicTail: @unchecked Sendable {
         guard let edition = try await source.edition(Set(known?.edition.letterMasks.keys ?? [:].keys)) else {
             throw TailRefusal.unreadable("the topic has been deleted")
         }
-        if known?.basis != basis || known?.edition != edition || look.isErasing { known = nil }
+        if known?.basis != basis || known?.edition != edition || source.orders.isErasing { known = nil }
         reader = known
         /// Offsets say little about a compacted topic, whose records are counted while they are read.
         func excess(from starts: [Offset]) -> TailRefusal? {

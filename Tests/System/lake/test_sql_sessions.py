@@ -4,16 +4,20 @@
 import json
 import os
 import random
-from contextlib import suppress
+import signal
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
 import requests
 
+from harness.lake.workers import produce, sql
 from harness.marks import long
+from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
-from harness.waiting import until
+from harness.waiting import PATIENCE, until
 
 SESSION_COUNT_MAX = 3
 PORTAL_SETTINGS = {"myelin.sql.sessions": SESSION_COUNT_MAX, "myelin.sql.timeout.ms": 120_000}
@@ -167,6 +171,25 @@ def test_a_node_starts_duckdb_for_the_first_query_and_keeps_it_for_the_next(port
     answered(account.post("sql", {"query": "SELECT nothing"}), 422)
     assert account.post("sql", {"query": "SELECT 2"}, params={"format": "csv"}).ok
     assert list(sessions(portal)) == [process]
+
+
+def test_an_erasure_that_is_ordered_at_the_cluster_ends_an_idle_session(portal):
+    team, before = Team(portal, "shop"), sessions(portal)
+    topic = team.topic("people", settings={"myelin.erasure.subject": "key"})
+    produce(portal.node.bootstrap, topic, ['{"name": "ann"}'], key="ann")
+    sql(team.account, f"FROM {topic}")
+    (process,) = sessions(portal).keys() - before.keys()
+    portal.node.myelin("erase", "start", "--topic", topic, "--subject", "ann", "--yes")
+    until(lambda: process not in sessions(portal))
+
+
+def test_a_node_stops_cleanly_during_a_query():
+    with closing(Portal(**PORTAL_SETTINGS)) as portal, ThreadPoolExecutor() as pool:
+        pool.submit(portal.administrator.post, "sql", {"query": "SELECT sum(hash(range)) FROM range(1000000000000000)"})
+        until(lambda: sessions(portal))
+        portal.node.process.send_signal(signal.SIGINT)
+        assert portal.node.process.wait(PATIENCE) == 0
+        assert "EventLoop" not in "".join(portal.node.errors)
 
 
 @pytest.mark.parametrize("seed", [1, *long(2, 3, 4)])

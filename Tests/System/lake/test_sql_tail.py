@@ -3,20 +3,25 @@
 
 import json
 import random
+import time
 from contextlib import ExitStack, closing
+from datetime import datetime
 from decimal import Decimal
 
 import psycopg
 import pytest
 
+from harness import links
 from harness.lake.schemas import Story
 from harness.lake.workers import PROMPT, Table, Worker, produce, sql
 from harness.marks import long
 from harness.portal.api import Portal
 from harness.portal.command_line import Tool
+from harness.portal.regions import LinkedPortal
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
-from harness.waiting import PATIENCE, until
+from harness.registry import Registry, record
+from harness.waiting import PATIENCE, briefly, until
 
 RECORD_COUNT_MAX = 2_000
 PORTAL_SETTINGS = PROMPT | {"myelin.sql.tail.records": RECORD_COUNT_MAX, "myelin.sql.timeout.ms": 120_000}
@@ -36,6 +41,12 @@ def everything(team, name):
     assert "rows" in answer, answer
     columns = {name: (kind, values) for name, kind, *values in zip(answer["columns"], answer["types"], *answer["rows"], strict=True)}
     return {name: column for name, column in columns.items() if name not in ("_key_hash", "_subject_hashes")}, answer.get("warnings")
+
+
+def connect(portal, team):
+    (home,) = team.get("environments")["items"]
+    token = team.account.session.headers["authorization"].removeprefix("Bearer ")
+    return closing(psycopg.connect(host="127.0.0.1", port=portal.node.sql_port, dbname=home["name"], user=team.account.email, password=token))
 
 
 def test_each_count_has_the_record_before_it_without_a_table_and_across_commits(portal):
@@ -136,16 +147,74 @@ def test_an_open_cursor_ends_with_a_mask_that_was_set_in_the_cluster(portal):
     team = Team(portal, "shop")
     topic = team.topic("people")
     produce(portal.node.bootstrap, topic, 3 * ['{"email": "ann@example.org"}'])
-    (home,) = team.get("environments")["items"]
-    token = team.account.session.headers["authorization"].removeprefix("Bearer ")
-    login = {"host": "127.0.0.1", "port": portal.node.sql_port, "dbname": home["name"], "user": team.account.email, "password": token}
-    with closing(psycopg.connect(**login)) as connection:
+    with connect(portal, team) as connection:
         cursor = connection.cursor("people").execute(f"SELECT email FROM {topic}")
         assert cursor.fetchone() == ("ann@example.org",)
         portal.node.myelin("topic", "alter", topic, "--set=myelin.masked.fields=email", "--yes")
         with pytest.raises(psycopg.Error, match="mask"):
             cursor.fetchone()
         cursor.close()
+
+
+def test_a_tag_under_another_subject_ends_a_cursor_and_a_kept_tail_but_another_schema_does_not(portal):
+    team, registry = Team(portal, "shop"), Registry(portal.node.registry)
+    topic, subject = team.topic("people"), f"org.example.Person{team.name}"
+    number = registry.register(subject, record(f"Person{team.name}", "name", "email"))
+    produce(portal.node.bootstrap, topic, 3 * [f"\0\0\0\0{chr(number)}\6ann\10ann@"])
+    schema = json.loads(record(f"Person{team.name}", "name", "email", "city"))
+    with connect(portal, team) as connection:
+        cursor = connection.cursor("people").execute(f"SELECT email FROM {topic}")
+        assert cursor.fetchone() == ("ann@",)
+        registry.register(subject, json.dumps(schema))
+        # The portal asks the cluster once a reader has paused.
+        time.sleep(briefly(0.05))
+        assert cursor.fetchone() == ("ann@",)
+        schema["fields"][1]["confluent:tags"] = ["PII"]
+        registry.register(subject, json.dumps(schema))
+        assert "ann@" not in str(rows(team, f"FROM {topic}"))
+        time.sleep(briefly(0.05))
+        with pytest.raises(psycopg.Error, match="mask"):
+            cursor.fetchone()
+        cursor.close()
+    assert team.get(f"topics/{topic}")["maskedFields"] == []
+
+
+@pytest.mark.parametrize("has_table", [False, True])
+def test_an_erasure_that_is_ordered_at_the_cluster_ends_a_cursor_at_once(portal, has_table):
+    team = Team(portal, "shop")
+    topic = team.topic("people", settings={"myelin.erasure.subject": "key"})
+    produce(portal.node.bootstrap, topic, ['{"name": "ann"}'], key="ann")
+    if has_table:
+        Table(team.account, topic, infer=True).until(records=1)
+    with connect(portal, team) as connection:
+        cursor = connection.cursor("people").execute(f"SELECT repeat(name, 30000) FROM {topic}, range(50)")
+        assert cursor.fetchone()
+        links.tool(portal.node, "erase", "start", "--topic", topic, "--subject", "ann", "--yes")
+        with pytest.raises(psycopg.Error, match="erasure|rewritten"):
+            cursor.fetchall()
+        cursor.close()
+    answer = team.account.post("sql", {"query": f"SELECT count(*) FROM {topic}"})
+    assert answer.json()["rows"] == [[0]] if answer.ok else has_table and answer.status_code == 409, answer.text
+
+
+def test_a_paused_mirror_is_complete_only_until_its_link_was():
+    def ask():
+        answer = portal.administrator.post("sql", {"query": f"SELECT count(*) FROM {topic}"}, params={"environment": "overseas"})
+        moment = answer.ok and answer.json()["tables"][0].get("completeUntil")
+        return (answer.json()["rows"], datetime.fromisoformat(moment).timestamp()) if moment else (None, 0)
+
+    with closing(LinkedPortal()) as portal:
+        topic = Team(portal, "shop").topic("everywhere")
+        produce(portal.node.bootstrap, topic, ['{"n": 1}'])
+        portal.link()
+        assert until(lambda: ask()[0]) == [[1]]
+        portal.overseas.myelin("link", "pause", "home")
+        paused = time.time()
+        produce(portal.node.bootstrap, topic, ['{"n": 2}'])
+        assert 0 < ask()[1] <= paused
+        written = time.time()
+        portal.overseas.myelin("link", "resume", "home")
+        assert until(lambda: (answer := ask())[1] > written and answer[0]) == [[2]]
 
 
 def test_an_export_of_a_table_and_its_tail_has_whole_rows(portal):
@@ -169,6 +238,22 @@ def test_a_name_means_one_topic_or_none(portal):
     assert first in answered(team.account.call("PUT", f"topics/{second}/table", {}), 422)["detail"]
     answered(team.account.call("PUT", f"topics/{second}/table", {"name": "later", "infer": True}))
     assert rows(team, f"SELECT a.n, b.n AS m FROM {name} a, {team.name}.later b") == [[1, 2]]
+
+
+def test_a_topic_does_not_take_the_name_of_a_compacted_topics_state(portal):
+    team = Team(portal, "shop")
+    # The portal's row of a topic that an operator has created does not know its settings.
+    stock, rates = f"{team.name}.stock", team.topic("rates")
+    portal.node.myelin("topic", "create", stock, "--set=cleanup.policy=compact")
+    produce(portal.node.bootstrap, stock, ['{"n": 1}'], key="a")
+    assert rows(team, f"SELECT n FROM {stock}_current") == [[1]]
+    for name in ("stock_current", "rates_current"):
+        produce(portal.node.bootstrap, team.topic(name), ['{"n": 2}'])
+    assert rows(team, f"SELECT n FROM {rates}_current") == [[2]]
+    assert f"myelin table create {stock}_current --name" in sql(team.account, f"FROM {stock}_current", 409)["detail"]
+    assert "current state" in answered(team.account.call("PUT", f"topics/{stock}_current/table", {}), 422)["detail"]
+    answered(team.account.call("PUT", f"topics/{stock}_current/table", {"name": "later", "infer": True}))
+    assert rows(team, f"SELECT a.n, b.n AS m FROM {stock}_current a, {team.name}.later b") == [[1, 2]]
 
 
 def test_dead_letters_have_the_present_masks_of_their_origin(portal):

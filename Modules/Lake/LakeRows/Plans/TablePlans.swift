@@ -56,6 +56,8 @@ final class TablePlans {
         didSet { hasher?.follow(columns) }
     }
     var keepsMaskedColumns = false
+    /// See `RowWriter.usedSchemas`.
+    var usedSchemas: Set<RowWriter.UsedSchema>?
     var connectSchemas = ConnectSchemaCache()
 
     init(_ columns: TableColumns, topic: String, maskedFields: [String], learnedMasks: [String]) {
@@ -181,6 +183,7 @@ final class TablePlans {
             return known
         }
         let schema = try (unmaskedReader ?? masks).schema(tagged: tag, of: part, in: scope, registry)
+        usedSchemas?.insert(RowWriter.UsedSchema(tag: tag, part: part))
         // A key keeps its stored values, by which erasures and queries of the state compare it.
         let isOlder = part == .value && tag != latestTag && .guid(schema.version.guid) != latestTag
         return keep(SourceSchema(schema, readBy: isOlder ? latest?.schema : nil, isRaw: part == .key), as: key)
@@ -240,8 +243,9 @@ final class TablePlans {
             .flatMap { (try? source(tagged: .guid($0.guid), of: .value))?.encrypted?.fields ?? [] }
     }
 
-    /// Looks for columns that the versions of the subject show to be masked.
+    /// Looks for columns that the versions of the subject, and those beside `usedSchemas`, show to be masked.
     func review(addsLatest: Bool) throws(MaskedColumns) {
+        for used in usedSchemas ?? [] { _ = try? source(tagged: used.tag, of: used.part) }
         let versions = versions(in: scope.context)
         let latest = versions.last { !$0.isDeleted }
         // The first schema brings the tags of all versions, and only then is it known whether there are masks.

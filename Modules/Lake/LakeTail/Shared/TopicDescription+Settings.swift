@@ -12,6 +12,9 @@ extension Admin.TopicDescription {
 
     package var isCompacted: Bool { setting("cleanup.policy")?.contains("compact") == true }
 
+    /// Whether its records are written in another cluster, so that it may lack the newest.
+    package var followsSource: Bool { mirror.map { $0.state != .writable } ?? false }
+
     /// Whether it declares that no key is sensitive. A copy has the keys of its origins, and its owner cannot speak for
     /// those.
     package var showsKeys: Bool {

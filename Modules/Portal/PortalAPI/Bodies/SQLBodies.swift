@@ -19,18 +19,22 @@ package struct QueryAnswer: APIBody {
     /// A table that the query has read.
     package struct Source: Codable, Sendable {
         package var name, topic: String
-        /// It has all records that were committed before this time; absent if an open transaction hides that.
+        /// Whether the name stands for the topic's current state. A portal of 0.6.0 does not say.
+        package var isCurrentState: Bool?
+        /// It has all records that were committed before this time, for a mirror at its source. Absent if an open
+        /// transaction or a link hides that.
         package var completeUntil: Moment?
         package var records, sizeBytes: Int64
         /// The size of the files that the query needed, for which it is billed.
         package var scannedBytes: Int64
 
         package init(
-            name: String, topic: String, completeUntil: Moment?, records: Int64, sizeBytes: Int64, scannedBytes: Int64
+            name: String, topic: String, isCurrentState: Bool, completeUntil: Moment?, records: Int64, sizeBytes: Int64,
+            scannedBytes: Int64
         ) {
             (self.name, self.topic, self.completeUntil) = (name, topic, completeUntil)
             (self.records, self.sizeBytes) = (records, sizeBytes)
-            self.scannedBytes = scannedBytes
+            (self.isCurrentState, self.scannedBytes) = (isCurrentState, scannedBytes)
         }
     }
 
@@ -73,7 +77,8 @@ package struct QueryAnswer: APIBody {
         columns: ["store", "sum(cents)"], types: ["VARCHAR", "HUGEINT"], rows: [["Rome", 125_050]], isCut: false,
         tables: [
             Source(
-                name: "shop.orders", topic: "shop.orders", completeUntil: .example, records: 4_711, sizeBytes: 81_920,
+                name: "shop.orders", topic: "shop.orders", isCurrentState: false, completeUntil: .example,
+                records: 4_711, sizeBytes: 81_920,
                 scannedBytes: 4_096)
         ], milliseconds: 140,
         warnings: ["shop.orders: 1 record was not read in full."])

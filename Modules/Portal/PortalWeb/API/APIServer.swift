@@ -118,7 +118,7 @@ struct APIServer: Sendable {
 extension Route {
     /// Refuses a team's token that is not meant for this route.
     func admit(_ account: Account) throws(TenancyRefusal) {
-        if operation.line == SQLEndpoints.run.operation.line {
+        if isQuery {
             guard account.mayQuery else { throw .forbidden(needs: Account.queryRequirement) }
         } else if account.isSQLToken {
             throw .forbidden(needs: "a token that is not limited to SQL")

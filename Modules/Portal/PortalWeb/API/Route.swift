@@ -14,6 +14,8 @@ package struct Route: Sendable {
     var counterparts = Counterparts()
     /// Whether a team's token may call it, if it has the role. A new route needs a person until it is listed.
     var admitsTeamToken = false
+    /// Whether it runs queries. Of a team's tokens only those for SQL may call it, and they may call nothing else.
+    private(set) var isQuery = false
 
     /// A route for requests without a body.
     package init<Handled: Reply>(
@@ -37,6 +39,12 @@ package struct Route: Sendable {
     }
 
     package subscript<Value>(dynamicMember member: KeyPath<APIOperation, Value>) -> Value { operation[keyPath: member] }
+
+    func asQuery() -> Route {
+        var route = self
+        route.isQuery = true
+        return route
+    }
 
     var httpMethod: HTTPRequest.Method {
         guard let method = HTTPRequest.Method(operation.method.name) else {

@@ -27,6 +27,8 @@ final class ModelTopic: TailBrokers, RegistrySource {
         var unstableStart: Int64?
         var configs: [String: String] = [:]
         var orders: [Admin.ErasureDescription] = []
+        /// Set for a mirror. Its leader goes on copying these values while the link is asked.
+        var link: (completeTime: Timestamp, arriving: [String])?
         var (isReadable, hasRegistry) = (true, true)
         var fetchedCount = 0
     }
@@ -76,8 +78,9 @@ final class ModelTopic: TailBrokers, RegistrySource {
         row.topicID = Self.id
         let parquet = ParquetFiles(
             try DuckDB(setting: installedDuckDB), in: folder, memoryBytes: 256 << 20, timeoutMilliseconds: 120_000)
-        let source = TailSource(row, table: nil, brokers: self, parquet: parquet) { [row] in
-            try TailEdition(ofTopic: row.id, origins: $0, TopicRows(topic: row))
+        let orders = TopicOrders(reaching: row.name, among: state.withLock { $0.orders })
+        let source = TailSource(row, table: nil, orders: orders, brokers: self, parquet: parquet) { [row] in
+            try TailEdition(ofTopic: row.id, origins: $0, orders: { _ in orders }, TopicRows(topic: row))
         }
         return try await tails.rows(range, of: source, at: .zero)
     }
@@ -108,11 +111,17 @@ final class ModelTopic: TailBrokers, RegistrySource {
         if !state.isReadable { partition.error = RPCError(.unavailable, "no leader", remedy: "") }
         (topic.name, topic.topicID, topic.partitions) = (names[0], Self.id, [partition])
         topic.configs = state.configs.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
+        if state.link != nil { topic.mirror = .with { $0.state = .mirroring } }
         schemas.error = RPCError(.notFound, "no such topic", remedy: "")
-        return [topic, schemas]
+        return [topic, schemas].suffix(names.count)
     }
 
-    func erasures(_ ids: [String]) -> [Admin.ErasureDescription] { state.withLock { $0.orders } }
+    func progress(ofMirror name: String) -> [Admin.MirrorPartition] {
+        guard let link = state.withLock({ $0.link }) else { return [] }
+        write(link.arriving)
+        let end = Offset(state.withLock { $0.end })
+        return [.with { ($0.completeTime, $0.endOffset) = (link.completeTime, end) }]
+    }
 
     func offsets(of partitions: [TopicPartition], at place: OffsetPlace) -> [TopicPartition: Offset] {
         let end = state.withLock { $0.end }

@@ -70,6 +70,19 @@ struct TailTests {
         #expect(all.recordCount == 3 && !all.isHeldBack)
     }
 
+    @Test("the rows of a mirror reach its link's time, unless an open transaction holds records back")
+    func mirror() async throws {
+        topic.write(numbers(0..<1))
+        #expect(try await topic.rows().link == nil)
+        topic.state.withLock { $0.link = (Timestamp(7), numbers(1..<2)) }
+        let rows = try await topic.rows()
+        #expect(rows.recordCount == 2 && rows.link?.completeTime == Timestamp(7))
+        #expect(rows.link?.isReached(by: rows.ends) == true)
+        topic.state.withLock { $0.unstableStart = 2 }
+        let held = try await topic.rows()
+        #expect(held.link?.isReached(by: held.ends) == false)
+    }
+
     @Test("records that retention has deleted are gone")
     func retention() async throws {
         topic.write(numbers(0..<3))

@@ -98,8 +98,7 @@ private struct ErasureWatch {
         let (erasure, query) = (
             Erasure(order, in: environment.name), worker.service.context.pageQuery(for: environment)
         )
-        try await worker.provisioner.catalog(order.topic, in: environment)
-        try await worker.store.changeIfNeeded { try $0.erasures.note(erasure, query: query) }
+        try await worker.service.context.record(order, in: environment)
         guard order.isCertified else { return }
         let certified = try await environment.admin.erasureCertificate(order.id)
         let certificate = try ErasureCertificate(certified, id: erasure.id)
@@ -112,6 +111,15 @@ private struct ErasureWatch {
                 erasedRecordCount: certified.erasedRecordCount,
                 at: certified.certifiedAt ?? $0.now, query: query, remedies: remedies)
         }
+    }
+}
+
+extension ServiceContext {
+    /// Gives an order that a cluster has listed its row, unless it has one.
+    func record(_ order: Admin.ErasureDescription, in environment: ClusterEnvironment) async throws {
+        let (erasure, query) = (Erasure(order, in: environment.name), pageQuery(for: environment))
+        try await provisioner.catalog(order.topic, in: environment)
+        try await provisioner.store.changeIfNeeded { try $0.erasures.note(erasure, query: query) }
     }
 }
 

@@ -18,8 +18,11 @@ extension Job {
                 return try rows.lake.missingProtection(of: entry, inRegion: region) == nil ? entry : nil
             }
         }
-        await worker.service.sql.state.cache.tails.review(at: worker.clock.uptime) { editions in
-            (try? await worker.store.read { rows in try editions.filter { try $0.isCurrent(in: rows) } }) ?? []
+        let cache = worker.service.sql.state.cache
+        await cache.tails.review(at: worker.clock.uptime) { editions in
+            (try? await worker.store.read { rows in
+                try editions.filter { try $0.isCurrent(in: rows, orders: cache.listed.orders) }
+            }) ?? []
         }
     }
     .woken(by: [.pending { !$0.sql.state.cache.isEmpty }])
@@ -30,6 +33,16 @@ extension Job {
         await sql.state.sessions.review(at: worker.clock.uptime, mayKeep: sql.mayKeep)
     }
     .woken(by: [.pending { !$0.sql.state.sessions.isEmpty }])
+
+    /// Finds the erasures that operators and links order while sessions, spools or the cache have rows, so that the two
+    /// jobs above end those.
+    package static let sqlErasures = Job.inEachEnvironment("SQL erasures", seconds: 1) { worker, environment in
+        let sql = worker.service.sql
+        guard environment.health.answers, !sql.state.sessions.isEmpty || !sql.state.cache.isEmpty else { return }
+        try await sql.tableAccess.confirmOrders(reaching: nil, in: environment)
+    }
+    .woken(by: [.cluster])
+    .paced(.vigilant)
 
     /// Tells the owners of the tables that have stopped or are behind, and of those that have recovered.
     package static let tableNotices = Job("table notices", seconds: 3) { worker, _ in

@@ -6,6 +6,7 @@ internal import LakeTail
 internal import MaskedReading
 internal import MyelinClient
 internal import Primitives
+internal import Tenancy
 internal import WireProtocol
 
 /// The connections by which the portal reads tails.
@@ -18,8 +19,11 @@ struct ClusterTails: TailBrokers {
         try await cluster.admin.describeTopics(names)
     }
 
-    func erasures(_ ids: [String]) async throws(RPCError) -> [Admin.ErasureDescription] {
-        try await cluster.admin.erasures(ids)
+    func progress(ofMirror name: String) async throws -> [Admin.MirrorPartition] {
+        // Only a first page waits for the links' keepers, whose reports a query does not need.
+        let request = Admin.LinkStatusRequest.with { ($0.topics, $0.includesPartitions, $0.after) = ([name], true, "") }
+        let status = try await cluster.ask { try await $0.call(Admin.linkStatus, request) }
+        return status.links.flatMap(\.mirrors).flatMap(\.partitions)
     }
 
     func offsets(of partitions: [TopicPartition], at place: OffsetPlace) async throws -> [TopicPartition: Offset] {
@@ -34,5 +38,16 @@ struct ClusterTails: TailBrokers {
         await cluster.client.continuations(
             of: positions, in: topic, byteCountMax: byteCountMax, rack: nil,
             withinMilliseconds: cluster.clock.milliseconds(of: .call))
+    }
+}
+
+extension ClusterEnvironment {
+    /// That of a topic which the cluster does not have is empty.
+    func description(of topic: OwnedTopic) async throws -> Admin.TopicDescription {
+        do {
+            return try await ask { try await $0.describeTopic(topic.name) }
+        } catch let error as RPCError where error.code == .notFound {
+            return Admin.TopicDescription()
+        }
     }
 }

@@ -13,32 +13,56 @@ struct QueriedState: Sendable {
     let history: LakeEntry?
     /// Nil if the committed state answers alone.
     var live: LiveState?
-    /// Whether that has all records that were committed before the query began.
-    var isComplete = false
+    /// The tail whose changes the state has, either committed or on top; nil if it has not reached one.
+    var reachedTail: TailRows?
 
     /// Whether a worker keeps the state, or is about to.
     var isKept: Bool { history?.table.current == true }
 }
 
 extension QueriedState {
-    /// The state that a name means, with its topic; nil if the name means none.
+    /// A state that has a name in SQL, unless its rival takes that.
     ///
-    /// Every topic has one under its name and `_current`, unless a table or another topic has that name.
-    static func named(_ name: String, in environment: String, _ rows: StoredRows) throws
-        -> (state: QueriedState, topic: OwnedTopic)?
-    {
+    /// Every topic has a state, so a name such as `rates_current` has to stay free for a topic beside `rates`. Only
+    /// the state of a compacted topic contests its name.
+    struct Claim: Sendable {
+        let state: QueriedState
+        let topic: OwnedTopic
+        /// A topic that SQL would know by the same name, and whether SQL knows it by another one.
+        var rival: (topic: String, hasOtherName: Bool)?
+    }
+
+    /// Every topic claims its name with `_current` for its state, unless a table has that name.
+    static func claim(to name: String, in environment: String, _ rows: StoredRows) throws -> Claim? {
         guard let base = baseName(of: name) else { return nil }
         if let entry = try rows.lake.entry(named: name, in: environment) {
             guard entry.isCurrentState else { return nil }
-            return (QueriedState(history: try rows.lake.entry(entry.topic.id)), entry.topic)
+            return Claim(state: QueriedState(history: try rows.lake.entry(entry.topic.id)), topic: entry.topic)
         }
-        guard try rows.find(OwnedTopic.self, OwnedTopic.id(environment, name)) == nil,
-            try TopicNames.topic(named: name, in: environment, rows) == nil
-        else { return nil }
+        var rival: (topic: String, hasOtherName: Bool)?
+        do {
+            rival = try TopicNames.topic(named: name, in: environment, rows).map { ($0.name, false) }
+        } catch let missing as MissingTable {
+            rival = (missing.topic, true)
+        }
         if let history = try rows.lake.entry(named: base, in: environment) {
-            return history.isCurrentState ? nil : (QueriedState(history: history), history.topic)
+            let claim = Claim(state: QueriedState(history: history), topic: history.topic, rival: rival)
+            return history.isCurrentState ? nil : claim
         }
-        return try TopicNames.topic(named: base, in: environment, rows).map { (QueriedState(history: nil), $0) }
+        do {
+            let topic = try TopicNames.topic(named: base, in: environment, rows)
+            return topic.map { Claim(state: QueriedState(history: nil), topic: $0, rival: rival) }
+        } catch let error where rival != nil && (error is MissingTable || error is TenancyRefusal) {
+            // No single topic has the name without `_current`, so the rival has nobody to share with.
+            return nil
+        }
+    }
+
+    /// The state that a name means, with its topic; nil if the name means none, or a topic may have it.
+    static func named(_ name: String, in environment: String, _ rows: StoredRows) throws
+        -> (state: QueriedState, topic: OwnedTopic)?
+    {
+        try claim(to: name, in: environment, rows).flatMap { $0.rival == nil ? ($0.state, $0.topic) : nil }
     }
 
     /// The name without `_current`; nil if it does not end so.

@@ -20,6 +20,8 @@ struct QueriedTopic: Sendable {
     var tail: TailRows?
     /// Why the table answers alone, as a clause.
     var delay: String?
+    /// Set only with `delay`.
+    var isTableOfMirror = false
     /// Nil unless the name is that of a current state.
     var state: QueriedState?
     /// That of the rows in which `TopicOpener.find` has found it.
@@ -29,8 +31,8 @@ struct QueriedTopic: Sendable {
         state?.live?.schema ?? tail?.columns.schema ?? table?.metadata.schema ?? IcebergSchema(fields: [])
     }
 
-    /// Whether it has all records that were committed before the query began.
-    var isComplete: Bool { state?.isComplete ?? (tail?.isHeldBack == false) }
+    /// The tail whose records it has, if only through a committed state; nil if a table answers alone.
+    var latestTail: TailRows? { state == nil ? tail : state?.reachedTail }
     var recordCount: Int64 { (filled?.head.recordCount ?? 0) + Int64(tail?.recordCount ?? 0) }
     var errorCount: Int64 { (filled?.head.errorCount ?? 0) + Int64(tail?.errorCount ?? 0) }
 
@@ -51,6 +53,21 @@ struct QueriedTopic: Sendable {
 
     /// Stands in a query's plan for the records that the tail has skipped.
     var omitted: DataFile? { tail?.since.map(file(before:)) }
+
+    /// The time before which it has all committed records, which for a mirror are those of its source; nil if that is
+    /// not known.
+    ///
+    /// - Parameter start: A time before the tail was read.
+    func completeUntil(inQueryOf start: Timestamp) -> Timestamp? {
+        // A table's own time says nothing about a link.
+        guard let tail = latestTail else { return isTableOfMirror ? nil : entry?.completeUntil }
+        guard let link = tail.link else { return tail.isHeldBack ? entry?.completeUntil : start }
+        return link.isReached(by: tail.ends) ? link.completeTime.map { min($0, start) } : nil
+    }
+
+    func unreadable(in cluster: ClusterEnvironment, because cause: String) -> ClusterTrouble {
+        .unable(environment: cluster.name, because: "SQL does not get the records of '\(topic.name)': \(cause)")
+    }
 
     /// The latest time before which a plan needs no record; nil if there is none after 1970, which is also the time of
     /// rows whose record has no valid one.

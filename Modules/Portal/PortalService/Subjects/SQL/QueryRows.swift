@@ -13,25 +13,30 @@ package final class QueryRows: Sendable {
     package let types: [String]
     package let warnings: [String]
     package let rowCount: Int
-    /// Refuses after an erasure, a mask or a revocation. A caller that has kept a batch for a while asks again.
-    package let requireUnchanged: @Sendable () async throws -> Void
 
     private let spool: ResultSpool
+    /// Nil for rows that come from no topic.
+    private let check: RepeatedCheck?
+    /// Whether the rows may take several parts. Otherwise all are under way once their query has ended.
+    private let isLarge: Bool
     private let transfer: ExportTransfer
     /// Runs while the reader has its turn.
     private let watch: Mutex<Task<Void, any Error>>
 
     init(
         columns: [String], types: [String], warnings: [String], spool: ResultSpool, clock: PortalClock,
-        requireUnchanged: @escaping @Sendable () async throws -> Void
+        check: RepeatedCheck?
     ) {
         (self.columns, self.types, self.warnings, self.rowCount) = (columns, types, warnings, spool.rowCount)
-        (self.spool, self.requireUnchanged) = (spool, requireUnchanged)
+        (self.spool, self.check, isLarge) = (spool, check, spool.hasFile)
         transfer = ExportTransfer(clock: clock, close: spool.close)
         watch = Mutex(transfer.watchReader())
     }
 
     deinit { close() }
+
+    /// Refuses after an erasure, a mask or a revocation. A caller that has kept a batch for a while asks again.
+    package func requireUnchanged() async throws { try await check?.run() }
 
     /// The next rows, at least one and up to about 1 MiB of them; nil after the last one.
     ///
@@ -53,7 +58,7 @@ package final class QueryRows: Sendable {
         do {
             if transfer.isOverdue { spool.close() }
             guard let part = spool.hasFile ? try await ExportTransfer.convert(read) : try read() else { return nil }
-            try await requireUnchanged()
+            try await check?.run(listsOrders: isLarge)
             watch.withLock { $0 = transfer.watchReader() }
             return part
         } catch {

@@ -23,6 +23,9 @@ struct QueryTables: Sendable {
         fileprivate let byteCounts: [Int64]
     }
 
+    /// A mirror always trails its source a little, which deserves no warning.
+    private static let linkLagMillisecondsMax: Int64 = 10_000
+
     fileprivate let sources: [QueriedTopic]
     fileprivate let access: TableAccess
     fileprivate let cluster: ClusterEnvironment
@@ -41,7 +44,7 @@ struct QueryTables: Sendable {
     /// Whether a plan could spare the query a file or a refusal.
     var maySkipFiles: Bool { sources.contains { $0.omitted != nil || $0.state?.live == nil && $0.filled != nil } }
 
-    var topicNames: [String] { sources.map(\.topic.name) }
+    private var topicNames: [String] { sources.map(\.topic.name) }
 
     /// The topics whose current state it reads, and of which no worker keeps one.
     var unkeptStates: [OwnedTopic] { sources.filter { $0.state?.isKept == false }.map(\.topic) }
@@ -104,6 +107,25 @@ struct QueryTables: Sendable {
         }
     }
 
+    /// Brings the masks in the topics' rows up to date, and refuses if a new schema masks a field.
+    func confirmMasks() async throws {
+        guard !sources.isEmpty else { return }
+        try await access.lakeService.recordService.confirm(topicNames, in: cluster)
+        for source in sources {
+            guard let watch = source.latestTail?.schemaWatch else { continue }
+            do {
+                if try await cluster.within(.question, watch.hasNewMask) { throw source.changed }
+            } catch TailRefusal.unreadable(let cause) {
+                throw source.unreadable(in: cluster, because: cause)
+            }
+        }
+    }
+
+    /// Lets `requireUnchanged` know every erasure that has been ordered so far.
+    func confirmOrders() async throws {
+        if !sources.isEmpty { try await access.confirmOrders(reaching: topicNames, in: cluster) }
+    }
+
     /// Refuses after an erasure, a mask or a revocation.
     func requireUnchanged() async throws { try await access.store.read { try requireUnchanged(in: $0) } }
 
@@ -116,8 +138,7 @@ struct QueryTables: Sendable {
             }
             let isReader = try rows.lake.mayRead(source.topic, account, at: rows.now)
             guard isReader else { throw TableDenied(topic: source.topic) }
-            throw TenancyRefusal.conflict(
-                .busy, "topic '\(source.topic.name)' has had an erasure or another mask meanwhile: ask again")
+            throw source.changed
         }
     }
 
@@ -149,8 +170,8 @@ struct QueryTables: Sendable {
     func summaries(of lent: Lent) -> [QueryAnswer.Source] {
         zip(sources, lent.byteCounts).map { source, byteCount in
             .init(
-                name: source.name.description, topic: source.topic.name,
-                completeUntil: (source.isComplete ? start : source.entry?.completeUntil).map(Moment.init),
+                name: source.name.description, topic: source.topic.name, isCurrentState: source.state != nil,
+                completeUntil: source.completeUntil(inQueryOf: start).map(Moment.init),
                 records: source.recordCount,
                 sizeBytes: (source.filled?.head.byteCount ?? 0) + Int64(source.tail?.byteCount ?? 0),
                 scannedBytes: byteCount)
@@ -161,9 +182,9 @@ struct QueryTables: Sendable {
     var warnings: [String] {
         var warnings: [String] = []
         for source in sources {
-            if let delay = source.delay, let time = source.entry?.completeUntil {
-                warnings.append(
-                    "\(source.name): The answer is complete only until \(Moment(time).text), because \(delay).")
+            if let cause = source.delay ?? linkDelay(of: source) {
+                let extent = source.completeUntil(inQueryOf: start).map { "is complete only until \(Moment($0).text)" }
+                warnings.append("\(source.name): The answer \(extent ?? "may lack records"), because \(cause).")
             }
             // The table of a state that a worker keeps shows this count.
             if let state = source.state, !state.isKept, let count = state.live?.skippedCount, count > 0 {
@@ -176,12 +197,25 @@ struct QueryTables: Sendable {
         return warnings
     }
 
+    /// A clause; nil unless the source is a mirror whose link is paused, cut off or far behind.
+    private func linkDelay(of source: QueriedTopic) -> String? {
+        guard let link = source.latestTail?.link else { return nil }
+        let isRecent = link.completeTime.map { $0.advanced(byMilliseconds: Self.linkLagMillisecondsMax) >= start }
+        return isRecent == true ? nil : "its topic is a mirror that is not up to date, as 'myelin link status' shows"
+    }
+
     func warnings(about check: ColumnCheck, giving columns: [String]) throws -> [String] {
         warnings + (try lacking.compactMap { try $0.warning(about: check, giving: columns) })
     }
 
     private func named<Value>(_ value: (QueriedTopic) -> Value) -> [TableName: Value] {
         Dictionary(uniqueKeysWithValues: sources.map { ($0.name, value($0)) })
+    }
+}
+
+extension QueriedTopic {
+    fileprivate var changed: TenancyRefusal {
+        .conflict(.busy, "topic '\(topic.name)' has had an erasure or another mask meanwhile: ask again")
     }
 }
 
@@ -208,7 +242,11 @@ extension SQLService {
             }
             resources += sources.suffix(1).map { "topic:\($0.topic.name)" }
         }
-        if !sources.isEmpty { try await recordService.confirm(sources.map(\.topic.name), in: cluster) }
+        if case let topics = sources.map(\.topic.name), !topics.isEmpty {
+            async let listing: Void = opener.access.confirmOrders(reaching: topics, in: cluster)
+            try await recordService.confirm(topics, in: cluster)
+            try await listing
+        }
         var sampled: [Int] = []
         for (index, source) in sources.enumerated() {
             let found = try await opener.findAgain(source)
@@ -224,12 +262,13 @@ extension SQLService {
             QueryTables(
                 sources: sources, access: tableAccess, cluster: cluster, account: account, start: start, end: slot.end)
         }
-        guard !sampled.isEmpty else { return tables() }
         // A sample may lack a column that the query names, so this plan's error counts only if nothing else helps.
         var (plan, mistake) = (QueryPlan(), String?.none)
         do throws(DuckDBFault) {
-            plan = try await query.plan(
-                on: tables().schemas, limits: slot.limits(rowCountMax: 1, byteCountMax: 1 << 20))
+            if !sampled.isEmpty {
+                plan = try await query.plan(
+                    on: tables().schemas, limits: slot.limits(rowCountMax: 1, byteCountMax: 1 << 20))
+            }
         } catch {
             guard case .refused(let cause) = error else { throw error }
             mistake = cause
@@ -241,6 +280,10 @@ extension SQLService {
                 guard let mistake else { throw long }
                 throw DuckDBFault.refused(tables().explain(mistake, of: ""))
             }
+        }
+        // A table that answers alone has no tail that tells of a link.
+        for index in sources.indices where sources[index].delay != nil {
+            sources[index].isTableOfMirror = try await cluster.description(of: sources[index].topic).followsSource
         }
         return tables()
     }
@@ -257,6 +300,7 @@ extension SQLService {
         let opener = TopicOpener(
             access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
             mayRead: { _ in true }, held: (slot, session))
+        if !names.isEmpty { try await tableAccess.confirmOrders(reaching: nil, in: cluster) }
         var sources: [QueriedTopic] = []
         for name in names {
             let found = try await opener.find(name)

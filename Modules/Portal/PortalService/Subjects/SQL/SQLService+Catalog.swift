@@ -47,10 +47,11 @@ extension SQLService {
         {
             throw TenancyRefusal.forbidden(needs: "access to topic '\(denial.topic.name)'")
         }
-        func open(_ range: TailRange) async throws -> QueriedTopic? {
+        @Sendable func open(_ range: TailRange) async throws -> QueriedTopic? {
             do { return try await opener.open(found, range, isExact: false) } catch TailRefusal.tooLong { return nil }
         }
         do {
+            try await tableAccess.confirmOrders(reaching: [found.topic.name], in: cluster)
             var source = try await open(.whole(unreadCountMax: Self.promptCountMax))
             if source == nil {
                 source = try await cache.columnLists.run {

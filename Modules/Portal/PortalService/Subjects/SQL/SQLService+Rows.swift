@@ -44,7 +44,8 @@ extension SQLService {
             guard !result.isCutOff else {
                 throw DuckDBFault.refused("it has more rows than myelin.sql.cache.bytes holds")
             }
-            return QueryRows(columns: result.columns, types: result.types, warnings: [], spool: spool, clock: clock) {}
+            return QueryRows(
+                columns: result.columns, types: result.types, warnings: [], spool: spool, clock: clock, check: nil)
         }
     }
 
@@ -74,7 +75,7 @@ extension SQLService {
         guard let spool = outcome.spool else { preconditionFailure("a query for all rows has a spool") }
         let answer = outcome.answer
         return QueryRows(
-            columns: answer.columns, types: answer.types, warnings: answer.warnings ?? [], spool: spool, clock: clock
-        ) { [check = outcome.check] in try await check?.run() }
+            columns: answer.columns, types: answer.types, warnings: answer.warnings ?? [], spool: spool, clock: clock,
+            check: outcome.check)
     }
 }

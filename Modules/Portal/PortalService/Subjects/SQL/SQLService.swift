@@ -5,6 +5,7 @@ internal import DuckDBProcess
 internal import Logging
 package import PortalAPI
 internal import Primitives
+internal import RecordSearch
 internal import ResultRows
 internal import ServiceSettings
 internal import Settings
@@ -55,7 +56,7 @@ package struct SQLService: SubjectService {
         var check: RepeatedCheck?
         /// Has the rows in place of the answer.
         var spool: ResultSpool?
-        var mixed = MixedOutputs()
+        var mixed = ResultCSV.MixedColumns()
     }
 
     package static let answerByteCountMax = 16 << 20
@@ -178,11 +179,7 @@ package struct SQLService: SubjectService {
         let spool = form.isSpooled ? try spool(for: account) : nil
         let (lent, outcome) = try await execute(query, on: tables, into: spool, limits)
         // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
-        let (records, topics) = (recordService, tables.topicNames)
-        let check = RepeatedCheck(
-            of: store, confirmedAt: start,
-            confirm: { if !topics.isEmpty { try await records.confirm(topics, in: cluster) } },
-            check: { try tables.requireUnchanged(in: $0) })
+        let check = RepeatedCheck(of: tables, in: store, confirmedAt: start)
         var objection: (any Error)?
         do { try await check.run() } catch TenancyRefusal.conflict { throw restart(member) } catch { objection = error }
         // A query that has run costs the size of the files that it needs, also if it ran away or its caller has left.
@@ -207,7 +204,7 @@ package struct SQLService: SubjectService {
             tables: tables.summaries(of: lent), milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
             warnings: try tables.warnings(about: query.columnCheck, giving: result.columns))
         guard form == .export else { return Outcome(answer: answer, check: check, spool: spool) }
-        let mixed = try await MixedOutputs(
+        let mixed = try await ResultCSV.MixedColumns(
             of: query.columnCheck, on: tables.schemas.mapValues(query.aliases.hidingColumns), limits: limits())
         return Outcome(answer: answer, check: check, spool: spool, mixed: mixed)
     }

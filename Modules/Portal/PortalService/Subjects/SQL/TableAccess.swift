@@ -30,7 +30,8 @@ struct TableAccess: Sendable {
             switch edition {
             case .tail(let tail):
                 guard let topic = try rows.find(OwnedTopic.self, tail.topic) else { return false }
-                return try tail.isCurrent(in: rows) && rows.lake.mayRead(topic, account, at: rows.now)
+                return try tail.isCurrent(in: rows, orders: cache.listed.orders)
+                    && rows.lake.mayRead(topic, account, at: rows.now)
             case .files(let files):
                 let history = try rows.lake.entry(files.topic)
                 guard let entry = files.isCurrentState ? history?.currentState : history else { return false }

@@ -113,6 +113,7 @@ final class TableCache: Sendable {
     /// Lists of columns read tails without a query's turn, so they take turns among themselves.
     let columnLists = Turn()
     let names = TopicNames()
+    let listed = ListedOrders()
     /// Those of the portal's process.
     let settings: BrokerSettings
     /// Where the portal's unnamed files take their room.

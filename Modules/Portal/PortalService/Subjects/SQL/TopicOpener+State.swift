@@ -12,19 +12,15 @@ internal import Tenancy
 extension TopicOpener {
     private enum Attempt {
         case opened(QueriedTopic)
-        /// Only a worker can go on. The cause is a clause, and there is a goal if the tail was read.
-        case blocked(cause: String, goal: Goal? = nil, needsState: Bool = true)
+        /// Only a worker can go on. The cause is a clause, and the goal is the tail if that was read.
+        case blocked(cause: String, goal: TailRows? = nil, needsState: Bool = true)
     }
-
-    /// Those of a tail that was read since the query began.
-    private typealias Goal = (ends: [Offset], isHeldBack: Bool)
 
     /// The topics without a table hash their keys by it. No query sees those hashes.
     private static let keySecret = UInt128.random(in: 0 ... .max)
 
-    /// Nil unless the name is that of a current state.
-    func state(named name: TableName, _ rows: StoredRows) throws -> QueriedTopic? {
-        guard let (state, topic) = try QueriedState.named(name.description, in: cluster.name, rows) else { return nil }
+    func state(of claim: QueriedState.Claim, named name: TableName, _ rows: StoredRows) throws -> QueriedTopic {
+        let (state, topic) = (claim.state, claim.topic)
         guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
         let region = access.lakeService.access?.region
         var entry = state.history?.currentState
@@ -52,7 +48,7 @@ extension TopicOpener {
             // The committed state has columns too.
         }
         guard source.state?.live != nil || source.entry?.isCurrentState == true else {
-            throw unreadable(source, because: "the columns of its current state are not known yet")
+            throw source.unreadable(in: cluster, because: "the columns of its current state are not known yet")
         }
         return source
     }
@@ -65,7 +61,7 @@ extension TopicOpener {
         -> QueriedTopic
     {
         let patience = self.patience
-        var (source, goal) = (found, Goal?.none)
+        var (source, goal) = (found, TailRows?.none)
         while true {
             source = try await withTable(source)
             switch try await attempt(source, upTo: goal, by: member, during: slot) {
@@ -83,12 +79,12 @@ extension TopicOpener {
 
     /// - Parameter goal: A committed state that has reached it answers without another tail.
     private func attempt(
-        _ found: QueriedTopic, upTo goal: Goal?, by member: SessionPool.Member, during slot: QuerySlot
+        _ found: QueriedTopic, upTo goal: TailRows?, by member: SessionPool.Member, during slot: QuerySlot
     ) async throws -> Attempt {
         var source = found
         let (history, committed) = try await parts(of: found)
         if let goal, committed?.reaches(goal.ends, of: history.table) == true {
-            source.state?.isComplete = !goal.isHeldBack
+            source.state?.reachedTail = goal
             return .opened(source)
         }
         let tail: TailRows
@@ -100,23 +96,22 @@ extension TopicOpener {
             case .tableHasGap: throw await self.refusal(ofGapIn: history)
             case .tableLacksMask: return .blocked(cause: "its topic has a new mask", needsState: false)
             case .tableIsApart(let cause), .waiting(let cause): return .opened(try alone(found, because: cause))
-            case .unreadable(let cause): throw unreadable(found, because: cause)
+            case .unreadable(let cause): throw found.unreadable(in: cluster, because: cause)
             }
         }
-        source.state?.isComplete = !tail.isHeldBack
-        let newGoal: Goal = (tail.ends, tail.isHeldBack)
+        source.state?.reachedTail = tail
         guard var live = LiveState(tail, after: history.table, history.entry?.head, on: committed) else {
-            return .blocked(cause: "its table has no hashes of its keys yet", goal: newGoal)
+            return .blocked(cause: "its table has no hashes of its keys yet", goal: tail)
         }
         if live.hasBasis, live.changeCount == 0 { return .opened(source) }
         guard live.changeCount <= access.cache.settings[.sqlTailRecordCountMax] else {
-            return .blocked(cause: excess, goal: newGoal)
+            return .blocked(cause: excess, goal: tail)
         }
         var reader = self
         if live.isChangeStream { reader.mayRead = { _ in true } }
         if let column = try reader.unsettledColumn(in: tail, of: history) {
             let cause = "new records have changed the type of its column \(column)"
-            return .blocked(cause: cause, goal: newGoal, needsState: false)
+            return .blocked(cause: cause, goal: tail, needsState: false)
         }
         source.tail = tail
         member.note(Set(source.editions))
@@ -127,7 +122,7 @@ extension TopicOpener {
         let obstacle = try await live.examine(files, on: basis, in: member.session) {
             slot.limits(rowCountMax: 1, byteCountMax: 1 << 20)
         }
-        if let obstacle { return .blocked(cause: obstacle, goal: newGoal) }
+        if let obstacle { return .blocked(cause: obstacle, goal: tail) }
         if !live.isSmall, source.state?.isKept == true { await hastenWorker(of: history.entry) }
         source.state?.live = live
         return .opened(source)

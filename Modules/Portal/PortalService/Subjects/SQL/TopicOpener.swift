@@ -66,12 +66,29 @@ struct TopicOpener: Sendable {
         return try await find(found.name, known: found.state == nil ? found.topic : nil)
     }
 
-    private func look(for name: TableName, known: OwnedTopic?) async throws -> QueriedTopic? {
-        try await access.store.read { rows in
-            var found = try state(named: name, rows) ?? history(named: name, known: known, rows)
+    /// - Parameter isCompacted: Of the topic whose state has a rival for the name; nil until the cluster has told.
+    private func look(for name: TableName, known: OwnedTopic?, isCompacted: Bool? = nil) async throws -> QueriedTopic? {
+        let (found, contested) = try await access.store.read { rows -> (QueriedTopic?, OwnedTopic?) in
+            var claim = try QueriedState.claim(to: name.description, in: cluster.name, rows)
+            if let topic = claim?.topic, let rival = claim?.rival {
+                guard let isCompacted else { return (nil, topic) }
+                if !isCompacted {
+                    claim = nil
+                } else if !rival.hasOtherName {
+                    throw TenancyRefusal.conflict(
+                        .wrongState,
+                        "\(name) could mean the topic '\(rival.topic)' and the current state of '\(topic.name)': run "
+                            + "'myelin table create \(rival.topic) --name NAME', with another name to leave this one "
+                            + "to the state, or with \(name.name) to give it to the topic")
+                }
+            }
+            var found =
+                try claim.map { try state(of: $0, named: name, rows) } ?? history(named: name, known: known, rows)
             found?.mark = rows.rows.mark
-            return found
+            return (found, nil)
         }
+        guard let contested else { return found }
+        return try await look(for: name, known: known, isCompacted: cluster.description(of: contested).isCompacted)
     }
 
     private func history(named name: TableName, known: OwnedTopic?, _ rows: StoredRows) throws -> QueriedTopic? {
@@ -143,11 +160,11 @@ struct TopicOpener: Sendable {
                 throw await refusal(ofGapIn: source)
             } catch TailRefusal.tableIsApart(let cause), TailRefusal.waiting(let cause) {
                 if isExact { await hastenWorker(of: source.entry) }
-                guard source.filled?.completeUntil != nil else { throw unreadable(source, because: cause) }
+                guard source.filled?.completeUntil != nil else { throw source.unreadable(in: cluster, because: cause) }
                 source.delay = cause
                 return source
             } catch TailRefusal.unreadable(let cause) {
-                throw unreadable(source, because: cause)
+                throw source.unreadable(in: cluster, because: cause)
             }
             guard let next = try await nextVersion(of: source, until: end) else {
                 throw TenancyRefusal.conflict(
@@ -176,9 +193,12 @@ struct TopicOpener: Sendable {
         let parquet = ParquetFiles(
             duckDB, in: cache.folder, memoryBytes: cache.settings[.sqlMemoryBytes],
             timeoutMilliseconds: cache.settings[.sqlTimeoutMilliseconds])
-        var origin = TailSource(source.topic, table: table, brokers: ClusterTails(cluster: cluster), parquet: parquet) {
+        let (orders, brokers) = (cache.listed.orders(reaching: source.topic), ClusterTails(cluster: cluster))
+        var origin = TailSource(source.topic, table: table, orders: orders, brokers: brokers, parquet: parquet) {
             origins in
-            try await store.read { try TailEdition(ofTopic: source.topic.id, origins: origins, $0) }
+            try await store.read {
+                try TailEdition(ofTopic: source.topic.id, origins: origins, orders: { _ in orders }, $0)
+            }
         }
         origin.keySecret = keySecret
         return try await firstToEnd { [origin] in
@@ -254,9 +274,5 @@ struct TopicOpener: Sendable {
             "table '\(source.name)' is withheld: it lacks records that left the topic before they were read. To use "
                 + "it as it is, an administrator of the team can run 'myelin table accept-loss \(topic) NAME', with "
                 + "the name that 'myelin table describe \(topic)' shows once the worker has recorded the gap")
-    }
-
-    func unreadable(_ source: QueriedTopic, because cause: String) -> ClusterTrouble {
-        .unable(environment: cluster.name, because: "SQL does not get the records of '\(source.topic.name)': \(cause)")
     }
 }

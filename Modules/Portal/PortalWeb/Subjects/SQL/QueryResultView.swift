@@ -72,7 +72,7 @@ struct QueryResultView: PageContent {
         sources = zip(answer.tables, lags).map { table, lag in
             let progress =
                 lag.map { $0 == 0 ? "Complete" : "Complete up to \(Wording.duration(milliseconds: $0)) ago" }
-                ?? "An open transaction holds back records"
+                ?? "An open transaction or a cluster link may hold back records"
             return Source(
                 name: table.name,
                 state:
@@ -100,7 +100,7 @@ struct QueryResultView: PageContent {
 
     /// - Parameter lags: In milliseconds, for each table; nil if an open transaction makes that unknown.
     private static func freshness(of lags: [Int64?]) -> Tag? {
-        guard !lags.contains(nil) else { return Tag("Open transaction", .neutral, icon: .clock) }
+        guard !lags.contains(nil) else { return Tag("May lack records", .neutral, icon: .clock) }
         return lags.compactMap(\.self).max().map { lag in
             guard lag > 0 else { return Tag("Up to date", .good, icon: .check) }
             let words = "\(Wording.duration(milliseconds: lag)) behind the topic\(lags.count == 1 ? "" : "s")"

@@ -11,6 +11,7 @@ struct SQLAPI: SubjectAPI {
 
     @RouteList var routes: [Route] {
         Route(SQLEndpoints.run, use: run)
+            .asQuery()
             .offered(on: SQLPath.page, by: "sql")
     }
 

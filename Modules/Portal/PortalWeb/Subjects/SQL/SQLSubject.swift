@@ -9,7 +9,7 @@ enum SQLSubject {
         contents: [QueryPage.self, QueryControls.self, TableTree.self, ColumnList.self, QueryResultView.self],
         templates: [Template("query-actions", PackageResources.query_actions_mustache)],
         styles: [PackageResources.sql_css], scripts: [PackageResources.sql_editor_js, PackageResources.sql_js],
-        jobs: [.tableCache, .sqlSessions, QueryMeterJobs.saving])
+        jobs: [.tableCache, .sqlSessions, .sqlErasures, QueryMeterJobs.saving])
 }
 
 package enum SQLPath {

@@ -72,7 +72,8 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     {
         let report = try QueryReport(try await answer(query, at: portal, in: context).body)
         for table in report.answer.tables {
-            try await maybeCreateTable(of: table.topic, readAs: table.name, at: portal, in: context)
+            try await maybeCreateTable(
+                of: table.topic, withState: table.isCurrentState == true, at: portal, in: context)
         }
         return report
     }
@@ -80,15 +81,12 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     /// Returns whether `--create-table` has created a table or a current state.
     @discardableResult
     private func maybeCreateTable(
-        of topic: String, readAs name: String, at portal: PortalSession, in context: CommandEnvironment
+        of topic: String, withState isState: Bool, at portal: PortalSession, in context: CommandEnvironment
     ) async throws -> Bool {
         guard createTable else { return false }
         let existing = try await portal.answer(to: PortalCall(LakeEndpoints.table, topic, query: environment.query))
         guard existing.problem == nil || existing.problem?.code == .notFound else { return false }
         let table: JSONValue? = existing.problem == nil ? try JSONValue(parsing: existing.body, depthMax: 128) : .none
-        // The name of a topic or of its table may end with that word too.
-        let own = table?["name"]?.stringValue ?? topic.lowercased()
-        let isState = name.hasSuffix(own.hasSuffix("current") ? "current_current" : "_current")
         let (needsTable, needsState) = (existing.problem != nil, isState && table?["currentTable"] == .none)
         guard needsTable || needsState else { return false }
         let wish = TableWish(lagSeconds: nil, current: needsState ? true : nil, infer: needsTable ? true : nil)
@@ -130,11 +128,11 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         patient.client.retries = false
         let response = try await patient.answer(to: call)
         // The portal names a topic that needs a table or a current state. It then waits for that.
-        if let problem = response.problem, let topic = problem.topic {
-            let name = topic.lowercased() + (problem.resource == "current state" ? "_current" : "")
-            if try await maybeCreateTable(of: topic, readAs: name, at: portal, in: context) {
-                return try await answer(query, at: portal, in: context, sink: sink)
-            }
+        if let problem = response.problem, let topic = problem.topic,
+            try await maybeCreateTable(
+                of: topic, withState: problem.resource == "current state", at: portal, in: context)
+        {
+            return try await answer(query, at: portal, in: context, sink: sink)
         }
         if let problem = response.problem, problem.field == "query", let rule = problem.rule {
             // DuckDB adds its hints in further lines, which a failure's sentence would show as escapes.
@@ -161,7 +159,7 @@ private struct QueryReport: Report {
             answer.rows.map { $0.map { Cell($0 == .null ? "NULL" : $0.stringValue ?? $0.text) } })
         let freshness = answer.tables.map { table in
             table.completeUntil.map { "\(table.name) is complete up to \($0.text)" }
-                ?? "\(table.name) lacks the records that an open transaction holds back"
+                ?? "\(table.name) may lack records that an open transaction or a cluster link holds back"
         }
         return .sections(answer.rows.isEmpty ? ["no rows"] : table.lines(on: terminal), freshness.map(\.printable))
     }
