@@ -35,6 +35,7 @@ let strict: [SwiftSetting] = [
 /// The package of each module that is not ours.
 let packages = [
     "ArgumentParser": "swift-argument-parser", "DequeModule": "swift-collections", "GRDB": "GRDB.swift",
+    "GRDBSQLite": "GRDB.swift",
     "HTTPTypes": "swift-http-types", "HashTreeCollections": "swift-collections", "HeapModule": "swift-collections",
     "Hummingbird": "hummingbird", "Logging": "swift-log", "Mustache": "swift-mustache", "NIOCore": "swift-nio",
     "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio", "OrderedCollections": "swift-collections", "Yams": "Yams",
@@ -382,7 +383,7 @@ let lake: [Target] = [
         "Derivation", .on,
         [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "LakeRows",
-            "DuckDBProcess", "RecordPrivacy",
+            "DuckDBProcess", "RecordPrivacy", "MyelinClient", "GRDBSQLite",
         ]),
     module("LakeFiles", .off, ["Primitives", "Text", "Transport", "HTTPCalls", "ObjectStorage", "Iceberg"]),
     module(

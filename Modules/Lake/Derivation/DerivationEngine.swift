@@ -12,38 +12,32 @@ package actor DerivationEngine {
     private static let costlyCountMax = 2
 
     private let plan: DerivationPlan
-    private let source: StreamSource
     private let schemaID: Int32
     private let limits: DerivationLimits
-    private let writer: StreamWriter
-    private let outgrowths: OutgrowthSearch
-    private let exactness: ExactnessNeeds
+    /// One for each stream.
+    private let readers: [StreamReader]
     private let lookupFault: DerivationFault?
     private let process: QueryProcess
-    private var search = FailureSearch()
     /// The records that have cost a process since the query last succeeded.
     private var costlyCount = 0
-    /// The partition with which the next slice begins. Partitions take turns when slices are cut.
-    private var firstPartition = 0
     private var isRunning = false
 
     /// - Parameters:
+    ///   - sources: One for each stream of the plan.
     ///   - schemaID: The id under which the plan's schema is registered. Plain JSON has no use for it.
     ///   - folder: Chooses the disk for unnamed files.
     ///   - countCPUTime: Gets the CPU time of each call to DuckDB, also when the slice fails.
     package init(
-        _ plan: DerivationPlan, source: StreamSource, schemaID: Int32, duckDB: DuckDB, folder: String,
+        _ plan: DerivationPlan, sources: [StreamSource], schemaID: Int32, duckDB: DuckDB, folder: String,
         limits: DerivationLimits, countCPUTime: @escaping @Sendable (Duration) -> Void = { _ in }
     ) {
         self.plan = plan
-        self.source = source
         self.schemaID = schemaID
+        var limits = limits
+        // Each record may have a group of its own, and a slice keeps the states of its groups in memory.
+        if plan.query.analysis.aggregate?.hasSketch == true { limits.inputCountMax /= 10 }
         self.limits = limits
-        let writer = source.writer(of: plan.writtenColumns)
-        writer.valuePlaces = plan.valuePlaces
-        self.writer = writer
-        outgrowths = OutgrowthSearch(for: plan, reading: source)
-        exactness = ExactnessNeeds(of: plan)
+        readers = sources.enumerated().map { StreamReader(plan.reading(stream: $0), source: $1, limits: limits) }
         lookupFault = ExactnessNeeds.unmet(inLookupsOf: plan)
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits, countCPUTime: countCPUTime)
     }
@@ -59,64 +53,58 @@ package actor DerivationEngine {
 
     /// Calls must not overlap.
     ///
-    /// - Parameter inputs: At most one for each partition.
-    package func run(_ inputs: [InputBatches]) async throws(DerivationFault) -> DerivedSlice {
+    /// - Parameter inputs: At most one for each partition of the stream with this index.
+    package func run(_ inputs: [InputBatches], ofStream index: Int = 0) async throws(DerivationFault) -> DerivedSlice {
         precondition(!isRunning, "an engine runs one slice at a time")
         if let lookupFault { throw lookupFault }
         isRunning = true
         defer { isRunning = false }
-        let input = try await read(inputs)
+        let reader = readers[index]
+        let input = try await reader.read(inputs)
         var output = SliceOutput(of: input, plan, limits)
-        if source.isCompacted, !plan.readsTombstones { output.passDeletions() }
+        if reader.source.isCompacted, !reader.plan.readsTombstones { output.passDeletions() }
         let turnEnd = ContinuousClock.now + limits.turn
         while !output.open.isEmpty, !output.isFull {
-            let numbers = output.open.prefix(search.runLength)
-            try await attempt(numbers, lines: input.lines[numbers], into: &output)
+            try await attempt(output.open.prefix(reader.search.runLength), by: reader, into: &output)
             if ContinuousClock.now >= turnEnd { break }
         }
-        if search.isUnderWay, let suspect = output.open.first {
-            firstPartition = Int(input.records[suspect].partition)
+        if reader.search.isUnderWay, let suspect = output.open.first {
+            reader.firstPartition = Int(input.records[suspect].partition)
         } else if let last = input.records[..<output.open.lowerBound].last {
-            firstPartition = Int(last.partition) + 1
+            reader.firstPartition = Int(last.partition) + 1
         }
         return output.finished()
     }
 
-    private func read(_ inputs: [InputBatches]) async throws(DerivationFault) -> SliceInput {
-        let sorted = inputs.sorted { $0.partition < $1.partition }
-        let inTurn = sorted.filter { $0.partition >= firstPartition } + sorted.filter { $0.partition < firstPartition }
-        try await source.refresh()
-        while true {
-            let input = try SliceInput(inTurn, by: writer, source.masking, limits)
-            guard try await source.maybeResolve() else { return try fitting(input, of: inTurn) }
-        }
-    }
-
-    /// Ends the slice before a record that needs other columns. It is a fault once its partition has reached it.
-    private func fitting(_ input: SliceInput, of batches: [InputBatches]) throws(DerivationFault) -> SliceInput {
-        let found = [exactness.firstUnmet(in: input), try outgrowths.first(in: input, written: writer.schema)]
-        guard let (number, outgrowth) = found.compactMap(\.self).min(by: { $0.0 < $1.0 }) else { return input }
-        guard !input.parts.contains(where: { $0.numbers.lowerBound == number }) else { throw .outgrown(outgrowth) }
-        var shorter = limits
-        shorter.inputCountMax = number
-        return try SliceInput(batches, by: writer, source.masking, shorter)
-    }
-
     /// Runs the query once. If that fails for several records, they all stay open.
-    private func attempt(_ numbers: Range<Int>, lines: SharedBytes, into output: inout SliceOutput)
+    private func attempt(_ numbers: Range<Int>, by reader: StreamReader, into output: inout SliceOutput)
         async throws(DerivationFault)
     {
         let isSingle = numbers.count == 1
-        let outcome = lines.isEmpty ? .printed([]) : try await process.run(on: lines, isVerdict: isSingle)
-        if case .printed(var text) = outcome {
-            let unmatched = UnmatchedRecords(takingFrom: &text, of: plan.query.analysis)
-            let rows = try encode(text, of: numbers, among: output.input.records)
-            if output.maybeAdd(rows, of: numbers, unmatched) {
+        let stream = reader.plan.query.analysis.stream
+        let all = output.input.lines
+        let lines = all[numbers]
+        var (outcome, unmatched) = try await run(on: lines, of: stream, isVerdict: isSingle)
+        let isAggregate = plan.query.analysis.aggregate != nil
+        // A dead letter must not count, and some of its rows may have had a match.
+        if isAggregate, !unmatched.numbers.isEmpty {
+            let matched = numbers.filter { !unmatched.numbers.contains($0) }.map { all[$0..<$0 + 1] }
+            outcome = try await run(on: SharedBytes(joining: matched), of: stream, isVerdict: isSingle).0
+        }
+        if case .printed(let text) = outcome {
+            var isAdded = true
+            if isAggregate {
+                output.add(groups: text, of: numbers, unmatched)
+            } else {
+                let rows = try encode(text, of: numbers, among: output.input.records)
+                isAdded = output.maybeAdd(rows, of: numbers, unmatched)
+            }
+            if isAdded {
                 if !lines.isEmpty { costlyCount = 0 }
-                return search.notePassed(numbers.count)
+                return reader.search.notePassed(numbers.count)
             }
         }
-        search.noteFailed(numbers.count)
+        reader.search.noteFailed(numbers.count)
         guard isSingle else { return }
         if outcome.endsProcess {
             guard costlyCount < Self.costlyCountMax else { throw .tooCostly }
@@ -124,6 +112,18 @@ package actor DerivationEngine {
         }
         let failure = describe(outcome, ofLine: lines)
         output.failNext(error: failure.error, reason: failure.reason)
+    }
+
+    /// What the query prints comes without the line of the unmatched records.
+    private func run(on lines: SharedBytes, of stream: TableName, isVerdict: Bool) async throws(DerivationFault)
+        -> (StatementOutcome, UnmatchedRecords)
+    {
+        var outcome = lines.isEmpty ? .printed([]) : try await process.run(on: lines, of: stream, isVerdict: isVerdict)
+        var text: [UInt8] = []
+        if case .printed(let printed) = outcome { text = printed }
+        let unmatched = UnmatchedRecords(takingFrom: &text, of: plan.query.analysis)
+        if case .printed = outcome { outcome = .printed(text) }
+        return (outcome, unmatched)
     }
 
     private func encode(_ text: [UInt8], of numbers: Range<Int>, among records: [InputRecord]) throws(DerivationFault)

@@ -23,13 +23,15 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
     case tooCostly
     /// The input's subject has no version, and its records name only schemas that cannot be read.
     case unknownFormat
+    /// An aggregate cannot make the row of a group. The text is one word, such as `ConversionError`.
+    case groupFails(String)
 
     /// Whether a later attempt may succeed although nobody has changed the query.
     package var mayPass: Bool {
         switch self {
         case .duckDB, .registry, .corruptBatch: true
         case .maskedColumns, .outgrown, .lookupChanged, .inexactLookup, .lookupsTooLarge, .queryFails, .tooCostly,
-            .unknownFormat:
+            .unknownFormat, .groupFails:
             false
         }
     }
@@ -61,6 +63,9 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
         case .unknownFormat:
             "The input's records name a schema that the registry cannot give for this topic, so the output's format is "
                 + "unknown. Register or import that schema first."
+        case .groupFails(let error):
+            "The row of a group cannot be computed (\(error)). No record is lost. Edit the query to put TRY() around the "
+                + "expression, or to cast a sum beyond BIGINT to DOUBLE."
         }
     }
 

@@ -3,7 +3,7 @@
 package import DuckDBProcess
 package import Iceberg
 internal import LakeRows
-internal import Primitives
+package import Primitives
 package import SchemaRegistry
 package import Text
 
@@ -15,8 +15,9 @@ package struct DerivationPlan: Sendable {
         case json([JSONForm.Member], hasSchema: Bool)
     }
 
-    let query: ResidentQuery.Definition
-    let valuePlaces: ValuePlaces
+    private(set) var query: ResidentQuery.Definition
+    /// By stream.
+    private var places: [TableName: ValuePlaces] = [:]
     let encoding: Encoding
 
     /// - Parameters:
@@ -36,6 +37,9 @@ package struct DerivationPlan: Sendable {
                     + "give it a name of letters, digits and underscores with AS")
         }
         if let key {
+            guard analysis.aggregate == nil else {
+                throw .invalid("the key of an aggregate is made of its groups, so it takes no key column")
+            }
             query.key = query.fields.first { $0.name.lowercased() == key.lowercased() }
             guard query.key != nil else {
                 let names = query.fields.map(\.name).joined(separator: ", ")
@@ -44,7 +48,7 @@ package struct DerivationPlan: Sendable {
         }
         if let key = query.key { try Self.requireMaskable(key, in: format) }
         self.query = query
-        valuePlaces = try ValuePlaces(readBy: query)
+        for stream in analysis.streams { places[stream] = try ValuePlaces(of: stream, readBy: query) }
         switch format {
         case .json, nil:
             encoding = .json(JSONForm.members(of: query, hasSchema: format != nil), hasSchema: format != nil)
@@ -85,8 +89,10 @@ package struct DerivationPlan: Sendable {
     }
 
     /// The record's value as people read it, by the names of the columns; null if it is too large to decode.
-    package func row(of record: DerivedRecord) -> JSONValue {
-        let payload = record.value.array.dropFirst(hasSchema ? RowEncoder.tagByteCount : 0)
+    package func row(of record: DerivedRecord) -> JSONValue { row(of: record.value) }
+
+    package func row(of value: SharedBytes) -> JSONValue {
+        let payload = value.array.dropFirst(hasSchema ? RowEncoder.tagByteCount : 0)
         let type = OutputType.record(query.fields)
         switch encoding {
         case .avro(let schema): return (try? schema.plainValue(of: payload)).map(type.withoutUnions) ?? .null
@@ -99,6 +105,15 @@ package struct DerivationPlan: Sendable {
             return .object(zip(query.fields, members).map { JSONMember($0.name, $1.value) })
         }
     }
+
+    /// The same plan for the records of one of its streams.
+    package func reading(stream index: Int) -> DerivationPlan {
+        var plan = self
+        plan.query.analysis.stream = query.analysis.streams[index]
+        return plan
+    }
+
+    var valuePlaces: ValuePlaces { places[query.analysis.stream] ?? [] }
 
     var hasSchema: Bool { if case .json(_, hasSchema: false) = encoding { false } else { true } }
 

@@ -9,7 +9,11 @@ package struct DerivedSlice: Sendable {
     package var records: [DerivedRecord] = []
     /// In the same order. A record that has failed has no row.
     package var failures: [FailedRecord] = []
-    /// For each partition of the input, the first offset that is not dealt with. It may not have moved.
+    /// An aggregate has no `records`. It has the lines of its partial query, for each run of that query.
+    package var partialGroups: [[UInt8]] = []
+    /// The input of those runs.
+    package var groupedRecords: [InputRecord] = []
+    /// By `InputBatches.index`, the first offset that is not dealt with. It may not have moved.
     package var nextOffsets: [Int32: Offset] = [:]
     /// Whether a limit has ended the work. The caller passes the rest again.
     package var isCut = false
@@ -20,6 +24,17 @@ package struct DerivedSlice: Sendable {
     package var passesDeletions = false
 
     package init() {}
+
+    /// Adds what an aggregate has made of another input.
+    package mutating func add(_ other: DerivedSlice) {
+        failures += other.failures
+        partialGroups += other.partialGroups
+        groupedRecords += other.groupedRecords
+        nextOffsets.merge(other.nextOffsets) { $1 }
+        isCut = isCut || other.isCut
+        awaitingSchemas.formUnion(other.awaitingSchemas)
+        inputCount += other.inputCount
+    }
 
     /// Keeps the input records whose rows are all among the first `count`, and leaves the others for the next slice.
     /// If not even the first one fits, it fails for `reason`, so the query always makes progress.

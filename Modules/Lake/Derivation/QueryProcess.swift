@@ -34,14 +34,16 @@ actor QueryProcess {
     func end() { resident = nil }
 
     /// - Parameter isVerdict: Whether a failure makes a dead letter.
-    func run(on lines: SharedBytes, isVerdict: Bool) async throws(DerivationFault) -> StatementOutcome {
+    func run(on lines: SharedBytes, of stream: TableName, isVerdict: Bool) async throws(DerivationFault)
+        -> StatementOutcome
+    {
         do {
             if let resident {
-                let outcome = try await run(on: lines, in: resident)
+                let outcome = try await run(on: lines, of: stream, in: resident)
                 // Memory that earlier slices have left behind must not count against a record.
                 guard isVerdict, case .outOfMemory = outcome else { return outcome }
             }
-            return try await run(on: lines, in: start())
+            return try await run(on: lines, of: stream, in: start())
         } catch {
             end()
             throw error
@@ -56,7 +58,7 @@ actor QueryProcess {
         } catch { throw .duckDB(error) }
         // It is kept before it loads, so that lookups which arrive in the meantime end it.
         resident = started
-        for table in [query.analysis.stream] + query.analysis.lookups {
+        for table in query.analysis.streams + query.analysis.lookups {
             switch try await call(started, { () async throws(DuckDBFault) in try await started.load(table) }) {
             case .printed: break
             case .failed("Binder", _), .failed("Conversion", _), .failed("Mismatch Type", _):
@@ -65,7 +67,7 @@ actor QueryProcess {
             case .outOfMemory, .tooSlow: throw .lookupsTooLarge
             }
         }
-        switch try await run(on: .empty, in: started) {
+        switch try await run(on: .empty, of: query.analysis.stream, in: started) {
         case .printed: return started
         case .failed(_, let message):
             throw .queryFails(ErrorText.withoutLookups(message, query: query.analysis.tracedText, line: .empty))
@@ -73,13 +75,14 @@ actor QueryProcess {
         }
     }
 
-    private func run(on lines: SharedBytes, in resident: ResidentQuery) async throws(DerivationFault)
+    private func run(on lines: SharedBytes, of stream: TableName, in resident: ResidentQuery)
+        async throws(DerivationFault)
         -> StatementOutcome
     {
         try await call(resident) { [limits] () async throws(DuckDBFault) in
             // One row more than the limit shows that there are too many.
             try await resident.run(
-                on: lines, cpuTimeMax: limits.cpuTimeMax, rowCountMax: limits.outputCountMax + 1,
+                on: lines, of: stream, cpuTimeMax: limits.cpuTimeMax, rowCountMax: limits.outputCountMax + 1,
                 outputBytesMax: limits.outputByteCountMax)
         }
     }

@@ -91,6 +91,9 @@ package struct RecordStamper: Sendable {
         }
     }
 
+    /// The headers of an aggregate's records with this key.
+    package func headers(ofGroup key: SharedBytes) -> [RecordHeader] { [] }
+
     private func inputPlaces() -> [Place] {
         let view = masking.view
         let own = query.input.trace?.inInput ?? []

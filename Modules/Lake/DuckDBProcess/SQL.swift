@@ -95,6 +95,10 @@ enum SQL {
         return "read_parquet([\(paths)],hive_partitioning=false,schema=\(constant(columns(fields))))"
     }
 
+    static func emptyTables(_ schemas: [TableName: IcebergSchema]) -> [String] {
+        schemas.flatMap { $0.creation(of: "TABLE", from: rows(of: [], as: $1.fields)) }
+    }
+
     /// A query for the rows of a file of lines.
     static func rows(ofLines path: String, as fields: [IcebergField], lineBytesMax: Int) -> String {
         "SELECT \(each(fields) { "\(decoded("\"\($0.id)\"", $0)) AS \(name($0.name))" }) "

@@ -39,6 +39,11 @@ extension DerivedTopics {
             throw TenancyRefusal.conflict(
                 .wrongState, "only the query of '\(output)' could retry it, and that was deleted")
         }
+        guard derived.definition.aggregate == nil else {
+            throw TenancyRefusal.conflict(
+                .wrongState,
+                "the query is an aggregate, which would count a record again for each retry. Replay '\(output)'")
+        }
         let input = try topic(derived.definition.input.topic, withID: nil, in: derived.environment)
         guard input?.settings["cleanup.policy"]?.contains("compact") != true else {
             throw TenancyRefusal.conflict(

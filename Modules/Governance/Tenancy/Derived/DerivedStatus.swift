@@ -22,24 +22,42 @@ public struct DerivedStatus: Row, Hashable {
 
     /// A move of the position in one input partition that no processed record accounts for.
     public struct Jump: Codable, Hashable, Sendable {
+        /// An `InputPartition.index`.
         public var partition: Int32
+        /// Nil if the query has only one input.
+        public var topic: String?
         public var from, to: Int64
 
-        public init(partition: Int32, from: Offset, to: Offset) {
+        public init(partition: Int32, of topic: String? = nil, from: Offset, to: Offset) {
             self.partition = partition
+            self.topic = topic
             self.from = from.rawValue
             self.to = to.rawValue
         }
 
         public var warning: String {
-            from < to
-                ? "Offsets \(from) to \(to - 1) of input partition \(partition) were deleted before the query read them."
-                : "Input partition \(partition) has lost offsets \(to) to \(from - 1), whose results stay in the output."
+            let name = "partition \(InputPartition(index: partition).partition)" + (topic.map { " of \($0)" } ?? "")
+            return from < to
+                ? "Offsets \(from) to \(to - 1) of input \(name) were deleted before the query read them."
+                : "Input \(name) has lost offsets \(to) to \(from - 1), whose results stay in the output."
+        }
+    }
+
+    /// What the worker of an aggregate has last counted.
+    public struct Groups: Codable, Hashable, Sendable {
+        public var count: Int
+        /// The rows of the input that came after their group had expired.
+        public var skippedRowCount: Int64
+
+        public init(count: Int, skippedRowCount: Int64) {
+            self.count = count
+            self.skippedRowCount = skippedRowCount
         }
     }
 
     /// A record of the input.
     public struct Position: Codable, Hashable, Sendable {
+        /// An `InputPartition.index`.
         public var partition: Int32
         public var offset: Int64
 
@@ -69,6 +87,7 @@ public struct DerivedStatus: Row, Hashable {
     public var outcomes: RecentOutcomes?
     /// The last record whose types have stopped the query. An edit is bound to columns that hold it.
     public var outgrownAt: Position?
+    public var groups: Groups?
     /// What portals have found in the offsets of its group; nil while it keeps up.
     var progress: FlowProgress?
 

@@ -2,14 +2,15 @@
 
 public import Primitives
 
-/// A query that lake workers apply to each new record of one topic. It has an application, an output topic and a dead
-/// letter topic of its own.
+/// A query that lake workers apply to each new record of its input. It has an application, an output topic and a dead
+/// letter topic of its own. An aggregate also has a topic with the states of its groups.
 ///
 /// - SeeAlso: docs/guides/derived-topics.md
 public struct DerivedTopic: Row, Hashable {
     public static let kind = "derived-topic"
     public static let groupSuffix = ".derived"
     static let deadLetterSuffix = "-dead-letters"
+    static let stateSuffix = "-state"
 
     public enum Phase: String, Codable, Sendable {
         /// A portal has yet to give the cluster the topics, the schema, the ACLs and the key for this definition.
@@ -26,8 +27,8 @@ public struct DerivedTopic: Row, Hashable {
     public var trouble: ProvisioningTrouble?
     /// The registry's id of `definition.schema`; nil while it is being prepared, and for plain JSON.
     public var schemaID: Int32?
-    /// The ids of its output and its dead letter topic by their names, from its first preparation on. A later topic of
-    /// the same name has not inherited the sources' protection.
+    /// The ids of its `writtenTopics` by their names, from its first preparation on. A later topic of the same name has
+    /// not inherited the sources' protection.
     public var writtenIDs: [String: TopicID] = [:]
     public var isPaused = false
     /// Rises with each edit, pause, resumption and replay.
@@ -61,14 +62,24 @@ public struct DerivedTopic: Row, Hashable {
     /// Its output.
     public var topic: String { user }
     public var deadLetterTopic: String { user + Self.deadLetterSuffix }
-    public var writtenTopics: [String] { [topic, deadLetterTopic] }
+    /// Nil unless it is an aggregate.
+    public var stateTopic: String? { definition.aggregate == nil ? nil : user + Self.stateSuffix }
+    public var writtenTopics: [String] { [topic, deadLetterTopic] + [stateTopic].compactMap(\.self) }
+    /// A worker that takes an aggregate over reads these, to learn its groups and the rows that it has written.
+    public var restoredTopics: [String] { stateTopic.map { [$0, topic] } ?? [] }
     public var group: String { user + Self.groupSuffix }
     /// A worker also has to ask for `DerivedTopics.obstacle`.
     public var isRunnable: Bool { phase == .ready && !isPaused }
 
     var transactionalIDPrefix: String { "\(group)." }
 
-    public func transactionalID(ofPartition index: Int32) -> String { "\(transactionalIDPrefix)\(index)" }
+    /// The partition whose worker and transactional id serve this one. Any record can change any group of an
+    /// aggregate, so one worker has all its partitions.
+    public func claim(ofPartition index: Int32) -> Int32 { definition.aggregate == nil ? index : 0 }
+
+    public func transactionalID(ofPartition index: Int32) -> String {
+        "\(transactionalIDPrefix)\(claim(ofPartition: index))"
+    }
 
     public static func id(_ environment: String, _ user: String) -> String { "\(environment)/\(user)" }
 }
@@ -105,7 +116,11 @@ public struct DerivedDefinition: Codable, Hashable, Sendable {
     /// The column that becomes the key; nil keeps the key of the input record.
     public var key: String?
     public var input: DerivedSource
+    /// The other topics of an aggregate's UNION ALL.
+    public var furtherInputs: [DerivedSource]?
     public var lookups: [DerivedSource]
+    /// Nil if the query treats each record by itself.
+    public var aggregate: DerivedAggregate?
     public var columns: [Column]
     /// The schema of the output's values; empty if they are plain JSON.
     public var schema: String
@@ -119,7 +134,19 @@ public struct DerivedDefinition: Codable, Hashable, Sendable {
     public var starOmitsMetadata: Bool?
 
     public var hasSchema: Bool { !schema.isEmpty }
-    public var sources: [DerivedSource] { [input] + lookups }
+    public var inputs: [DerivedSource] { [input] + (furtherInputs ?? []) }
+    public var sources: [DerivedSource] { inputs + lookups }
+
+    /// The types that were declared for the columns of one of the `inputs`, by path.
+    public func columnTypes(ofInput index: Int) -> [String: String] {
+        (index == 0 ? columnTypes : inputs[index].columnTypes) ?? [:]
+    }
+
+    public mutating func changeSources(_ change: (DerivedSource) -> DerivedSource) {
+        input = change(input)
+        furtherInputs = furtherInputs?.map(change)
+        lookups = lookups.map(change)
+    }
 
     public init(
         query: String, key: String? = nil, input: DerivedSource, lookups: [DerivedSource] = [], columns: [Column],
@@ -142,6 +169,8 @@ public struct DerivedSource: Codable, Hashable, Sendable {
     public var topicID: TopicID
     /// The Iceberg schema with which the query was saved or last widened, in JSON.
     public var schema: String
+    /// Only a further input has them. See `DerivedDefinition.columnTypes`.
+    public var columnTypes: [String: String]?
 
     public init(table: String, topic: String, topicID: TopicID, schema: String) {
         self.table = table

@@ -51,7 +51,10 @@ extension DerivedTopics {
         for name in derived.writtenTopics {
             guard let topic = try topic(name, withID: derived.writtenIDs[name], in: derived.environment)
             else { continue }
-            if topic.tenant == derived.tenant { allow(.write, on: topic, until: nil) }
+            if topic.tenant == derived.tenant {
+                allow(.write, on: topic, until: nil)
+                if derived.restoredTopics.contains(name) { allow(.read, on: topic, until: nil) }
+            }
             for grant in try scheduledGrants(for: topic)
             where grant.application == derived.user && grant.right == .write {
                 allow(.write, on: topic, until: grant.expiresAt)

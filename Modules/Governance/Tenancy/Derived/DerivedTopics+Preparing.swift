@@ -38,8 +38,7 @@ extension DerivedTopics<Draft> {
         }
         let writers = [try writer(of: known.name, in: known.environment)].compactMap(\.self)
         for var derived in try readers(of: known.name, in: known.environment) + writers {
-            derived.definition.input = carried(derived.definition.input)
-            derived.definition.lookups = derived.definition.lookups.map(carried)
+            derived.definition.changeSources(carried)
             derived.writtenIDs = derived.writtenIDs.mapValues { $0 == known.topicID ? mirror : $0 }
             derived.revision += 1
             derived.prepareAgain()

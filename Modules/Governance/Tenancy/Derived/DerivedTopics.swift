@@ -37,10 +37,11 @@ extension DerivedTopics {
             .compactMap { try find(DerivedTopic.self, DerivedTopic.id(environment, $0.application)) }
     }
 
-    /// The one that has the topic as its output or for its dead letters.
+    /// The one that has the topic among its `writtenTopics`.
     public func writer(of topic: String, in environment: String) throws -> DerivedTopic? {
-        try find(DerivedTopic.self, DerivedTopic.id(environment, topic))
-            ?? owner(of: topic, endingIn: DerivedTopic.deadLetterSuffix, in: environment)
+        try ["", DerivedTopic.deadLetterSuffix, DerivedTopic.stateSuffix]
+            .compactMap { try owner(of: topic, endingIn: $0, in: environment) }
+            .first { $0.writtenTopics.contains(topic) }
     }
 
     public func owner(ofGroup group: String, in environment: String) throws -> DerivedTopic? {

@@ -11,11 +11,11 @@ package enum EventSearch {
     /// The lengths of a schema id, a schema's GUID and a byte order mark, by their first byte.
     private static let prefixCounts: [UInt8: Int] = [0: 5, 1: 17, 0xEF: 3]
 
-    /// Whether a row or a dead letter was made from an event.
+    /// Whether a row, a group or a dead letter was made from an event.
     package static func hasEvent(in slice: DerivedSlice) -> Bool {
         var last: InputRecord?
-        for origin in slice.records.map(\.origin) + slice.failures.map(\.origin) {
-            if let last, last.partition == origin.partition, last.record.offset == origin.record.offset { continue }
+        for origin in slice.records.map(\.origin) + slice.groupedRecords + slice.failures.map(\.origin) {
+            if let last, last.index == origin.index, last.record.offset == origin.record.offset { continue }
             last = origin
             if let value = origin.record.value, namesVersion(value), mayBeEvent(value) { return true }
         }

@@ -7,10 +7,13 @@ internal import SchemaRegistry
 
 package struct InputRecord: Sendable {
     package let partition: Int32
+    /// See `InputBatches.index`.
+    package let index: Int32
     package let record: Record
 
-    package init(partition: Int32, record: Record) {
+    package init(partition: Int32, index: Int32? = nil, record: Record) {
         self.partition = partition
+        self.index = index ?? partition
         self.record = record
     }
 }
@@ -28,13 +31,16 @@ package struct InputBatches: Sendable {
     }
 
     package let partition: Int32
+    /// The caller's number for the partition, which tells it from those of the query's other inputs.
+    package let index: Int32
     package let batches: [Batch]
     package let start: Offset
     /// Whether a schema that is still missing makes a dead letter, although a cluster link might yet copy it.
     package var hasWaitedForSchemas = false
 
-    package init(partition: Int32, batches: [Batch], from start: Offset) {
+    package init(partition: Int32, index: Int32? = nil, batches: [Batch], from start: Offset) {
         self.partition = partition
+        self.index = index ?? partition
         self.batches = batches
         self.start = start
     }

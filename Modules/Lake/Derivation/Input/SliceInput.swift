@@ -8,7 +8,7 @@ internal import RecordBatch
 /// The first records of some partitions with their rows. A record's *number* is its index here.
 struct SliceInput {
     struct Part {
-        let partition: Int32
+        let index: Int32
         let numbers: Range<Int>
         /// The partition's next offset after all those records.
         let end: Offset
@@ -40,24 +40,27 @@ struct SliceInput {
                     unpacked.records, of: input.partition, to: lines, in: view.scope, view.registry,
                     isLatest: input.hasWaitedForSchemas || !masking.awaitsSchemas)
             } catch { throw .maskedColumns(error.names) }
-            add(unpacked, of: input.partition, writtenUntil: end)
+            add(unpacked, of: input, writtenUntil: end)
         }
     }
 
     private mutating func add(
-        _ unpacked: InputBatches.Unpacked, of partition: Int32, writtenUntil end: StreamWriter.End
+        _ unpacked: InputBatches.Unpacked, of input: InputBatches, writtenUntil end: StreamWriter.End
     ) {
+        let (partition, index) = (input.partition, input.index)
         let first = records.count
         let writtenCount = lines.recordCount - first
-        records += unpacked.records.prefix(writtenCount).lazy.map { InputRecord(partition: partition, record: $0) }
+        records += unpacked.records.prefix(writtenCount).lazy.map {
+            InputRecord(partition: partition, index: index, record: $0)
+        }
         if end == .complete, let record = unpacked.unreadable {
-            records.append(InputRecord(partition: partition, record: record))
+            records.append(InputRecord(partition: partition, index: index, record: record))
             lines.skip(
                 error: "The records from here to before offset \(unpacked.end) are in a batch that cannot be read.")
         }
         if end == .limit || end == .complete && unpacked.isCut { isCut = true }
         let next = end == .complete ? unpacked.end : unpacked.records[writtenCount].offset
         parts.append(
-            Part(partition: partition, numbers: first..<records.count, end: next, awaitsSchema: end == .missingSchema))
+            Part(index: index, numbers: first..<records.count, end: next, awaitsSchema: end == .missingSchema))
     }
 }

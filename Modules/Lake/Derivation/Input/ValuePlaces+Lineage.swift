@@ -6,7 +6,7 @@ internal import LakeRows
 
 extension ValuePlaces {
     /// The places that a query reads, according to its lineage.
-    init(readBy query: ResidentQuery.Definition) throws(DerivedRefusal) {
+    init(of stream: TableName, readBy query: ResidentQuery.Definition) throws(DerivedRefusal) {
         self = []
         for field in query.analysis.usedFields.sorted() {
             let column = query.columns(of: field.table).first { $0.name == field.path.first }
@@ -24,7 +24,7 @@ extension ValuePlaces {
                 )
             default: place = []
             }
-            if field.table == query.analysis.stream { formUnion(place) }
+            if field.table == stream { formUnion(place) }
         }
         // A query that reads only keys, headers or offsets misses no value.
         if isDisjoint(with: [.columns, .raw]) { formUnion([.columns, .raw]) }

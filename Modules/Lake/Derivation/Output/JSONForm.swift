@@ -45,7 +45,9 @@ indirect enum JSONForm: Sendable {
         return zip(query.fields.indices, names(of: query.fields, copying: sources)).map { index, name in
             let field = query.fields[index]
             let isKey = field.name == query.key?.name
-            let isOfInput = query.analysis.columns[index].copyOf?.table == query.analysis.stream
+            // The row of a group has no input record.
+            let isOfInput =
+                query.analysis.aggregate == nil && query.analysis.columns[index].copyOf?.table == query.analysis.stream
             let isField = sources[index].map { OwnColumn($0) == nil } == true
             let form = JSONForm(field.type, copying: sources[index], isInputField: isOfInput && isField && !isKey)
             // A broker hides a key that repeats a masked value, so the field has to have the key's text.

@@ -55,6 +55,16 @@ struct SliceOutput {
         return true
     }
 
+    /// Deals with the next records of an aggregate.
+    ///
+    /// - Parameter groups: What the partial query has printed for those of them that have a match.
+    mutating func add(groups: [UInt8], of numbers: Range<Int>, _ unmatched: UnmatchedRecords) {
+        if !groups.isEmpty { slice.partialGroups.append(groups) }
+        byteCount += groups.count
+        slice.groupedRecords += input.records[numbers]
+        _ = maybeAdd(EncodedRows(), of: numbers, unmatched)
+    }
+
     mutating func failNext(error: String, reason: String) {
         slice.failures.append(FailedRecord(origin: input.records[slice.inputCount], error: error, reason: reason))
         slice.inputCount += 1
@@ -66,8 +76,8 @@ struct SliceOutput {
         for part in input.parts {
             let next = max(part.numbers.lowerBound, slice.inputCount)
             let isDone = next >= part.numbers.upperBound
-            slice.nextOffsets[part.partition] = isDone ? part.end : input.records[next].record.offset
-            if isDone, part.awaitsSchema { slice.awaitingSchemas.insert(part.partition) }
+            slice.nextOffsets[part.index] = isDone ? part.end : input.records[next].record.offset
+            if isDone, part.awaitsSchema { slice.awaitingSchemas.insert(part.index) }
         }
         return slice
     }

@@ -6,11 +6,16 @@ public struct DerivedAnalysis: Sendable {
     /// The column that says which input record a row comes from. No column of a table has a dot in its name.
     public static let recordColumn = "_.record"
 
-    public let stream: TableName
+    /// The one of the `streams` whose records are to be read. At first, that is the first.
+    public var stream: TableName
+    /// Only an aggregate has several.
+    public let streams: [TableName]
     public let lookups: [TableName]
-    /// The query for a stream that has `recordColumn` as its last column. It gives `columns` and then that column, and
-    /// its rows are in no particular order.
+    /// The query for streams that have `recordColumn` as their last column. It gives `columns` and then that column, and
+    /// its rows are in no particular order. For an aggregate, it is the partial query.
     public let tracedText: String
+    /// Nil if the query treats each record by itself.
+    public let aggregate: AggregateAnalysis?
     public let columns: [DerivedColumn]
     /// All fields that the result depends on.
     public let usedFields: Set<SourceField>
@@ -60,6 +65,8 @@ public struct DerivedColumn: Hashable, Sendable {
     package let spelled: Set<SourceField>
     /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
     public let copyOf: SourceField?
+    /// The same for each branch of a union; nil if any branch computes the value.
+    public let branchCopies: [SourceField]?
     /// The mark of each mixed column that it passes on without a cast, by the names of the members that lead to
     /// that text, in lower case. A list or a map adds none.
     package let textMarks: [[String]: ColumnMark]

@@ -2,7 +2,7 @@
 public import Iceberg
 import Text
 
-/// A SELECT that is meant to run on every slice of one topic.
+/// A SELECT that is meant to run on every slice of its topics.
 ///
 /// DuckDB's parser and binder do the reading, so this module has no rules of its own for names or types. The syntax
 /// tree says whether the query needs state, and the plan says where each column comes from.
@@ -40,51 +40,67 @@ public struct DerivedQuery: Sendable {
         ColumnCheck(source: QuerySource(text: text, tree: syntax), session: QuerySession(duckDB))
     }
 
-    /// The one table that is not a lookup. Also refuses all that the syntax alone rules out.
-    public func stream(
+    /// The tables that are not lookups. Also refuses all that the syntax alone rules out.
+    public func streams(
         isLookup: (TableName) -> Bool = { $0.name.hasSuffix("_current") }
-    ) throws(DerivedRefusal) -> TableName {
+    ) throws(DerivedRefusal) -> [TableName] {
         let streams = tables.filter { !isLookup($0) }
-        guard let stream = streams.first else { throw Self.withoutStream }
-        guard streams.count == 1 else { throw .needsState(.twoStreams) }
-        _ = try Self.traced(syntax, for: stream)
-        return stream
+        _ = try Self.traced(syntax, splitAs: AggregateSplit(syntax), for: streams)
+        return streams
     }
+
+    /// Whether it has GROUP BY, or an aggregate of all records.
+    public var isAggregate: Bool { AggregateSplit.isAggregate(syntax) }
 
     /// Binds the query to empty tables, in a process that can read no file.
     ///
     /// - Parameters:
-    ///   - schemas: Those of the stream and of every lookup.
+    ///   - schemas: Those of every stream and lookup.
     ///   - starOmitsMetadata: Whether `*` means only the fields of the records.
     public func analyze(
-        stream: TableName, schemas: [TableName: IcebergSchema], starOmitsMetadata: Bool = true
+        streams: [TableName], schemas: [TableName: IcebergSchema], starOmitsMetadata: Bool = true
     ) async throws(DerivedRefusal) -> DerivedAnalysis {
-        var stars = StarRewriter(for: syntax, stream: stream, schemas: schemas)
+        var stars = StarRewriter(for: syntax, streams: streams, schemas: schemas)
         let meant = starOmitsMetadata ? stars.rewrite(syntax).node : syntax
-        let traced = try Self.traced(meant, for: stream)
+        let split = try AggregateSplit(meant)
+        let traced = try Self.traced(meant, splitAs: split, for: streams)
         let rewriting = SyntaxTree.writing(traced)
-        let variants = tables.count > 1 ? MatchProbe.variants(of: traced, stream: stream, schemas: schemas) : []
+        let lookups = tables.filter { !streams.contains($0) }
+        let variants = lookups.isEmpty ? [] : MatchProbe.variants(of: traced, streams: streams, schemas: schemas)
         let probing = variants.map(SyntaxTree.writing).flatMap { [Self.planning($0), "SELECT to_json(\($0))"] }
-        let creations = schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: $1.fields)) }
         // Only in the author's own text does an error have its place.
         let original = meant == syntax ? SQL.encoded(text) : SyntaxTree.writing(meant)
         let questions = [
             "SELECT to_json(list({name:column_name,type:column_type})) FROM (DESCRIBE FROM query(\(original)))",
             Self.planning(original), Self.planning(SyntaxTree.writing(WrittenCasts.marked(meant))),
-            "ALTER TABLE \(stream.sql) ADD \(SQL.name(DerivedAnalysis.recordColumn)) BIGINT",
-            Self.planning(rewriting), "SELECT to_json(\(rewriting))", "SELECT to_json(\(original))",
         ]
-        let answers = try await Self.answers(
-            to: creations + questions + probing, count: 6 + probing.count, about: QuerySource(text: text, tree: syntax),
-            by: duckDB,
-            limits: limits)
-        let lineage = try PlanLineage(answers[1], stream: stream, schemas: schemas)
-        guard case .array(let described) = answers[0], let tracedText = answers[4].stringValue,
+        let tracedQuestions = [Self.planning(rewriting), "SELECT to_json(\(rewriting))", "SELECT to_json(\(original))"]
+        let answers = try await ask(questions, thenTraced: tracedQuestions + probing, streams, schemas)
+        func follow(_ plan: JSONValue, focus: ExpressionLineage.Focus) throws(DerivedRefusal) -> PlanLineage {
+            try PlanLineage(plan, streams: Set(streams), schemas: schemas, focus: focus, allowsAggregates: split != nil)
+        }
+        let lineage = try follow(answers[1], focus: .everything)
+        guard case .array(let described) = answers[0], var tracedText = answers[4].stringValue,
             described.count == lineage.result.columns.count, described.count == lineage.types.count
         else { throw .unavailable(.failed("its plan does not have the query's columns")) }
-        try Self.checkTrace(answers[3], against: lineage)
+        var aggregate: AggregateAnalysis?
+        var rowwise = lineage
+        if let split {
+            let picked = try AggregatePlan.pickedValues(in: lineage)
+            let partial = SyntaxTree.writing(split.partial(reading: traced))
+            let further = try await ask(
+                [split.feed, split.proof].map { Self.planning(SyntaxTree.writing($0)) },
+                thenTraced: [Self.planning(partial)]
+                    + [partial, SyntaxTree.writing(split.final)].map { "SELECT to_json(\($0))" }, streams, schemas)
+            aggregate = try AggregateAnalysis(
+                split, proof: further[1], partial: further[2], finalText: further[4].stringValue ?? "",
+                names: described.map { $0["name"]?.stringValue ?? "" }, pickedValues: picked)
+            rowwise = try PlanLineage(further[0], streams: Set(streams), schemas: schemas)
+            tracedText = further[3].stringValue ?? ""
+        }
+        try Self.checkTrace(answers[3], against: rowwise)
         // If the query cannot be planned with the markers, no cast counts.
-        let cast = (try? PlanLineage(answers[2], stream: stream, schemas: schemas, focus: .numbers)) ?? lineage
+        let cast = (try? follow(answers[2], focus: .numbers)) ?? lineage
         let uncastValues = zip(cast.result.columns, lineage.types).filter { $1 != .scalar("BOOLEAN") }.map(\.0)
         let uncastFields = cast.uses.all(with: cast.result.columns)
         // The first and the last time compare as the infinities do, except with an infinity itself.
@@ -93,23 +109,36 @@ public struct DerivedQuery: Sendable {
         let marks = try await textMarks(of: answers[5].stringValue ?? text, lineage)
         let columns = described.enumerated().map { index, column in
             let origin = lineage.result.columns[index]
+            // DuckDB sums integers in 128 bits, which Avro would have to store as a decimal.
+            let isSum = aggregate != nil && lineage.types[index] == .scalar("HUGEINT")
             return DerivedColumn(
-                name: column["name"]?.stringValue ?? "", typeName: column["type"]?.stringValue ?? "",
-                type: lineage.types[index], sources: lineage.uses.sources(of: origin),
+                name: column["name"]?.stringValue ?? "", typeName: isSum ? "BIGINT" : column["type"]?.stringValue ?? "",
+                type: isSum ? .scalar("BIGINT") : lineage.types[index], sources: lineage.uses.sources(of: origin),
                 revealed: lineage.uses.revealed(by: origin), rewritten: lineage.uses.rewritten(in: origin),
                 untruncated: lineage.uses.untruncated(in: origin), spelled: lineage.uses.spelled(in: origin),
-                copyOf: origin.copied, textMarks: marks[index])
+                copyOf: origin.copied, branchCopies: origin.copies, textMarks: marks[index])
         }
         return DerivedAnalysis(
-            stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,
+            stream: streams[0], streams: streams, lookups: lookups, tracedText: tracedText, aggregate: aggregate,
+            columns: columns,
             usedFields: lineage.uses.all(with: lineage.result.columns), conditionFields: lineage.uses.conditions,
             equalities: lineage.result.equalities.sorted { ($0.left, $0.right) < ($1.left, $1.right) },
-            mixedLookups: lineage.mixedTables.subtracting([stream]), unnests: lineage.unnests,
+            mixedLookups: lineage.mixedTables.subtracting(streams), unnests: lineage.unnests,
             unmatchedText: try Self.unmatchedText(from: Array(answers.suffix(probing.count))),
             hidesUnmatched: !variants.isEmpty && lineage.dropsByJoinedLookup,
             selectsAllFields: stars.selectsAllFields, valueAliases: valueAliases,
             operations: QueryOperations(in: answers[1]), uncastFields: uncastFields,
             fieldsNeedingInfinity: namesInfinity ? uncastFields : cast.uses.sources(of: Origin(from: uncastValues)))
+    }
+
+    /// The answers of a process that has the tables. The later questions see streams with the record's column.
+    private func ask(
+        _ questions: [String], thenTraced later: [String], _ streams: [TableName], _ schemas: [TableName: IcebergSchema]
+    ) async throws(DerivedRefusal) -> [JSONValue] {
+        try await Self.answers(
+            to: SQL.emptyTables(schemas) + questions + RecordTracer.addingColumn(to: streams) + later,
+            count: questions.count + later.count, about: QuerySource(text: text, tree: syntax), by: duckDB,
+            limits: limits)
     }
 
     /// Starts no process unless the result is made of a mixed column.
@@ -149,8 +178,13 @@ public struct DerivedQuery: Sendable {
     private static let withoutStream = DerivedRefusal.invalid(
         "a derived topic reads one topic, such as shop.orders, and may join current-state tables to it")
 
-    private static func traced(_ syntax: JSONValue, for stream: TableName) throws(DerivedRefusal) -> JSONValue {
-        guard let traced = try RecordTracer(stream: stream).trace(syntax) else { throw Self.withoutStream }
+    /// The part of the query that treats each record by itself, with the record's column.
+    private static func traced(_ syntax: JSONValue, splitAs split: AggregateSplit?, for streams: [TableName])
+        throws(DerivedRefusal) -> JSONValue
+    {
+        let tracer = RecordTracer(streams: streams, allowsUnion: split != nil)
+        guard let traced = try tracer.trace(split?.feed ?? syntax) else { throw Self.withoutStream }
+        guard split != nil || streams.count == 1 else { throw .needsState(.twoStreams) }
         try Repeatability.check(syntax)
         return traced
     }
@@ -158,12 +192,13 @@ public struct DerivedQuery: Sendable {
     /// Proves on DuckDB's own plan that the rewriting has added the record's column, and changed no other.
     private static func checkTrace(_ plan: JSONValue, against original: PlanLineage) throws(DerivedRefusal) {
         let field = IcebergField(id: 0, name: DerivedAnalysis.recordColumn, type: .long)
-        let record = SourceField(table: original.stream, id: field.id, path: [field.name])
+        let records = Set(original.streams.map { SourceField(table: $0, id: field.id, path: [field.name]) })
         var schemas = original.schemas
-        schemas[original.stream]?.fields.append(field)
-        guard let traced = try? PlanLineage(plan, stream: original.stream, schemas: schemas),
-            traced.result.columns == original.result.columns + [.copy(record, .long)],
-            !traced.uses.conditions.contains(record)
+        for stream in original.streams { schemas[stream]?.fields.append(field) }
+        guard let traced = try? PlanLineage(plan, streams: original.streams, schemas: schemas),
+            traced.result.columns.dropLast() == original.result.columns[...],
+            traced.result.columns.last?.copies.map(records.isSuperset) == true,
+            traced.uses.conditions.isDisjoint(with: records)
         else {
             throw .invalid(
                 "a derived topic cannot use a whole row of its input as one value, or find its columns by a position "

@@ -12,8 +12,8 @@ public enum DerivedRefusal: Error, Equatable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .needsState(let feature):
-            "a derived topic processes each record by itself, but the query has \(feature.rawValue), so its result "
-                + "would depend on how the records are sliced. Run it in Flink: `myelin flink script` writes the script"
+            "a derived topic cannot keep the result current, because the query has \(feature.rawValue). "
+                + "\(feature.remedy.map { "\($0), or run" } ?? "Run") it in Flink: `myelin flink script` writes the script"
         case .invalid(let cause): cause
         case .unavailable(let fault): fault.description
         }
@@ -31,7 +31,7 @@ public enum DerivedRefusal: Error, Equatable, CustomStringConvertible {
 
 /// A part of SQL that looks at several records of a stream at once. The raw value names it in a sentence.
 public enum StatefulFeature: String, Sendable {
-    case aggregate = "an aggregate or GROUP BY"
+    case aggregate = "an aggregate that is not in its outermost SELECT, or that needs more than a running total"
     case window = "a window function"
     case distinct = "DISTINCT"
     case limit = "LIMIT or OFFSET"
@@ -43,4 +43,20 @@ public enum StatefulFeature: String, Sendable {
     case outerJoin = "a join that keeps or drops a table's rows by whether any record matches them"
     case positionalJoin = "a join by position or by the nearest record"
     case subquery = "a subquery over the stream's other records"
+    case distinctAggregate = "an aggregate with DISTINCT, which has to keep every value"
+    case groupingSets = "ROLLUP, CUBE or GROUPING SETS"
+
+    /// How the author can stay with a derived topic.
+    var remedy: String? {
+        switch self {
+        case .aggregate:
+            "Use \(AggregateSplit.mainFunctions.joined(separator: ", ")) in the outermost SELECT, and filter by HAVING"
+        case .window, .limit, .order: "Put that into the query that reads the output"
+        case .distinct: "Use GROUP BY"
+        case .distinctAggregate: "Use approx_count_distinct"
+        case .setOperation: "Only UNION ALL of topics can stand below a GROUP BY. Rewrite it so"
+        case .groupingSets: "Group by all the columns, and add them up in the query that reads the output"
+        case .sample, .twoStreams, .selfJoin, .outerJoin, .positionalJoin, .subquery: nil
+        }
+    }
 }

@@ -8,13 +8,14 @@ import Text
 /// gives more rows there lacks a match. In both, a condition on a lookup rejects a row only if it is false, because the
 /// missing row might have met it.
 struct MatchProbe {
-    private let stream: TableName
+    private let streams: [TableName]
     private let schemas: [TableName: IcebergSchema]
     private let keepsUnmatched: Bool
 
     /// The trees of the variant with outer joins and of the other; none if the query has no inner join with a lookup.
-    static func variants(of traced: JSONValue, stream: TableName, schemas: [TableName: IcebergSchema]) -> [JSONValue] {
-        let trees = [true, false].map { Self(stream: stream, schemas: schemas, keepsUnmatched: $0).rewritten(traced) }
+    static func variants(of traced: JSONValue, streams: [TableName], schemas: [TableName: IcebergSchema]) -> [JSONValue]
+    {
+        let trees = [true, false].map { Self(streams: streams, schemas: schemas, keepsUnmatched: $0).rewritten(traced) }
         return trees[0] == trees[1] ? [] : trees
     }
 
@@ -38,7 +39,7 @@ struct MatchProbe {
     private func rewritten(select: JSONValue) -> JSONValue {
         var conditions = select["where_clause"].map(Self.conjuncts) ?? []
         let source = rewritten(source: select["from_table"] ?? .null, taking: &conditions)
-        let own = names(in: Self.tables(in: source).filter { Self.name(of: $0) == stream })
+        let own = names(in: Self.tables(in: source).filter { Self.name(of: $0).map(streams.contains) == true })
         let filter = Self.conjunction(of: conditions.map { lenient($0, besides: own) })
         return SyntaxTree.setting(
             ["where_clause"], of: SyntaxTree.setting(["from_table"], of: select, to: source), to: filter)
@@ -76,7 +77,9 @@ struct MatchProbe {
             "class": "TYPE", "type": "TYPE", "type_name": "BOOLEAN", "qualified_name": ["path": ["BOOLEAN"]],
         ]
         let cast: JSONValue = ["class": "CAST", "type": "OPERATOR_CAST", "child": condition, "type_expr": type]
-        return ["class": "COMPARISON", "type": "COMPARE_DISTINCT_FROM", "left": cast, "right": Self.constant(false)]
+        return [
+            "class": "COMPARISON", "type": "COMPARE_DISTINCT_FROM", "left": cast, "right": SyntaxTree.constant(false),
+        ]
     }
 
     // MARK: Names
@@ -132,11 +135,7 @@ struct MatchProbe {
     }
 
     private static func conjunction(of conditions: [JSONValue]) -> JSONValue {
-        guard conditions.count > 1 else { return conditions.first ?? constant(true) }
+        guard conditions.count > 1 else { return conditions.first ?? SyntaxTree.constant(true) }
         return ["class": "CONJUNCTION", "type": "CONJUNCTION_AND", "children": .array(conditions)]
-    }
-
-    private static func constant(_ value: Bool) -> JSONValue {
-        ["class": "CONSTANT", "type": "VALUE_CONSTANT", "literal": ["kind": "BOOLEAN", "text": .string("\(value)")]]
     }
 }

@@ -67,6 +67,13 @@ enum Origin: Equatable {
 
     var copied: SourceField? { if case .copy(let field, _) = self { field } else { nil } }
 
+    /// The field that it copies in each branch of a union; nil if any branch computes it.
+    var copies: [SourceField]? {
+        guard case .stacked(let branches) = self else { return copied.map { [$0] } }
+        let all = branches.compactMap(\.copies)
+        return all.count == branches.count ? Array(all.joined()) : nil
+    }
+
     /// The origin of what an unknown function makes of this value.
     var rewritten: Origin { marking(\.isRewritten) }
 

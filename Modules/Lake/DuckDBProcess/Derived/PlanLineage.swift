@@ -21,7 +21,8 @@ struct PlanLineage {
     /// An operator with the columns of each of its inputs.
     typealias Step = (node: JSONValue, inputs: [[Origin]])
 
-    let stream: TableName
+    let streams: Set<TableName>
+    private let allowsAggregates: Bool
     let schemas: [TableName: IcebergSchema]
     let focus: ExpressionLineage.Focus
     private(set) var result = Rows()
@@ -46,13 +47,15 @@ struct PlanLineage {
 
     /// - Parameters:
     ///   - answer: What `json_serialize_plan` returns.
-    ///   - stream: Nil for a query that reads only whole tables.
+    ///   - streams: Empty for a query that reads only whole tables.
+    ///   - allowsAggregates: Whether the caller checks by itself how the query combines the records of its streams.
     init(
-        _ answer: JSONValue, stream: TableName?, schemas: [TableName: IcebergSchema],
-        focus: ExpressionLineage.Focus = .everything
+        _ answer: JSONValue, streams: Set<TableName> = [], schemas: [TableName: IcebergSchema],
+        focus: ExpressionLineage.Focus = .everything, allowsAggregates: Bool = false
     ) throws(DerivedRefusal) {
         self.focus = focus
-        self.stream = stream ?? TableName(namespace: "", name: "")
+        self.streams = streams
+        self.allowsAggregates = allowsAggregates
         self.schemas = schemas
         uses.ignoresUnchanged = focus == .numbers
         guard let plan = answer.list("plans").first else {
@@ -117,6 +120,7 @@ struct PlanLineage {
             rows = merged(inputs)
             rows.columns = stacked(inputs.map(\.columns))
             rows.equalities = []
+            rows.joinedLookups = Set(inputs.flatMap(\.joinedLookups))
             if type != "UNION" { restrict(&rows, by: Origin(from: rows.columns)) }
         case "CROSS_PRODUCT", "COMPARISON_JOIN", "ANY_JOIN", "ASOF_JOIN": rows = try join(node, of: inputs)
         default: throw Self.notUnderstood(String(type))
@@ -134,7 +138,7 @@ struct PlanLineage {
         if name.hasPrefix("__duckdb_delim") { outerTables.insert(index) }
         // These are the parameters of a correlated subquery, whose result the outer query's filters do not change.
         if name.hasPrefix("__duckdb_delim_dedup") {
-            common = Rows(columns: common.columns, tables: common.tables.intersection([stream]))
+            common = Rows(columns: common.columns, tables: common.tables.intersection(streams))
             outerValues += common.columns
             if focus == .numbers { uses = earlierUses }
         }
@@ -193,7 +197,7 @@ struct PlanLineage {
     private mutating func aggregate(_ node: JSONValue, over input: Rows) throws(DerivedRefusal) -> [Origin] {
         let groups = try origins(of: node.list("groups"), on: input)
         // `RecordTracer` has refused GROUP BY on the stream, so any groups here belong to a subquery for one record.
-        if groups.isEmpty, input.tables.contains(stream) { throw .needsState(.aggregate) }
+        if groups.isEmpty, readsStream(input), !allowsAggregates { throw .needsState(.aggregate) }
         uses.touch(groups)
         if focus == .numbers {
             uses.addCondition(on: Origin(from: groups.filter { !outerValues.contains($0) }).sources)
@@ -236,8 +240,8 @@ struct PlanLineage {
         let match = Origin(from: focus == .everything ? parameters + [.computed(rows.conditions)] : [])
         rows.conditions.formUnion(left.conditions)
         let kind = node["join_type"]?.stringValue ?? "INNER"
-        let (records, other) = left.tables.contains(stream) ? (left, right) : (right, left)
-        let added = kind == "INNER" && records.tables.contains(stream) ? other.tables.subtracting([stream]) : []
+        let (records, other) = readsStream(left) ? (left, right) : (right, left)
+        let added = kind == "INNER" && readsStream(records) ? other.tables.subtracting(streams) : []
         if kind == "SEMI" || kind == "INNER" && added.isEmpty { noteDropping(of: records, by: match) }
         rows.joinedLookups = records.joinedLookups.union(added)
         rows.columns = try Self.picking(node["left_projection_map"], of: left.columns)
@@ -258,6 +262,8 @@ struct PlanLineage {
         }
         return rows
     }
+
+    private func readsStream(_ rows: Rows) -> Bool { !rows.tables.isDisjoint(with: streams) }
 
     private mutating func noteDropping(of rows: Rows, by origin: Origin) {
         if origin.sources.contains(where: { rows.joinedLookups.contains($0.table) }) { dropsByJoinedLookup = true }
@@ -326,10 +332,7 @@ struct PlanLineage {
 
     /// The columns of rows that stand below each other.
     private func stacked(_ parts: [[Origin]]) -> [Origin] {
-        (0..<(parts.map(\.count).min() ?? 0)).map { index in
-            let branches = parts.map { $0[index] }
-            return focus == .everything ? Origin(from: branches) : .stacked(branches)
-        }
+        (0..<(parts.map(\.count).min() ?? 0)).map { index in .stacked(parts.map { $0[index] }) }
     }
 
     /// The columns at a list of positions. An empty list means all.

@@ -64,6 +64,7 @@ package struct QueryOperations: Sendable {
             if operation.result.mayHoldDocument { return first.isInteger && operation.result.isText }
             // DuckDB adds plain casts by itself, and rounds the text 12.5 to compare it with an integer.
             return operation.name == tryCast || hasNumbers && isNumber(operation.result)
+        case "arg_min", "arg_max", "argmin", "argmax", "min_by", "max_by": return !operation.arguments[1].isText
         case "//": return operation.arguments.allSatisfy(\.isInteger)
         case let name where forNestedTypes.contains(name): return !first.isText
         case let name:

@@ -3,8 +3,9 @@ import Text
 
 /// Rewrites a query's syntax tree, so that each row carries the column that identifies its input record.
 ///
-/// There is one way from the stream to the result, and each step on it must treat every record by itself. Any other
-/// step is refused. Parts beside that way read only lookups or the current record, and may use all of SQL.
+/// There is one way from the stream to the result, or one for each branch of a UNION ALL. Each step on it must treat
+/// every record by itself, and any other step is refused. Parts beside that way read only lookups or the current
+/// record, and may use all of SQL.
 struct RecordTracer {
     /// A FROM clause that reads the stream.
     private struct Source {
@@ -13,7 +14,8 @@ struct RecordTracer {
         let name: String
     }
 
-    private let stream: TableName
+    private let streams: [TableName]
+    private let allowsUnion: Bool
     /// The names that a WITH has given to queries that read the stream, as far as they reach.
     private var tracedNames: Set<String> = []
 
@@ -21,7 +23,15 @@ struct RecordTracer {
     static let streamSide = "stream_side"
     private static let column = JSONValue.string(DerivedAnalysis.recordColumn)
 
-    init(stream: TableName) { self.stream = stream }
+    init(streams: [TableName], allowsUnion: Bool) {
+        self.streams = streams
+        self.allowsUnion = allowsUnion
+    }
+
+    /// The statements that give the tables of streams the record's column.
+    static func addingColumn(to streams: [TableName]) -> [String] {
+        streams.map { "ALTER TABLE \($0.sql) ADD \(SQL.name(DerivedAnalysis.recordColumn)) BIGINT" }
+    }
 
     /// Whether a node of a traced tree is a SELECT that reads the stream.
     static func isTraced(_ node: JSONValue) -> Bool { node.list("select_list").last?["column_names"] == [column] }
@@ -43,12 +53,14 @@ struct RecordTracer {
     }
 
     private func traceBody(_ query: JSONValue) throws(DerivedRefusal) -> JSONValue? {
+        let isUnion = query["setop_type"]?.stringValue?.hasPrefix("UNION") == true && query["setop_all"] == true
+        if isUnion, allowsUnion { return try traceUnion(query) }
         let clauses = SyntaxTree.parts(of: query, except: ["cte_map", "from_table"])
         try refuseStream(in: clauses, as: query["type"] == "SELECT_NODE" ? .subquery : .setOperation)
         guard let source = try traceSource(query["from_table"] ?? .null) else { return nil }
         if let feature = Self.statefulFeature(of: query) { throw .needsState(feature) }
 
-        let record: JSONValue = ["class": "COLUMN_REF", "type": "COLUMN_REF", "column_names": [Self.column]]
+        let record = SyntaxTree.column(DerivedAnalysis.recordColumn)
         let columns = query.list("select_list").map { Self.hidingRecord(in: $0, of: source) } + [record]
         var traced = SyntaxTree.setting(["select_list"], of: query, to: .array(columns))
         if let filter = query["where_clause"] {
@@ -57,13 +69,24 @@ struct RecordTracer {
         return SyntaxTree.setting(["from_table"], of: traced, to: source.node)
     }
 
+    private func traceUnion(_ union: JSONValue) throws(DerivedRefusal) -> JSONValue? {
+        let branches = union.list("children")
+        let traced = try branches.map(trace).compactMap(\.self)
+        guard !traced.isEmpty else { return nil }
+        // The rows of a branch without a stream would be counted with each slice.
+        guard traced.count == branches.count else { throw .needsState(.setOperation) }
+        if let feature = Self.modifier(of: union) { throw .needsState(feature) }
+        return SyntaxTree.setting(["children"], of: union, to: .array(traced))
+    }
+
     private func traceSource(_ node: JSONValue) throws(DerivedRefusal) -> Source? {
         let name = QuerySyntax.text(node["alias"] ?? node["table_name"])
         switch node["type"]?.stringValue {
         case "BASE_TABLE":
             let path = (node["qualified_name"]?.list("path") ?? []).map(QuerySyntax.text)
             let isStream =
-                path.count == 1 ? tracedNames.contains(path[0]) : path.suffix(2) == [stream.namespace, stream.name]
+                path.count == 1
+                ? tracedNames.contains(path[0]) : streams.contains { path.suffix(2) == [$0.namespace, $0.name] }
             return isStream ? Source(node: node, name: name) : nil
         case "SUBQUERY":
             guard let traced = try trace(node["subquery"]?["node"] ?? .null) else { return nil }
@@ -85,7 +108,7 @@ struct RecordTracer {
         try refuseStream(in: SyntaxTree.parts(of: join, except: ["left", "right"]), as: .subquery)
         let left = try traceSource(join["left"] ?? .null)
         let right = try traceSource(join["right"] ?? .null)
-        guard left == nil || right == nil else { throw .needsState(.selfJoin) }
+        guard left == nil || right == nil else { throw .needsState(streams.count > 1 ? .twoStreams : .selfJoin) }
         guard var source = left ?? right else { return nil }
         let isLeft = left != nil
         switch join["ref_type"]?.stringValue {
@@ -116,7 +139,11 @@ struct RecordTracer {
         let isGrouped = ["group_expressions", "group_sets", "having"].contains { query[$0] != nil }
         if isGrouped || query["aggregate_handling"] != "STANDARD_HANDLING" { return .aggregate }
         if query["qualify"] != nil || query.list("select_list").contains(where: hasWindow) { return .window }
-        return switch query.list("modifiers").last?["type"]?.stringValue {
+        return modifier(of: query)
+    }
+
+    private static func modifier(of query: JSONValue) -> StatefulFeature? {
+        switch query.list("modifiers").last?["type"]?.stringValue {
         case nil: nil
         case "DISTINCT_MODIFIER": .distinct
         case "ORDER_MODIFIER": .order
@@ -124,7 +151,7 @@ struct RecordTracer {
         }
     }
 
-    private static func hasWindow(_ expression: JSONValue) -> Bool {
+    static func hasWindow(_ expression: JSONValue) -> Bool {
         expression["class"] == "WINDOW"
             || SyntaxTree.parts(of: expression, except: ["subquery"]).contains(where: hasWindow)
     }

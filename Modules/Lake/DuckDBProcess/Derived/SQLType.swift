@@ -39,6 +39,18 @@ public indirect enum SQLType: Hashable, Sendable {
         }
     }
 
+    /// As a cast names it.
+    var sql: String {
+        switch self {
+        case .scalar(let name): name
+        case .decimal(let precision, let scale): "DECIMAL(\(precision),\(scale))"
+        case .list(let element): element.sql + "[]"
+        case .map(let key, let value): "MAP(\(key.sql),\(value.sql))"
+        case .structure(let members):
+            "STRUCT(\(members.map { "\(SQL.name($0.name)) \($0.type.sql)" }.joined(separator: ",")))"
+        }
+    }
+
     var isInteger: Bool {
         guard case .scalar(let name) = self else { return false }
         return ["TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT"].contains(name.trimmingPrefix("U"))

@@ -16,14 +16,14 @@ struct StarRewriter {
 
     /// Whether a `*` or a pattern selects the stream's columns, so that a new field may reach the result.
     private(set) var selectsAllFields = false
-    private let stream: TableName
+    private let streams: [TableName]
     private let schemas: [TableName: IcebergSchema]
     private let words: Set<String>
     /// The `Relation.metadata` of the queries that a WITH has named, as far as the names reach.
     private var commonTables: [String: [String]] = [:]
 
-    init(for query: JSONValue, stream: TableName, schemas: [TableName: IcebergSchema]) {
-        self.stream = stream
+    init(for query: JSONValue, streams: [TableName], schemas: [TableName: IcebergSchema]) {
+        self.streams = streams
         self.schemas = schemas
         words = Set(Self.words(in: query))
     }
@@ -86,7 +86,8 @@ struct StarRewriter {
             let path = (node["qualified_name"]?.list("path") ?? []).map(QuerySyntax.text)
             let table = schemas.first { path.suffix(2) == [$0.key.namespace, $0.key.name] }
             let metadata = table.map { Self.metadata(in: $0.value) } ?? path.first.flatMap { commonTables[$0] }
-            relations.append(Relation(name: name, metadata: metadata ?? [], isStream: table?.key == stream))
+            let isStream = streams.contains { $0 == table?.key }
+            relations.append(Relation(name: name, metadata: metadata ?? [], isStream: isStream))
             return node
         case "SUBQUERY":
             let inner = rewrite(node["subquery"]?["node"] ?? .null, isResult: false)

@@ -77,7 +77,7 @@ package struct ColumnCheck: Sendable {
         let (real, plan) = try await plans(marking: [], of: variant, on: schemas, limits: limits)
         guard real["error_message"] == nil || Self.serializationErrors.contains(real["error_type"]) else { return nil }
         let queried = schemas.mapValues { IcebergSchema(fields: QueriedTable($0).fields) }
-        return Result { () throws(DerivedRefusal) in try PlanLineage(plan, stream: nil, schemas: queried, focus: focus)
+        return Result { () throws(DerivedRefusal) in try PlanLineage(plan, schemas: queried, focus: focus)
         }
     }
 

@@ -8,10 +8,10 @@ package import Primitives
 /// Calls must not overlap, and none may follow a fault or an outcome that `endsProcess`.
 package final class ResidentQuery: Sendable {
     package struct Definition: Sendable {
-        package let analysis: DerivedAnalysis
+        package var analysis: DerivedAnalysis
         package let fields: [OutputType.Field]
         package var key: OutputType.Field?
-        private let schemas: [TableName: IcebergSchema]
+        let schemas: [TableName: IcebergSchema]
 
         /// - Parameter schemas: Those with which the query was analyzed.
         package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema]) {
@@ -43,17 +43,20 @@ package final class ResidentQuery: Sendable {
     private let lines: [TableName: UnnamedFile]
     private let slice: UnnamedFile
     private let session: Session
-    private let streamColumns: [IcebergField]
+    private let streamColumns: [TableName: [IcebergField]]
     private let selection: String
 
-    /// Starts the process. Call `load` for the stream and each lookup next.
+    /// Starts the process. Call `load` for each stream and lookup next.
     package init(
         _ definition: Definition, lookups: [TableName: LocalTable], by duckDB: DuckDB, in folder: String,
         memoryBytes: Int
     ) throws(DuckDBFault) {
         self.definition = definition
         self.lookups = lookups
-        streamColumns = definition.usedColumns(of: definition.analysis.stream) + [Self.number]
+        streamColumns = Dictionary(
+            uniqueKeysWithValues: definition.analysis.streams.map {
+                ($0, definition.usedColumns(of: $0) + [Self.number])
+            })
         selection = Self.selection(for: definition)
         slice = try UnnamedFile(in: folder)
         var lines: [TableName: UnnamedFile] = [:]
@@ -76,9 +79,9 @@ package final class ResidentQuery: Sendable {
         var all = definition.columns(of: table)
         var used = definition.usedColumns(of: table)
         let rows: String
-        if table == definition.analysis.stream {
+        if let columns = streamColumns[table] {
             all.append(Self.number)
-            used = streamColumns
+            used = columns
             rows = "FROM \(SQL.rows(of: [], as: used))"
         } else {
             guard let local = lookups[table] else { throw .failed("the files of \(table) are not at hand") }
@@ -98,21 +101,27 @@ package final class ResidentQuery: Sendable {
             cpuTimeMax: Self.loadingTimeMax)
     }
 
-    /// Runs the query on these lines alone, so no other record can make it fail.
+    /// Runs the query on these lines of one stream alone, so no other record can make it fail.
     ///
-    /// It prints a line `[number,key,[values]]` for each row, in no particular order, and ends after `rowCountMax`.
-    /// The line of `DerivedAnalysis.unmatchedText` follows.
-    package func run(on lines: SharedBytes, cpuTimeMax: Duration, rowCountMax: Int, outputBytesMax: Int)
-        async throws(DuckDBFault) -> StatementOutcome
-    {
+    /// It prints a line `[number,key,[values]]` for each row, in no particular order, and ends after `rowCountMax`. An
+    /// aggregate prints all its groups instead. The line of `DerivedAnalysis.unmatchedText` follows.
+    package func run(
+        on lines: SharedBytes, of stream: TableName, cpuTimeMax: Duration, rowCountMax: Int, outputBytesMax: Int
+    ) async throws(DuckDBFault) -> StatementOutcome {
         try slice.replace(with: lines)
-        let table = Self.storage(of: definition.analysis.stream)
-        let rows = SQL.rows(ofLines: slice.path, as: streamColumns, lineBytesMax: Self.lineBytesMax)
+        let analysis = definition.analysis
+        let table = Self.storage(of: stream)
+        let rows = SQL.rows(ofLines: slice.path, as: streamColumns[stream] ?? [], lineBytesMax: Self.lineBytesMax)
         // Unlike a file, a table has a known size. So a join builds its hash table of the slice, and not of a lookup.
+        let loading =
+            analysis.streams.filter { $0 != stream }.map {
+                "CREATE OR REPLACE TABLE \(Self.storage(of: $0)) AS FROM \(SQL.rows(of: [], as: streamColumns[$0] ?? []))"
+            }
+            + ["DROP TABLE IF EXISTS \(table)", "CREATE TABLE \(table) AS \(rows)"]
+        let printing = analysis.aggregate == nil ? "\(selection) LIMIT \(rowCountMax)" : selection
         return try await session.run(
-            ["DROP TABLE IF EXISTS \(table)", "CREATE TABLE \(table) AS \(rows)", "\(selection) LIMIT \(rowCountMax)"]
-                + [definition.analysis.unmatchedText].compactMap(\.self),
-            cpuTimeMax: cpuTimeMax, outputBytesMax: outputBytesMax)
+            loading + [printing] + [analysis.unmatchedText].compactMap(\.self), cpuTimeMax: cpuTimeMax,
+            outputBytesMax: outputBytesMax)
     }
 
     /// Whether a cast keeps each value, or else fails, and a column has only the mark that the query was checked for.
@@ -136,6 +145,9 @@ package final class ResidentQuery: Sendable {
     private static func storage(of table: TableName) -> String { "memory.main." + SQL.name("rows of \(table)") }
 
     private static func selection(for definition: Definition) -> String {
+        if let aggregate = definition.analysis.aggregate {
+            return aggregate.printingGroups(ofPartial: definition.analysis.tracedText)
+        }
         let key = definition.key.map { $0.type.printed(asKey: SQL.name($0.name)) } ?? "NULL"
         let values = definition.fields.map { $0.type.printed(SQL.name($0.name)) }.joined(separator: ",")
         return "SELECT json_array(\(SQL.name(number.name)),\(key),row(\(values))) "

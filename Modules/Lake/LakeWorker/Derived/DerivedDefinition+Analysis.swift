@@ -23,7 +23,7 @@ extension DerivedDefinition {
 
     func analysis(by duckDB: DuckDB, _ tools: WorkerTools) async throws -> DerivedAnalysis {
         try await DerivedQuery(parsing: query, by: duckDB, limits: Self.limits(tools))
-            .analyze(stream: input.tableName, schemas: schemas, starOmitsMetadata: starOmitsMetadata == true)
+            .analyze(streams: inputs.map(\.tableName), schemas: schemas, starOmitsMetadata: starOmitsMetadata == true)
     }
 
     func plan(for analysis: DerivedAnalysis) throws -> DerivationPlan {

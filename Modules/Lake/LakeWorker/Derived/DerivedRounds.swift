@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import NodeRuntime
 internal import Primitives
 internal import Synchronization
@@ -10,8 +11,10 @@ internal import Tenancy
 actor DerivedRounds {
     struct Summary: Sendable {
         var dueAt: Instant
-        /// If set, a round is due earlier when the input has another `SourceCluster.mark`.
-        var mark: Int?
+        /// If set, a round is due earlier when the inputs have other `SourceCluster.mark`s.
+        var marks: [Int?]?
+        /// Set for a busy aggregate, whose next round does not wait for a poll.
+        var watch: InputWatch?
         /// Whether it keeps DuckDB running.
         var isResident = false
         var residentByteCount = 0
@@ -26,6 +29,8 @@ actor DerivedRounds {
     private static let quietInterval = Duration.seconds(300)
     /// A steady trickle of records makes no more transactions than one in this time.
     private static let roundTimeMin = Duration.milliseconds(100)
+    /// An aggregate has one transaction for all its partitions.
+    private static let aggregateRoundTimeMin = Duration.milliseconds(40)
 
     private let context: DerivedContext
     private var runner: DerivedRunner?
@@ -53,18 +58,24 @@ actor DerivedRounds {
         isRunning = true
         defer { isRunning = false }
         let runner = await runner(of: derived)
-        var summary = Summary(dueAt: tools.now + Self.roundTimeMin)
+        let isAggregate = derived.definition.aggregate != nil
+        let earliest = tools.now + (isAggregate ? Self.aggregateRoundTimeMin : Self.roundTimeMin)
+        var summary = Summary(dueAt: earliest)
         do {
             let outcome = try await runner.round(among: workers)
             try await report(derived.isPaused ? .paused : .running, of: derived)
             retries = RetryTimer()
             let isActive = await runner.activeAt.map { tools.now < $0 + Self.residence } ?? false
             switch outcome {
-            case .behind: break
+            case .behind: if isAggregate { summary.watch = InputWatch(earliest: earliest, partitions: []) }
             case .paused: summary.dueAt = tools.now + Self.quietInterval
-            case .caughtUp(let mark):
-                summary.mark = mark
-                summary.dueAt = tools.now + (isActive ? Self.reviewInterval : Self.quietInterval)
+            case .caughtUp(let ends, let dueAt):
+                summary.marks = ends.inputs.map { SourceCluster.mark(of: $0.partitions) }
+                let review = tools.now + (isActive ? Self.reviewInterval : Self.quietInterval)
+                summary.dueAt = min(review, dueAt ?? review)
+                if isAggregate, isActive {
+                    summary.watch = InputWatch(earliest: earliest, partitions: ends.inputs.flatMap(\.partitions))
+                }
             }
             summary.isResident = isActive && mayStayResident
             if !isActive { await runner.rest() } else if !mayStayResident { await runner.unload() }

@@ -2,6 +2,8 @@
 
 internal import AdminProtocol
 internal import Derivation
+internal import DerivedProtection
+internal import LakeTail
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
@@ -20,13 +22,15 @@ actor DerivedRunner {
     enum Outcome {
         /// More records are waiting, perhaps for a lookup.
         case behind
-        /// Nothing is left to do while the input has this `SourceCluster.mark`.
-        case caughtUp(mark: Int)
+        /// Nothing is left to do before `dueAt` while the inputs stay as they are.
+        case caughtUp(DerivedEnds, dueAt: Instant?)
         case paused
     }
 
     /// Far below `offsets.retention.minutes`, which is a week by default.
     private static let offsetRenewal = Duration.seconds(3_600)
+    /// The same for an aggregate without new records, whose next claim loads all its groups.
+    private static let idleClaimRenewal = Duration.seconds(86_400)
     private static let sliceByteCounts = (64 << 10)...(16 << 20)
     /// A slower fetch or commit, as under a quota, makes slices smaller, so that no transaction times out.
     private static let transferTimeMax = Duration.seconds(4)
@@ -39,6 +43,8 @@ actor DerivedRunner {
     private let query: any SliceQuery
     private let protection: DerivedGuard
     private let lookupWait: LookupWait
+    /// Nil unless this worker has the claim of an aggregate.
+    private var aggregate: AggregateClaim?
     private var session: (login: any ApplicationBrokers, rights: DerivedRights)?
     /// From before the fetch of all batches that `partitions` has.
     private var mark: DerivedGuard.Mark?
@@ -74,13 +80,18 @@ actor DerivedRunner {
         _ = await partitions.takeFailure()
         let rights = try await rights()
         let ends = try await DerivedEnds(of: derived, in: context.source)
-        let tombstones = TombstoneWatch(of: derived, reading: ends.input, in: context)
-        let own = ends.input.partitions.filter {
-            keeper(of: "\(derived.id) \($0.partition)", among: workers) == tools.id
+        let own = ends.partitions.filter {
+            keeper(of: "\(derived.id) \(derived.claim(ofPartition: $0.key))", among: workers) == tools.id
         }
-        // A paused one claims its partitions too, which fences other workers and keeps its offsets from expiring.
-        try await claim(own.map(\.partition.rawValue), with: rights)
-        let due = await measureBacklog(of: own)
+        let isAggregate = derived.definition.aggregate != nil
+        let tombstones = isAggregate ? nil : TombstoneWatch(of: derived, reading: ends.input, in: context)
+        if isAggregate {
+            try await claimGroups(if: !own.isEmpty && !derived.isPaused, ends, rights)
+        } else {
+            // A paused one claims its partitions too, which fences other workers and keeps its offsets from expiring.
+            try await claim(own.keys.sorted(), with: rights)
+        }
+        var due = await measureBacklog(of: own)
         var retries: [OpenRetry] = []
         if !derived.isPaused {
             let loss = try await context.rows.read { [derived] in try $0.derived.status(of: derived).openLoss }
@@ -88,6 +99,11 @@ actor DerivedRunner {
             let latest = try await lookups()
             await query.review(latest)
             retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows)
+            if let aggregate, await aggregate.needsMaintenance(ends) {
+                try await maintain(aggregate, latest, ends, rights)
+                due = []
+            }
+            due = await aggregate?.due(among: due) ?? due
             do {
                 if !due.isEmpty || !retries.isEmpty, try await lookupWait.versions(ifSufficient: latest) != nil {
                     try await process(due, after: retries, ends, rights, checkedBy: isPrompt ? nil : tombstones)
@@ -102,8 +118,9 @@ actor DerivedRunner {
         try await tombstones?.note(partitions.offsets)
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty
-        return wasCaughtUp ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
+        let needsMaintenance = await aggregate?.needsMaintenance(ends) == true
+        wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty && !needsMaintenance
+        return wasCaughtUp ? .caughtUp(ends, dueAt: await aggregate?.dueAt(ends)) : .behind
     }
 
     /// What `unload` would free.
@@ -130,18 +147,39 @@ actor DerivedRunner {
         try await partitions.claim(indices, through: calls(with: rights))
     }
 
-    /// - Returns: The partitions that are not known to be at their end.
-    private func measureBacklog(of own: [Admin.PartitionInfo]) async -> [Int32] {
-        let offsets = await partitions.offsets
-        backlog = own.reduce(0) { sum, info in
-            sum
-                + max(
-                    0,
-                    info.lastStableOffset.rawValue
-                        - (offsets[info.partition.rawValue] ?? info.lastStableOffset).rawValue)
+    /// Keeps the groups that it has loaded, unless its claim has ended or an erasure has reached them.
+    private func claimGroups(if isWanted: Bool, _ ends: DerivedEnds, _ rights: DerivedRights) async throws {
+        let held = aggregate.take()
+        guard isWanted else { return await partitions.release() }
+        if let compacted = ends.inputs.first(where: \.isCompacted) {
+            throw DerivedTrouble(
+                .obstacle, "Topic '\(compacted.name)' is compacted now, so a total would count each version of a row.")
         }
-        return own.filter { $0.error != nil || offsets[$0.partition.rawValue] != $0.lastStableOffset }
-            .map(\.partition.rawValue)
+        let edition: String
+        do { edition = try await protection.groupEdition(ends) } catch let error where !(error is DerivedHold) {
+            aggregate = held
+            throw error
+        }
+        if let held, held.edition == edition, await partitions.offsets.count == ends.partitions.count,
+            tools.now < max(renewAt, (activeAt ?? renewAt) + Self.idleClaimRenewal)
+        {
+            aggregate = held
+            return
+        }
+        aggregate = try await AggregateClaim(
+            of: derived, partitions, ends, edition: edition, through: calls(with: rights), in: context)
+        renewAt = tools.now + Self.idleClaimRenewal
+        mark = nil
+    }
+
+    /// - Returns: The partitions that are not known to be at their end.
+    private func measureBacklog(of own: [Int32: Admin.PartitionInfo]) async -> [Int32] {
+        let offsets = await partitions.offsets
+        backlog = own.reduce(0) { sum, partition in
+            let end = partition.value.lastStableOffset
+            return sum + max(0, end.rawValue - (offsets[partition.key] ?? end).rawValue)
+        }
+        return own.filter { $1.error != nil || offsets[$0] != $1.lastStableOffset }.keys.sorted()
     }
 
     // MARK: A slice
@@ -154,7 +192,7 @@ actor DerivedRunner {
         let calls = try await calls(with: rights)
         let mark = if let mark { mark } else { try await protection.mark() }
         self.mark = mark
-        let stable = Dictionary(ends.input.partitions.map { ($0.partition.rawValue, $0.lastStableOffset) }) { $1 }
+        let stable = ends.stableOffsets
         var fetched: [PartitionSlice] = []
         for retry in retries {
             fetched.append(
@@ -167,7 +205,7 @@ actor DerivedRunner {
         }
         activeAt = tools.now
         guard !fetched.isEmpty else { return }
-        let slices = await lookupWait.cover(fetched, before: stable)
+        let slices = await lookupWait.cover(aggregate?.bounded(fetched) ?? fetched, before: stable)
         if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
             resize(to: 2 * sliceByteCount)
         }
@@ -179,24 +217,50 @@ actor DerivedRunner {
         guard try await protection.maybeAdmit(result) else { throw RoundEnd.overtaken }
         var outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
             .outputs(of: result, from: slices, stampedBy: stamper)
-        if rights.maskedFields != nil {
-            try await WithheldRecords(ends: ends, source: context.source).addDeadLetters(for: slices, to: &outputs)
-        }
+        let masked = slices.filter { rights.maskedInputs.contains(InputPartition(index: $0.index).input) }
+        try await WithheldRecords(ends: ends, source: context.source).addDeadLetters(for: masked, to: &outputs)
         for (retry, slice) in zip(retries, fetched) { retry.conclude(slice, in: &outputs, ends, at: tools.wallClock) }
-        try await commit(outputs, of: slices, through: calls) { try await self.confirm(rights, versions, mark) }
+        if let aggregate {
+            try await change(aggregate, stamper, versions, mark, ends, rights) { [outputs] means in
+                try await aggregate.add(result, with: outputs, means)
+            }
+            count(outputs, of: slices)
+        } else if !outputs.isEmpty {
+            let committed = try await pacing {
+                try await partitions.commit(outputs, through: calls) { try await self.confirm(rights, versions, mark) }
+            }
+            count(outputs, of: slices.filter { committed.contains($0.index) })
+        }
         guard !result.awaitingSchemas.isEmpty else { return }
         // The other partitions get no new fetch while this one has unread batches.
         await dropUnread()
         if outputs.isEmpty { throw DerivedTrouble(.hold, "It waits for a cluster link to copy a schema of its input.") }
     }
 
-    private func commit(
-        _ outputs: [Int32: PartitionOutput], of slices: [PartitionSlice], through calls: ApplicationCalls,
-        if confirm: @Sendable () async throws -> Void
+    private func maintain(
+        _ aggregate: AggregateClaim, _ versions: [LookupVersion], _ ends: DerivedEnds, _ rights: DerivedRights
     ) async throws {
-        guard !outputs.isEmpty else { return }
-        let committed = try await pacing { try await partitions.commit(outputs, through: calls, if: confirm) }
-        for slice in slices where committed.contains(slice.index) {
+        let mark = try await protection.mark()
+        guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
+        try await change(aggregate, stamper, versions, mark, ends, rights) { try await aggregate.maintain($0) }
+        activeAt = tools.now
+    }
+
+    /// Takes a step that changes the groups. They are of no further use if it fails.
+    private func change(
+        _ claim: AggregateClaim, _ stamper: RecordStamper, _ versions: [LookupVersion], _ mark: DerivedGuard.Mark,
+        _ ends: DerivedEnds, _ rights: DerivedRights, by step: (AggregateClaim.Means) async throws -> Void
+    ) async throws {
+        let means = AggregateClaim.Means(
+            ends: ends, arithmetic: try await query.arithmetic(ends, rights), calls: try await calls(with: rights),
+            headers: stamper.headers(ofGroup:), confirm: { try await self.confirm(rights, versions, mark) })
+        aggregate = nil
+        try await pacing { try await step(means) }
+        aggregate = claim
+    }
+
+    private func count(_ outputs: [Int32: PartitionOutput], of slices: [PartitionSlice]) {
+        for slice in slices {
             guard let output = outputs[slice.index] else { continue }
             let deadLetterCount = output.recordCount(in: derived.deadLetterTopic)
             let rowCount = output.recordCount(in: derived.topic)
@@ -206,20 +270,23 @@ actor DerivedRunner {
             }
             // A record that the query filters out is no success, and one that gives many rows is only one.
             let otherCount = max(slice.recordCount(before: output.next.offset) - deadLetterCount, 0)
-            unreported.total += deadLetterCount + min(rowCount, otherCount)
+            unreported.total += deadLetterCount + (aggregate == nil ? min(rowCount, otherCount) : otherCount)
             unreported.failed += deadLetterCount
         }
     }
 
     private func reportOutcomes() async throws {
-        guard unreported.total > 0, tools.now >= reportAt else { return }
+        let groups = await aggregate?.counts
+        guard unreported.total > 0 || groups != nil, tools.now >= reportAt else { return }
         let (total, failed) = unreported
-        let stored = try await context.rows.read { [derived] in try $0.derived.status(of: derived).outcomes }
-        if RecentOutcomes.adding(total, failed: failed, to: stored) != stored {
-            try await context.rows.changeStatus(of: derived) {
-                $0.outcomes = RecentOutcomes.adding(total, failed: failed, to: $0.outcomes)
-            }
+        let update: @Sendable (inout DerivedStatus) -> Void = { status in
+            if total > 0 { status.outcomes = RecentOutcomes.adding(total, failed: failed, to: status.outcomes) }
+            status.groups = groups
         }
+        let stored = try await context.rows.read { [derived] in try $0.derived.status(of: derived) }
+        var updated = stored
+        update(&updated)
+        if updated != stored { try await context.rows.changeStatus(of: derived, update) }
         unreported = (0, 0)
         reportAt = tools.now + Self.outcomeInterval
     }

@@ -52,6 +52,9 @@ extension DerivedTrouble {
         case let refusal as DerivedRefusal: self.init(.query, "The lake worker refuses the query: \(refusal)")
         case DerivationFault.maskedColumns: self.init(.obstacle, "\(error)")
         case let fault as DerivationFault: self.init(fault.mayPass ? .fault : .query, "\(fault)")
+        case let fault as GroupStoreFault:
+            self.init(.fault, "The lake worker cannot keep the groups on its disk: \(fault).")
+        case is GroupTable.SliceTooLarge: self.init(.fault, "The states of a slice's groups do not fit into memory.")
         case is ObjectStoreFault, is DamagedFileFault:
             self.init(.fault, "A lookup table cannot be read. \(TablePause(error).reason)")
         case let error as ClientError: self.init(.fault, Self.cause(of: error))

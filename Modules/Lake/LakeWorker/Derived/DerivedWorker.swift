@@ -20,6 +20,8 @@ package actor DerivedWorker {
         /// Set if something has changed since its last round began.
         var wokenAt: Instant?
         var task: Task<Void, Never>?
+        /// Runs the last round's `InputWatch` until the next round begins.
+        var watching: Task<Void, Never>?
 
         var dueAt: Instant { min(wokenAt ?? last.dueAt, last.dueAt) }
         /// An outage of one environment does not take a team's place in the others.
@@ -86,7 +88,7 @@ package actor DerivedWorker {
     /// Ends the rounds in progress, and leaves the partitions to the other workers at once.
     package func stop() async {
         isStopping = true
-        let tasks = [watching].compactMap(\.self) + slots.values.compactMap(\.task)
+        let tasks = [watching].compactMap(\.self) + slots.values.flatMap { [$0.task, $0.watching] }.compactMap(\.self)
         for task in tasks { task.cancel() }
         for task in tasks { await task.value }
         for slot in slots.values { await slot.rounds.close() }
@@ -155,6 +157,12 @@ package actor DerivedWorker {
         slots[derived.id]?.wokenAt = tools.now
     }
 
+    private func wake(_ id: String) {
+        guard !Task.isCancelled else { return }
+        slots[id]?.wokenAt = tools.now
+        dispatch()
+    }
+
     private func forgetCountersIfDeleted(of derived: DerivedTopic) {
         if view.desiredState[derived.id] == nil { tools.counters.withLock { $0.forget(derived) } }
     }
@@ -202,6 +210,7 @@ package actor DerivedWorker {
             }
             servedAt[slot.team] = now
             slots[id]?.wokenAt = nil
+            slots[id]?.watching.take()?.cancel()
             slots[id]?.task = tools.runtime.spawn { await self.run(slot) }
         }
     }
@@ -223,6 +232,9 @@ package actor DerivedWorker {
             let mayStay = resident.maybeAdmit(id, of: slot.team)
             let summary = await slot.rounds.run(slot.derived, among: workers, mayStayResident: mayStay)
             slots[id]?.last = summary
+            if let watch = summary.watch, !isStopping, let source = contexts[slot.derived.environment]?.source {
+                slots[id]?.watching = tools.runtime.spawn { await watch.run(in: source) { await self.wake(id) } }
+            }
             finish(id, with: summary)
         } else {
             await slot.rounds.close()
@@ -305,12 +317,12 @@ package actor DerivedWorker {
             retryConnecting(to: environment)
             let own = slots.values.filter { $0.derived.environment == environment }
             guard !own.isEmpty, let source = contexts[environment]?.source else { continue }
-            let quiet = own.filter { $0.last.mark != nil && $0.task == nil && $0.wokenAt == nil }
-            let inputs = Set(quiet.map(\.derived.definition.input.topic)).sorted()
+            let quiet = own.filter { $0.last.marks != nil && $0.task == nil && $0.wokenAt == nil }
+            let inputs = Set(quiet.flatMap(\.derived.definition.inputs).map(\.topic)).sorted()
             let learns = tools.now >= learnAt || source.outage.withLock { $0 != nil }
             if learns { learnAt = tools.now + Self.brokerRefresh }
             let marks = await learns ? source.look(at: inputs) : source.marks(of: inputs)
-            for slot in quiet where slot.last.mark != marks[slot.derived.definition.input.topic] {
+            for slot in quiet where slot.last.marks != slot.derived.definition.inputs.map({ marks[$0.topic] }) {
                 slots[slot.derived.id]?.wokenAt = tools.now
             }
             dispatch()

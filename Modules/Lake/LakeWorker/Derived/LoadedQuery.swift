@@ -21,16 +21,30 @@ internal import Text
 actor LoadedQuery: SliceQuery {
     /// What an engine is made for, and what can change without an edit.
     private struct Terms: Equatable {
-        let maskedFields: [String]?
-        let home: RowWriter.Home
+        let maskedFields: [[String]?]
+        let homes: [RowWriter.Home]
         let isInputCompacted: Bool
         let recordByteCountMax: Int
+
+        init(_ ends: DerivedEnds, _ rights: DerivedRights) {
+            maskedFields = rights.maskedFields
+            homes = ends.inputs.map(\.schemaHome)
+            isInputCompacted = ends.input.isCompacted
+            recordByteCountMax = SliceRouting.byteCountMax(in: ends.output)
+        }
+    }
+
+    private struct Engines {
+        let terms: Terms
+        let records: DerivationEngine
+        /// Only an aggregate starts it.
+        let groups: GroupProcess
     }
 
     private let derived: DerivedTopic
     private let context: DerivedContext
     private let folder: String
-    private var prepared: (engine: DerivationEngine, terms: Terms)?
+    private var prepared: Engines?
     private var lookups: LookupFiles?
     private var schemaGraces: [Int32: SchemaGrace] = [:]
 
@@ -43,34 +57,45 @@ actor LoadedQuery: SliceQuery {
     private var source: SourceCluster { context.source }
     private var tools: WorkerTools { context.tools }
 
-    var residentByteCount: Int { get async { await prepared?.engine.residentByteCount ?? 0 } }
+    var residentByteCount: Int {
+        get async {
+            guard let prepared else { return 0 }
+            return await prepared.records.residentByteCount + prepared.groups.residentByteCount
+        }
+    }
 
     func run(
         on slices: [PartitionSlice], joining versions: [LookupVersion], _ ends: DerivedEnds, _ rights: DerivedRights
     )
         async throws -> DerivedSlice
     {
-        let inputs = slices.filter { !$0.batches.isEmpty }.map(input)
+        let inputs = Dictionary(grouping: slices.filter { !$0.batches.isEmpty }.map(input)) {
+            InputPartition(index: $0.index).input
+        }
         guard !inputs.isEmpty else { return DerivedSlice() }
-        let engine = try await engine(
-            on: Terms(
-                maskedFields: rights.maskedFields, home: ends.input.schemaHome,
-                isInputCompacted: ends.input.isCompacted,
-                recordByteCountMax: SliceRouting.byteCountMax(in: ends.output)))
+        let engine = try await engines(on: Terms(ends, rights)).records
         if lookups?.mayStand(for: versions, at: tools.now) != true {
             let files = try await LookupFiles(versions, reusing: lookups, in: folder, tools)
             await engine.setLookups(files.tables)
             lookups = files
         }
-        let result = try await run(engine, on: inputs)
+        var parts: [DerivedSlice] = []
+        for (place, own) in inputs.sorted(by: { $0.key < $1.key }) {
+            parts.append(try await run(engine, on: own, ofInput: place))
+        }
+        let result = parts.dropFirst().reduce(into: parts[0]) { $0.add($1) }
         for (index, offset) in result.nextOffsets where result.awaitingSchemas.contains(index) {
-            let logEnd = ends.input.partitions[Int(index)].highWatermark
-            guard schemaGraces[index, default: SchemaGrace()].miss(at: offset, logEnd: logEnd, at: tools.wallClock),
-                let time = try await source.timeOfCopiedSchemas(for: ends.input)
+            guard let logEnd = ends.partitions[index]?.highWatermark,
+                schemaGraces[index, default: SchemaGrace()].miss(at: offset, logEnd: logEnd, at: tools.wallClock),
+                let time = try await source.timeOfCopiedSchemas(for: ends.input(ofPartition: index))
             else { continue }
             schemaGraces[index]?.linkCopiedAll(at: time)
         }
         return result
+    }
+
+    func arithmetic(_ ends: DerivedEnds, _ rights: DerivedRights) async throws -> any GroupArithmetic {
+        try await engines(on: Terms(ends, rights)).groups
     }
 
     func review(_ versions: [LookupVersion]) async { if lookups?.hasEditions(of: versions) == false { await rest() } }
@@ -78,13 +103,16 @@ actor LoadedQuery: SliceQuery {
     /// Ends DuckDB, and frees the files of the lookups.
     func rest() async {
         lookups = nil
-        await prepared?.engine.setLookups([:])
+        await prepared?.records.setLookups([:])
+        await prepared?.groups.rest()
     }
 
-    private func run(_ engine: DerivationEngine, on inputs: [InputBatches]) async throws -> DerivedSlice {
-        do throws(DerivationFault) { return try await engine.run(inputs) } catch {
+    private func run(_ engine: DerivationEngine, on inputs: [InputBatches], ofInput place: Int) async throws
+        -> DerivedSlice
+    {
+        do throws(DerivationFault) { return try await engine.run(inputs, ofStream: place) } catch {
             let widening = QueryWidening(derived: derived, context: context, duckDB: try makeDuckDB())
-            if case .outgrown(let outgrowth) = error { try await widening.follow(outgrowth) }
+            if case .outgrown(let outgrowth) = error { try await widening.follow(outgrowth, ofInput: place) }
             if case .lookupChanged(let table) = error, let columns = lookups?.tables[table]?.schema {
                 try await widening.follow(table, having: columns)
             }
@@ -101,13 +129,14 @@ actor LoadedQuery: SliceQuery {
         let waitedEnd = schemaGraces[slice.index]?.waitedEnd ?? .zero
         let waited = Array(slice.batches.prefix { $0.header.baseOffset < waitedEnd })
         var input = InputBatches(
-            partition: slice.index, batches: waited.isEmpty ? slice.batches : waited, from: slice.start.offset)
+            partition: InputPartition(index: slice.index).partition, index: slice.index,
+            batches: waited.isEmpty ? slice.batches : waited, from: slice.start.offset)
         input.hasWaitedForSchemas = !waited.isEmpty
         return input
     }
 
-    private func engine(on terms: Terms) async throws -> DerivationEngine {
-        if let prepared, prepared.terms == terms { return prepared.engine }
+    private func engines(on terms: Terms) async throws -> Engines {
+        if let prepared, prepared.terms == terms { return prepared }
         await rest()
         if tools.settings.requiresSQLSandbox, let gap = SQLSandbox.gap {
             throw DerivedTrouble(.obstacle, "The lake worker runs no SQL, because its sandbox lacks \(gap)")
@@ -115,25 +144,33 @@ actor LoadedQuery: SliceQuery {
         guard let schemaID = derived.definition.hasSchema ? derived.schemaID : 0 else {
             throw DerivedTrouble(.hold, "Its schema is not registered yet.")
         }
-        let topic = derived.definition.input.topic
-        var stream = StreamSource(topic: topic, masking: TopicMasking(of: topic, source.brokers.registry))
-        stream.maskedFields = terms.maskedFields
-        stream.home = terms.home
-        stream.declaredTypes = DeclaredTypes(derived.definition.columnTypes ?? [:])
-        stream.isCompacted = terms.isInputCompacted
+        let streams = derived.definition.inputs.enumerated().map { place, input in
+            var stream = StreamSource(
+                topic: input.topic, masking: TopicMasking(of: input.topic, source.brokers.registry))
+            stream.maskedFields = terms.maskedFields[place]
+            stream.home = terms.homes[place]
+            stream.declaredTypes = DeclaredTypes(derived.definition.columnTypes(ofInput: place))
+            stream.isCompacted = terms.isInputCompacted
+            return stream
+        }
         var limits = DerivationLimits()
         limits.memoryBytes = tools.settings[.derivedMemoryBytes]
         limits.recordByteCountMax = terms.recordByteCountMax
         let duckDB = try makeDuckDB()
-        let engine = DerivationEngine(
-            try await plan(by: duckDB), source: stream, schemaID: schemaID, duckDB: duckDB, folder: folder,
-            limits: limits
-        ) { [tools, derived] time in
+        let plan = try await plan(by: duckDB)
+        let count: @Sendable (Duration) -> Void = { [tools, derived] time in
             let nanoseconds = Int64(time / .nanoseconds(1))
             tools.counters.withLock { $0[derived].cpuNanoseconds += nanoseconds }
         }
-        prepared = (engine, terms)
-        return engine
+        let engines = Engines(
+            terms: terms,
+            records: DerivationEngine(
+                plan, sources: streams, schemaID: schemaID, duckDB: duckDB, folder: folder, limits: limits,
+                countCPUTime: count),
+            groups: GroupProcess(
+                plan, schemaID: schemaID, duckDB: duckDB, folder: folder, limits: limits, countCPUTime: count))
+        prepared = engines
+        return engines
     }
 
     private func plan(by duckDB: DuckDB) async throws -> DerivationPlan {
@@ -143,6 +180,10 @@ actor LoadedQuery: SliceQuery {
         guard analysis.definedColumns == definition.columns else {
             throw DerivedTrouble(
                 .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
+        }
+        guard analysis.aggregate?.stateTypes == definition.aggregate?.stateTypes else {
+            throw DerivedTrouble(
+                .query, "The lake worker's DuckDB keeps the query's totals in another form. Save the query again.")
         }
         return try definition.plan(for: analysis)
     }

@@ -22,16 +22,18 @@ struct QueryWidening {
     let duckDB: DuckDB
 
     /// - Throws: `RoundEnd.overtaken` once a new revision exists, and `DerivedTrouble` if the query has to stop.
-    func follow(_ outgrowth: Outgrowth) async throws -> Never {
+    func follow(_ outgrowth: Outgrowth, ofInput input: Int) async throws -> Never {
+        let inputs = derived.definition.inputs
         do {
             guard case .columns(let columns) = outgrowth.need else {
                 throw DerivedTrouble(DerivationFault.outgrown(outgrowth))
             }
-            try await widen(derived.definition.input.tableName, to: columns, for: outgrowth.record)
+            try await widen(inputs[input].tableName, to: columns, for: outgrowth.record)
         } catch let trouble as DerivedTrouble {
-            let position = DerivedStatus.Position(partition: outgrowth.partition, offset: outgrowth.offset)
+            let index = InputPartition(outgrowth.partition, ofInput: input).index
+            let position = DerivedStatus.Position(partition: index, offset: outgrowth.offset)
             try await context.rows.changeStatus(of: derived) { $0.outgrownAt = position }
-            throw trouble
+            throw inputs.count == 1 ? trouble : DerivedTrouble(trouble.kind, "\(inputs[input].topic): \(trouble.cause)")
         }
     }
 
@@ -113,8 +115,7 @@ struct QueryWidening {
             return source
         }
         var definition = derived.definition
-        definition.input = widened(definition.input)
-        definition.lookups = definition.lookups.map(widened)
+        definition.changeSources(widened)
         return definition
     }
 
@@ -142,6 +143,15 @@ struct QueryWidening {
                 .query,
                 "\(fact), so \(column) no longer fits the output's schema. Save the query again if the schema can "
                     + "take the new type. Otherwise edit it to give that column a new name, or to cast it.")
+        }
+        if let former = definition.aggregate?.stateTypes, let types = analysis.aggregate?.stateTypes {
+            guard AggregateAnalysis.canRead(former, as: types) else {
+                throw DerivedTrouble(
+                    .query,
+                    "\(fact), which the stored totals cannot follow. Save the query again, so that it reads its input "
+                        + "from the start.")
+            }
+            definition.aggregate?.stateTypes = types
         }
         _ = try definition.plan(for: analysis)
         try await passMarks(of: analysis, to: &definition)

@@ -34,13 +34,13 @@ struct SliceRouting {
     /// Of one slice. Every row repeats the subjects of its input record, which the engine's limits do not count.
     private static let headerByteCountMax = 64 << 20
 
-    private let input: String
+    private let ends: DerivedEnds
     private let output, deadLetters: Destination
     private let isKeyed, isOutputCompacted: Bool
 
     /// - Parameter isKeyed: Whether a column of the query is the key.
     init(_ ends: DerivedEnds, isKeyed: Bool) {
-        input = ends.input.name
+        self.ends = ends
         output = Destination(ends.output)
         deadLetters = Destination(ends.deadLetters)
         self.isKeyed = isKeyed
@@ -90,7 +90,7 @@ struct SliceRouting {
         for (failure, stamp) in zip(
             failures, try await stamper.makeStamps(for: failures.map { ($0.origin.record, nil) }))
         {
-            let index = failure.origin.partition
+            let index = failure.origin.index
             outputs[index]?.append(
                 letter(for: failure, adding: stamp.headers), to: deadLetters.partition(index),
                 batchByteCountMax: deadLetters.byteCountMax)
@@ -133,6 +133,7 @@ struct SliceRouting {
 
     /// A record that is too large for the dead letters would stop its partition, so its letter only says where it is.
     private func letter(for failure: FailedRecord, adding headers: [RecordHeader]) -> Record {
+        let input = ends.input(ofPartition: failure.origin.index).name
         var whole = failure.letter(from: input)
         whole.headers += headers
         guard whole.byteCountMax > deadLetters.byteCountMax else { return whole }

@@ -5,6 +5,7 @@ internal import Derivation
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
+internal import Tenancy
 
 /// Makes dead letters, without any content, for the records that brokers leave out because they cannot mask them.
 ///
@@ -41,7 +42,9 @@ struct WithheldRecords {
         let byteCountMax = SliceRouting.byteCountMax(in: ends.deadLetters)
         for slice in slices {
             guard let end = outputs[slice.index]?.next.offset else { continue }
-            let input = TopicPartition(topic: ends.input.name, partition: PartitionIndex(slice.index))
+            let input = TopicPartition(
+                topic: ends.input(ofPartition: slice.index).name,
+                partition: PartitionIndex(InputPartition(index: slice.index).partition))
             let index = PartitionIndex(slice.index % Int32(ends.deadLetters.partitions.count))
             let deadLetters = TopicPartition(topic: ends.deadLetters.name, partition: index)
             for run in try await runs(in: slice, of: input, before: end) {
@@ -62,7 +65,7 @@ struct WithheldRecords {
         var runs: [Run] = []
         var isInRun = false
         while start < end {
-            let (stored, next) = try await fetch(input, from: start)
+            let (stored, next) = try await fetch(input, of: ends.input(ofPartition: slice.index).topicID, from: start)
             for batch in stored where batch.header.baseOffset < end {
                 for offset in batch.recordOffsets(using: decompressor) where (start..<end).contains(offset) {
                     let wasInRun = exchange(&isInRun, with: !delivered.contains(offset))
@@ -77,10 +80,12 @@ struct WithheldRecords {
         return runs
     }
 
-    private func fetch(_ input: TopicPartition, from start: Offset) async throws -> ([Batch], next: Offset) {
+    private func fetch(_ input: TopicPartition, of id: TopicID, from start: Offset) async throws -> (
+        [Batch], next: Offset
+    ) {
         for _ in 0..<Self.fetchCountMax {
             let answers = await source.brokers.continuations(
-                of: [(input, ReadPosition(offset: start, epoch: .none))], in: ends.input.topicID,
+                of: [(input, ReadPosition(offset: start, epoch: .none))], in: id,
                 byteCountMax: Self.fetchByteCountMax)
             switch answers[input] {
             case .batches(let batches, let next) where next.offset > start: return (batches, next.offset)

@@ -22,6 +22,9 @@ package protocol SliceQuery: Sendable {
         on slices: [PartitionSlice], joining versions: [LookupVersion], _ ends: DerivedEnds, _ rights: DerivedRights
     ) async throws -> DerivedSlice
 
+    /// For an aggregate. It needs no lookups.
+    func arithmetic(_ ends: DerivedEnds, _ rights: DerivedRights) async throws -> any GroupArithmetic
+
     /// Drops the loaded lookups if an erasure or a mask has changed one.
     func review(_ versions: [LookupVersion]) async
 

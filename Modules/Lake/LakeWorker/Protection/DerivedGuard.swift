@@ -61,6 +61,17 @@ actor DerivedGuard {
         return mark
     }
 
+    /// A text that changes whenever an erasure may have removed groups from an aggregate's topics.
+    ///
+    /// - Throws: `DerivedHold` while an erasure works on them.
+    func groupEdition(_ ends: DerivedEnds) async throws -> String {
+        guard ends.hasPersonalGroups else { return "" }
+        let ids = derived.restoredTopics.compactMap { derived.writtenIDs[$0] }
+        let traces = try await source.brokers.erasureOrders(.lakeSearch).history.filter { ids.contains($0.topicID) }
+        guard !traces.contains(where: \.isRunning) else { throw DerivedHold(reason: "It waits for an erasure.") }
+        return traces.isEmpty ? "" : fingerprint(of: Set(traces.map(\.id)).sorted().joined(separator: ",").utf8)
+    }
+
     /// Call it after a fetch, and before the lookups' heads are read.
     ///
     /// - Returns: Nil if the batches have to be fetched again, because an order has begun or ended.

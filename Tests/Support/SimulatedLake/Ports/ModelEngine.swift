@@ -25,6 +25,10 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
             on slices: [PartitionSlice], joining versions: [LookupVersion], _ ends: DerivedEnds, _ rights: DerivedRights
         ) async throws -> DerivedSlice { try await engine.run(derived, on: slices) }
 
+        func arithmetic(_ ends: DerivedEnds, _ rights: DerivedRights) -> any GroupArithmetic {
+            preconditionFailure("\(derived.id) is no aggregate")
+        }
+
         func review(_ versions: [LookupVersion]) {}
         func rest() { engine.loaded.remove(derived.id) }
     }

@@ -100,7 +100,7 @@ final class Shop {
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
         let schemas = [Self.orders: columns, Self.customers: customerColumns]
         let query = try await DerivedQuery(parsing: text, by: duckDB, limits: limits)
-        let analysis = try await query.analyze(stream: Self.orders, schemas: schemas)
+        let analysis = try await query.analyze(streams: [Self.orders], schemas: schemas)
         return try DerivationPlan(analysis, schemas: schemas, key: key, format: format, present: present)
     }
 
@@ -108,7 +108,7 @@ final class Shop {
         -> DerivationEngine
     {
         DerivationEngine(
-            plan, source: source, schemaID: 7, duckDB: duckDB, folder: folder, limits: limits,
+            plan, sources: [source], schemaID: 7, duckDB: duckDB, folder: folder, limits: limits,
             countCPUTime: countCPUTime)
     }
 }

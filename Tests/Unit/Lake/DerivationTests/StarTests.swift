@@ -12,7 +12,7 @@ import Testing
             timeoutMilliseconds: 120_000, memoryBytes: 128 << 20, threadCount: 1, rowCountMax: 1, byteCountMax: 1 << 20)
         let schema = try await Shop().source.columns(sampling: [])
         return try await DerivedQuery(parsing: text, by: DuckDB(setting: installedDuckDB), limits: limits).analyze(
-            stream: Shop.orders, schemas: [Shop.orders: schema, Shop.customers: schema],
+            streams: [Shop.orders], schemas: [Shop.orders: schema, Shop.customers: schema],
             starOmitsMetadata: starOmitsMetadata
         ).columns.map(\.name)
     }

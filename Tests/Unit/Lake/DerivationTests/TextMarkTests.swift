@@ -23,7 +23,7 @@ import Text
     private func columns(after text: String, format: SchemaFormat) async throws -> IcebergSchema {
         let schemas = [Shop.orders: try await Shop(fields: Self.fields).source.columns(sampling: [])]
         let query = try await DerivedQuery(parsing: text, by: DuckDB(setting: installedDuckDB), limits: Self.limits)
-        let analysis = try await query.analyze(stream: Shop.orders, schemas: schemas)
+        let analysis = try await query.analyze(streams: [Shop.orders], schemas: schemas)
         let plan = try DerivationPlan(analysis, schemas: schemas, key: nil, format: format, present: nil)
         let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: [:])
         let output = try Shop(fields: nil)
@@ -97,7 +97,7 @@ import Text
         let input = InputBatches(records.map { SharedBytes($0) })
         let schemas = [Shop.orders: try await Shop(fields: nil).source.columns(sampling: [input])]
         let query = try await DerivedQuery(parsing: text, by: DuckDB(setting: installedDuckDB), limits: Self.limits)
-        let analysis = try await query.analyze(stream: Shop.orders, schemas: schemas)
+        let analysis = try await query.analyze(streams: [Shop.orders], schemas: schemas)
         let plan = try DerivationPlan(analysis, schemas: schemas, key: nil, format: format, present: nil)
         return (plan, FieldDocumentation(query: text, analysis, schemas: schemas, tags: [:]))
     }

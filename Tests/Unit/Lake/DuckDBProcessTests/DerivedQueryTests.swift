@@ -22,7 +22,7 @@ struct DerivedQueryTests {
 
     private func analyze(_ text: String) async throws -> DerivedAnalysis {
         let query = try await DerivedQuery(parsing: text, by: Fixture().duckDB, limits: Fixture.limits)
-        return try await query.analyze(stream: query.stream(), schemas: Self.schemas)
+        return try await query.analyze(streams: query.streams(), schemas: Self.schemas)
     }
 
     private func names(_ fields: Set<SourceField>) -> String {
@@ -32,7 +32,7 @@ struct DerivedQueryTests {
     @Test(
         "a query that looks at several records at once is refused with the reason",
         arguments: [
-            ("SELECT geomean(id) FROM s.o", .aggregate), ("SELECT id FROM s.o GROUP BY ALL", .aggregate),
+            ("SELECT geomean(id) FROM s.o", .aggregate), ("FROM (SELECT id FROM s.o GROUP BY ALL)", .aggregate),
             ("SELECT (SELECT max(id)) FROM s.o", .aggregate),
             ("FROM s.o PIVOT (count(*) FOR id IN (1))", .aggregate),
             ("SELECT 1 + lag(id) OVER () FROM s.o", .window), ("FROM (SELECT DISTINCT id FROM s.o)", .distinct),

@@ -30,13 +30,13 @@ struct QueryOperationsTests {
 
     private func meansTheSame(_ text: String, from former: IcebergType, to wider: IcebergType) async throws -> Bool {
         let query = try await DerivedQuery(parsing: text, by: Fixture().duckDB, limits: Fixture.limits)
-        let stream = try query.stream()
+        let stream = try query.streams()[0]
         func operations(on type: IcebergType) async throws -> QueryOperations {
             let schema = IcebergSchema(fields: [
                 IcebergField(id: 1, name: "a", type: type), IcebergField(id: 2, name: "b", type: type),
                 IcebergField(id: 3, name: "name", type: .string),
             ])
-            return try await query.analyze(stream: stream, schemas: [stream: schema]).operations
+            return try await query.analyze(streams: [stream], schemas: [stream: schema]).operations
         }
         return try await operations(on: wider).meanTheSame(as: operations(on: former))
     }

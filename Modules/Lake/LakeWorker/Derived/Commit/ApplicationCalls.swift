@@ -61,12 +61,21 @@ package struct ApplicationCalls: Sendable {
         }
     }
 
-    func add(_ offset: RunOffset, of partition: TopicPartition, in group: String, as writer: Writer) async throws {
-        let request = TxnOffsetCommitRequest(
-            adding: [partition: offset.position.offset], epoch: offset.position.epoch, metadata: offset.metadata,
-            of: group, to: writer.transactionalID, by: writer.producer)
-        try await call(request, version: 5, at: .groupCoordinator(group)) {
-            $0.topics.first?.partitions.first?.errorCode
+    func add(_ offsets: [TopicPartition: RunOffset], in group: String, as writer: Writer) async throws {
+        var request = TxnOffsetCommitRequest(
+            adding: offsets.mapValues(\.position.offset), of: group, to: writer.transactionalID, by: writer.producer)
+        for (place, topic) in request.topics.enumerated() {
+            request.topics[place].partitions = topic.partitions.map { partition in
+                var partition = partition
+                let offset = offsets[TopicPartition(topic: topic.name, partition: .init(partition.partitionIndex))]
+                partition.committedLeaderEpoch = (offset?.position.epoch ?? .none).rawValue
+                partition.committedMetadata = offset?.metadata
+                return partition
+            }
+        }
+        try await call(request, version: 5, at: .groupCoordinator(group)) { response in
+            let codes = response.topics.flatMap(\.partitions).map(\.errorCode)
+            return codes.count < offsets.count ? nil : codes.first { $0 != 0 } ?? 0
         }
     }
 
@@ -99,8 +108,33 @@ package struct ApplicationCalls: Sendable {
         return found >= .zero ? found : end
     }
 
-    private func listOffset(at place: OffsetPlace, of partition: TopicPartition) async throws -> Offset {
-        let request = ListOffsetsRequest(of: [partition], at: place.timestamp, readsCommitted: true)
+    /// Visits all committed batches that a partition has now, after waiting for its open transactions.
+    func read(_ partition: TopicPartition, of topic: TopicID, _ visit: ([Batch]) async throws -> Void) async throws {
+        let end = try await listOffset(at: .latest, of: partition, readsCommitted: false)
+        var position = ReadPosition(offset: try await listOffset(at: .earliest, of: partition), epoch: .none)
+        var movedAt = runtime.now
+        while position.offset < end {
+            try Task.checkCancellation()
+            let answers = await brokers.continuations(of: [(partition, position)], in: topic, byteCountMax: 4 << 20)
+            switch answers[partition] {
+            case .batches(let batches, let next) where next.offset > position.offset:
+                try await visit(batches)
+                (position, movedAt) = (next, runtime.now)
+            case .refused(let error) where !error.isRetriable: throw error
+            default:
+                guard runtime.now < movedAt + Self.patience else {
+                    throw DerivedTrouble(
+                        .fault, "The brokers do not deliver offset \(position.offset) of \(partition).")
+                }
+                try await runtime.sleep(milliseconds: 50)
+            }
+        }
+    }
+
+    private func listOffset(at place: OffsetPlace, of partition: TopicPartition, readsCommitted: Bool = true)
+        async throws -> Offset
+    {
+        let request = ListOffsetsRequest(of: [partition], at: place.timestamp, readsCommitted: readsCommitted)
         let response = try await call(request, version: 7, at: .leader(partition)) {
             $0.topics.first?.partitions.first?.errorCode
         }

@@ -6,6 +6,7 @@ package import RecordBatch
 
 /// The fetched batches of one input partition that are not processed yet.
 package struct PartitionSlice: Sendable {
+    /// An `InputPartition.index`.
     package let index: Int32
     package private(set) var start: ReadPosition
     /// The first may begin before `start`. There are none if the log has only markers and aborted records here.
@@ -29,6 +30,14 @@ package struct PartitionSlice: Sendable {
                 min(offset, batch.header.nextOffset).rawValue - max(start.offset, batch.header.baseOffset).rawValue
             return sum + min(max(span, 0), Int64(batch.header.recordCount))
         }
+    }
+
+    /// The slice without the batches from an offset on, which is where a batch or a marker ends.
+    func ending(at offset: Offset) -> Self {
+        guard start.offset < offset, batches.contains(where: { $0.header.baseOffset >= offset }) else { return self }
+        let kept = batches.filter { $0.header.baseOffset < offset }
+        let end = max(offset, kept.last?.header.nextOffset ?? offset)
+        return Self(index: index, start: start, batches: kept, end: ReadPosition(offset: end, epoch: .none))
     }
 
     /// Nil if nothing follows the position.

@@ -103,7 +103,7 @@ struct DerivedPlanner: SubjectService {
         let states = try await store.read { [tables = query.tables] rows in
             try tables.filter { try QueriedState.named($0.description, in: request.cluster.name, rows) != nil }
         }
-        let stream = try query.stream(isLookup: states.contains)
+        let stream = try query.streams(isLookup: states.contains)[0]
         guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
         let input = try await input(streamed, for: request)
         var schemas = [stream: try await input.source.columns(sampling: input.sample.outgrown + input.sample.parts)]
@@ -164,7 +164,7 @@ struct DerivedPlanner: SubjectService {
         for (name, source) in named { tables[name] = schemas[name].map { .init(topic: source.topic.name, schema: $0) } }
         try await ColumnRefusals(tables: tables, coversCiphertext: false).require(query.columnCheck, limits: limits)
         do throws(DerivedRefusal) {
-            return try await query.analyze(stream: stream, schemas: schemas)
+            return try await query.analyze(streams: [stream], schemas: schemas)
         } catch {
             guard case .invalid(let cause) = error else { throw error }
             for (name, source) in named where source.isMasked || name != stream {

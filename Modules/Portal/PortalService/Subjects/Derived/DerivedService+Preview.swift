@@ -64,7 +64,7 @@ extension DerivedService {
         limits.outputByteCountMax = Self.previewByteCountMax
         limits.turn = min(clock.duration(of: .trial), (slot.end - clock.uptime) / 2)
         let engine = DerivationEngine(
-            bound.plan, source: bound.input.source, schemaID: 0, duckDB: slot.duckDB,
+            bound.plan, sources: [bound.input.source], schemaID: 0, duckDB: slot.duckDB,
             folder: try planner.lakeService.requireAccess().dataDirectory, limits: limits)
         let lent = try await bound.lookups.lend(by: QueryPlan(), for: loan)
         await bound.lookups.meter(lent)

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Derivation
+internal import MyelinClient
+internal import Primitives
+internal import RecordBatch
+internal import ServiceSettings
+internal import Settings
+internal import Synchronization
+internal import Tenancy
+
+/// The groups of an aggregate, for as long as this worker holds the claim on its partitions.
+///
+/// Rows are written only when all inputs are read up to ends that they had at one moment. A backlog changes only the
+/// states, because sales that are read before their deliveries would give stocks that never were.
+///
+/// After any error the claim is over, and the next one loads the groups again. Calls must not overlap.
+/// - SeeAlso: docs/contributing/decisions/0097-aggregates.md
+actor AggregateClaim {
+    /// What a step needs to commit its records.
+    struct Means: Sendable {
+        let ends: DerivedEnds
+        let arithmetic: any GroupArithmetic
+        let calls: ApplicationCalls
+        /// For the records with a group's key.
+        let headers: @Sendable (SharedBytes) -> [RecordHeader]
+        let confirm: @Sendable () async throws -> Void
+    }
+
+    /// A lookup by key fetches one batch of the output.
+    private static let rowBatchByteCount = 64 << 10
+    /// An erased group stays on the worker's disk until the next round.
+    private static let erasureReview = Duration.seconds(5)
+    private static let expiryIntervals = Duration.seconds(1)...Duration.seconds(3_600)
+
+    let edition: String
+    private let derived: DerivedTopic
+    private let context: DerivedContext
+    private let partitions: DerivedPartitions
+    private let table: GroupTable
+    private var checkpoint: GroupCheckpoint
+    /// The last one that this claim has committed.
+    private var committed: GroupCheckpoint?
+    /// Set during a backlog: the ends at which rows are written next.
+    private var goal: [Int32: Offset]?
+    /// When expired groups are deleted next; nil if they never expire.
+    private var expireAt: Instant?
+    private var isExpiring = false
+
+    private var tools: WorkerTools { context.tools }
+
+    /// Fences the previous worker, and loads what that has committed.
+    ///
+    /// - Parameter edition: The present `DerivedGuard.groupEdition`.
+    init(
+        of derived: DerivedTopic, _ partitions: DerivedPartitions, _ ends: DerivedEnds, edition: String,
+        through calls: ApplicationCalls, in context: DerivedContext
+    ) async throws {
+        guard let state = ends.state else { preconditionFailure("\(derived.id) is no aggregate") }
+        let table = try GroupTable()
+        checkpoint = try await partitions.claimAll(ends.partitions.keys.sorted(), through: calls) { status in
+            var stored: SharedBytes?
+            try await calls.read(Self.partition(of: state), of: state.topicID) {
+                stored = try await table.load(states: $0) ?? stored
+            }
+            let checkpoint = try await GroupCheckpoint(
+                resuming: derived, from: stored, found: table.summary, edition: edition,
+                hasBegun: !status.begunPartitions.isEmpty)
+            try await calls.read(Self.partition(of: ends.output), of: ends.output.topicID) {
+                try await table.load(rows: $0)
+            }
+            return checkpoint
+        }
+        self.table = table
+        self.derived = derived
+        self.context = context
+        self.partitions = partitions
+        self.edition = edition
+        goal = ends.stableOffsets
+        expireAt = derived.definition.aggregate?.expiry.map { _ in context.tools.now }
+    }
+
+    var counts: DerivedStatus.Groups {
+        DerivedStatus.Groups(count: committed?.groups.count ?? 0, skippedRowCount: checkpoint.skippedRowCount)
+    }
+
+    /// When it needs a round although no record comes.
+    func dueAt(_ ends: DerivedEnds) -> Instant? {
+        [expireAt, ends.hasPersonalGroups ? tools.now + Self.erasureReview : nil].compactMap(\.self).min()
+    }
+
+    // MARK: Steps without input
+
+    /// Whether `maintain` has to come before further input.
+    func needsMaintenance(_ ends: DerivedEnds) async -> Bool {
+        // A partition that has been truncated would never reach its former end.
+        for (index, info) in ends.partitions
+        where info.error == nil && goal?[index].map({ $0 > info.highWatermark }) == true {
+            goal?[index] = info.highWatermark
+        }
+        if let goal, Self.reach(await partitions.positions, goal) { self.goal = nil }
+        let isStale = await table.isStale
+        return checkpoint.isClearing || isStale && goal == nil || expireAt.map { $0 <= tools.now } == true
+    }
+
+    /// Deletes or publishes the next page of groups.
+    func maintain(_ means: Means) async throws {
+        var changes: GroupChanges
+        if checkpoint.isClearing {
+            let page = try await table.drop(before: nil)
+            changes = page.changes
+            if page.isDone {
+                checkpoint.isClearing = false
+                let initial = [try await means.arithmetic.initialGroups()]
+                changes.states += try await table.add(initial, after: nil, publishes: false, by: means.arithmetic)
+                    .changes.states
+            }
+        } else if let expiry = derived.definition.aggregate?.expiry, expireAt.map({ $0 <= tools.now }) == true,
+            await !table.isPublishing
+        {
+            changes = try await expire(expiry)
+        } else {
+            changes = try await table.publish(by: means.arithmetic)
+        }
+        try await commit(changes, [:], means)
+    }
+
+    private func expire(_ expiry: DerivedAggregate.Expiry) async throws -> GroupChanges {
+        if !isExpiring {
+            let time = tools.runtime.expiryTime.advanced(byMilliseconds: -expiry.milliseconds)
+            checkpoint.horizon = max(checkpoint.horizon ?? time, time)
+            checkpoint.timePlace = derived.definition.aggregate?.keyColumns.firstIndex(of: expiry.column)
+        }
+        guard let horizon else { preconditionFailure("\(derived.id) expires by a column that is not in its key") }
+        let page = try await table.drop(before: horizon)
+        isExpiring = !page.isDone
+        let interval = Duration.milliseconds(expiry.milliseconds / 10)
+        if page.isDone {
+            expireAt = tools.now + min(max(interval, Self.expiryIntervals.lowerBound), Self.expiryIntervals.upperBound)
+        }
+        return page.changes
+    }
+
+    private var horizon: GroupHorizon? {
+        guard let time = checkpoint.horizon, let place = checkpoint.timePlace else { return nil }
+        return GroupHorizon(place: place, time: time)
+    }
+
+    // MARK: Slices
+
+    /// The partitions to read next, among those that have new records.
+    func due(among indices: [Int32]) async -> [Int32] {
+        guard let goal else { return indices }
+        let offsets = await partitions.offsets
+        return indices.filter { offsets[$0, default: .zero] < goal[$0, default: .zero] }
+    }
+
+    /// During a backlog, no input gets ahead of the others.
+    func bounded(_ slices: [PartitionSlice]) -> [PartitionSlice] {
+        slices.map { slice in goal?[slice.index].map(slice.ending) ?? slice }
+    }
+
+    /// Merges a slice into the groups, and commits them with its dead letters and offsets.
+    func add(_ slice: DerivedSlice, with outputs: [Int32: PartitionOutput], _ means: Means) async throws {
+        let target = goal ?? means.ends.stableOffsets
+        let hasReached = Self.reach(await partitions.positions.merging(outputs.mapValues(\.next)) { $1 }, target)
+        let publishes = await !table.isStale && hasReached
+        goal = hasReached ? nil : target
+        let (changes, skippedCount) = try await table.add(
+            slice.partialGroups, after: horizon, publishes: publishes, by: means.arithmetic)
+        checkpoint.skippedRowCount += skippedCount
+        let (count, countMax) = (await table.summary.count, tools.settings[.derivedGroupCountMax])
+        guard count <= max(countMax, committed?.groups.count ?? 0) else {
+            throw DerivedTrouble(
+                .query,
+                "It stopped at its limit of \(countMax) groups. Edit it to expire groups with --keep, group by fewer "
+                    + "values in another derived topic, or run it in Flink: myelin flink script \(derived.topic)")
+        }
+        try await commit(changes, outputs, means)
+    }
+
+    // MARK: Committing
+
+    private func commit(_ changes: GroupChanges, _ outputs: [Int32: PartitionOutput], _ means: Means) async throws {
+        checkpoint.groups = await table.summary
+        checkpoint.positions = await partitions.positions.merging(outputs.mapValues(\.next)) { $1 }
+        guard checkpoint != committed || !changes.rows.isEmpty || !changes.states.isEmpty || !outputs.isEmpty,
+            let state = means.ends.state
+        else { return }
+        let (output, now) = (means.ends.output, tools.wallClock)
+        let states = GroupChanges.batches(
+            of: changes.states + [try checkpoint.change], at: now, byteCountMax: SliceRouting.byteCountMax(in: state),
+            headers: means.headers)
+        let rows = GroupChanges.batches(
+            of: changes.rows, at: now, byteCountMax: min(Self.rowBatchByteCount, SliceRouting.byteCountMax(in: output)),
+            headers: means.headers)
+        try await partitions.commitAll(
+            outputs, with: [Self.partition(of: state): states, Self.partition(of: output): rows], through: means.calls,
+            if: means.confirm)
+        tools.counters.withLock { $0[derived].recordCount += Int64(changes.rows.count) }
+        // From now on, a state topic without a checkpoint has lost it.
+        if exchange(&committed, with: checkpoint) == nil {
+            try await context.rows.changeStatus(of: derived) { $0.begunPartitions = [0] }
+        }
+    }
+
+    /// A key stays in its partition even if somebody adds others, so its records keep their order.
+    private static func partition(of topic: Admin.TopicDescription) -> TopicPartition {
+        TopicPartition(topic: topic.name, partition: PartitionIndex(0))
+    }
+
+    private static func reach(_ positions: [Int32: ReadPosition], _ ends: [Int32: Offset]) -> Bool {
+        ends.allSatisfy { positions[$0.key]?.offset ?? .zero >= $0.value }
+    }
+}
