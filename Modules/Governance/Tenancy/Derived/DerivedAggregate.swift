@@ -25,6 +25,8 @@ public struct DerivedAggregate: Codable, Hashable, Sendable {
     /// One for each value of a group's state.
     public var stateTypes: [String]
     public var expiry: Expiry?
+    /// Whether its team has declared that the totals are about no person, so that erasures may leave them.
+    public var isAnonymous = false
 
     public init(keyColumns: [String], partialText: String, stateTypes: [String]) {
         self.keyColumns = keyColumns

@@ -65,6 +65,12 @@ public struct DerivedStatus: Row, Hashable {
             self.partition = partition
             self.offset = offset.rawValue
         }
+
+        /// The same with the partition's own number; nil if the record is in another input.
+        public func within(input: Int) -> Position? {
+            let own = InputPartition(index: partition)
+            return own.input == input ? Position(partition: own.partition, offset: Offset(offset)) : nil
+        }
     }
 
     private static let jumpCountMax = 10

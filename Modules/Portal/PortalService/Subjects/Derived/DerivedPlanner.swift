@@ -20,9 +20,12 @@ struct BoundQuery: Sendable {
     let analysis: DerivedAnalysis
     let protection: DerivedProtectionService.Plan
     let plan: DerivationPlan
-    let input: BoundInput
+    /// In the order of the definition's. Only an aggregate has several.
+    let inputs: [BoundInput]
     let lookups: QueryTables
     let unspelledNames: UnspelledNames
+
+    var input: BoundInput { inputs[0] }
 }
 
 struct BoundInput: Sendable {
@@ -32,6 +35,9 @@ struct BoundInput: Sendable {
     let source: StreamSource
     /// The types that its table declares.
     let columnTypes: [String: String]?
+
+    /// The records that its columns have to hold.
+    var evidence: [InputBatches] { sample.outgrown + sample.parts }
 }
 
 /// Finds out what a query reads and gives, for a preview, a new derived topic or an edit.
@@ -44,6 +50,11 @@ struct DerivedPlanner: SubjectService {
         let output: String
         let cluster: ClusterEnvironment
         let account: Account
+        /// The derived topic that is being edited.
+        var present: DerivedTopic?
+        /// As in a `DerivedEdit`.
+        var keep: String?
+        var anonymous: Bool?
     }
 
     private static let lookupCountMax = 8
@@ -72,50 +83,65 @@ struct DerivedPlanner: SubjectService {
     }
 
     /// What the names stand for, once the cluster has confirmed the topics' protection.
-    func sources(_ tables: [TableName], for request: Request) async throws -> [TableName: NamedSource] {
-        let look: @Sendable (StoredRows) throws -> [NamedSource] = { rows in
-            try tables.map { table in
+    ///
+    /// - Returns: Also those of the names that mean a current state.
+    func sources(_ tables: [TableName], for request: Request) async throws
+        -> (named: [TableName: NamedSource], states: Set<TableName>)
+    {
+        let look: @Sendable (StoredRows) throws -> (named: [TableName: NamedSource], states: Set<TableName>) = { rows in
+            var named: [TableName: NamedSource] = [:]
+            var states: Set<TableName> = []
+            for table in tables {
                 let name = table.description
                 let isState = try QueriedState.named(name, in: request.cluster.name, rows) != nil
                 let source = try rows.derived.source(
                     named: (isState ? QueriedState.baseName(of: name) : nil) ?? name, for: request.tenant,
                     in: request.cluster.name, at: rows.now)
                 guard source.right != nil else { throw TableDenied(topic: source.topic) }
-                return source
+                named[table] = source
+                if isState { states.insert(table) }
             }
+            return (named, states)
         }
-        try await recordService.confirm(store.read(look).map(\.topic.name), in: request.cluster)
-        return Dictionary(uniqueKeysWithValues: zip(tables, try await store.read(look)))
+        try await recordService.confirm(store.read(look).named.values.map(\.topic.name).sorted(), in: request.cluster)
+        return try await store.read(look)
     }
 
     private func bind(_ request: Request, during slot: QuerySlot) async throws -> BoundQuery {
         let text = String(request.query.trimmingPrefix("\u{feff}"))
         let limits = slot.limits(rowCountMax: 1, byteCountMax: SQLService.answerByteCountMax)
         let query = try await DerivedQuery(parsing: text, by: slot.duckDB, limits: limits)
-        guard query.tables.count <= Self.lookupCountMax + 1 else {
-            throw DerivedRefusal.invalid("a derived topic reads one topic and at most \(Self.lookupCountMax) tables")
-        }
+        let inputCountMax = query.isAggregate ? DerivedAggregate.inputCountMax : 1
+        let tooMany = DerivedRefusal.invalid(
+            "a derived topic reads one topic, or an aggregate up to \(DerivedAggregate.inputCountMax), and joins at "
+                + "most \(Self.lookupCountMax) tables")
+        guard query.tables.count <= Self.lookupCountMax + inputCountMax else { throw tooMany }
         for name in query.tables.map(\.description) {
             try await provisioner.catalog(name, in: request.cluster)
             if let base = QueriedState.baseName(of: name) { try await provisioner.catalog(base, in: request.cluster) }
         }
-        let named = try await sources(query.tables, for: request)
-        let states = try await store.read { [tables = query.tables] rows in
-            try tables.filter { try QueriedState.named($0.description, in: request.cluster.name, rows) != nil }
+        let (named, states) = try await sources(query.tables, for: request)
+        let streams = try Self.ordered(query.streams(isLookup: states.contains), named, for: request)
+        guard streams.count <= inputCountMax, states.count <= Self.lookupCountMax else { throw tooMany }
+        var inputs: [BoundInput] = []
+        var schemas: [TableName: IcebergSchema] = [:]
+        for (place, stream) in streams.enumerated() {
+            guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
+            let input = try await input(streamed, at: place, isAggregated: query.isAggregate, for: request)
+            inputs.append(input)
+            schemas[stream] = try await input.source.columns(sampling: input.evidence)
         }
-        let stream = try query.streams(isLookup: states.contains)[0]
-        guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
-        let input = try await input(streamed, for: request)
-        var schemas = [stream: try await input.source.columns(sampling: input.sample.outgrown + input.sample.parts)]
         let lookups = try await sqlService.states(
-            query.tables.filter { $0 != stream }, during: slot, in: request.cluster, for: request.account)
+            query.tables.filter(states.contains), during: slot, in: request.cluster, for: request.account)
         schemas.merge(lookups.schemas) { $1 }
         schemas = schemas.mapValues(query.valueAliases.hidingColumns)
-        let analysis = try await analysis(of: query, stream: stream, schemas: schemas, named, limits)
+        let analysis = try await analysis(of: query, streams: streams, schemas: schemas, named, limits)
         let key = request.key?.isEmpty == true ? nil : request.key
-        if analysis.selectsAllFields, schemas[stream]?.fields.allSatisfy({ OwnColumn($0) != nil }) == true {
+        if analysis.selectsAllFields,
+            let empty = streams.first(where: { schemas[$0]?.fields.allSatisfy { OwnColumn($0) != nil } == true })
+        {
             throw DerivedRefusal.invalid(
-                "* means the fields of the records, and the latest ones of \(stream) have none. Send a record first, "
+                "* means the fields of the records, and the latest ones of \(empty) have none. Send a record first, "
                     + "or select _value")
         }
         func source(_ table: TableName) throws -> DerivedSource {
@@ -124,18 +150,19 @@ struct DerivedPlanner: SubjectService {
             }
             return DerivedSource(table: table.description, topic: topic.name, topicID: id, schema: schema.json.text)
         }
-        let registry = input.sample.masking.registry ?? RegistryImage()
+        let registry = inputs[inputs.count - 1].sample.masking.registry ?? RegistryImage()
         let ciphertext = try await WorkLane.run { [schemas] budget in
             let topics = named.mapValues(\.topic.name)
             let found = PassedCiphertext(analysis, schemas: schemas, topics: topics, registry, budget)
             try budget.require()
             return found
         }
-        let present = try await store.read { try $0.derived.writer(of: request.output, in: request.cluster.name) }
-        let format = try format(after: present?.definition, reading: input, passing: ciphertext)
-        let plan = try DerivationPlan(
-            analysis, schemas: schemas, key: key, format: format, present: present?.definition.schema)
-        try input.source.requireExactValues(of: input.sample.outgrown + input.sample.parts, in: plan)
+        let present = request.present?.definition
+        let format = try format(after: present, reading: inputs, passing: ciphertext)
+        let plan = try DerivationPlan(analysis, schemas: schemas, key: key, format: format, present: present?.schema)
+        for (place, input) in inputs.enumerated() {
+            try input.source.requireExactValues(of: input.evidence, in: plan.reading(stream: place))
+        }
         if let column = analysis.columns.first(where: { $0.typeName.contains("TIMESTAMP_NS") }) {
             throw DerivedRefusal.invalid(
                 "the output would keep only the microseconds of '\(column.name)'; cast it to TIMESTAMP or VARCHAR")
@@ -143,56 +170,83 @@ struct DerivedPlanner: SubjectService {
         let documentation = FieldDocumentation(query: text, analysis, schemas: schemas, tags: ciphertext.tags)
         let schema = try plan.schema(forTopic: request.output, documentation)
         var definition = DerivedDefinition(
-            query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
+            query: text, key: key, input: try source(streams[0]), lookups: try analysis.lookups.map(source),
             columns: analysis.definedColumns, schema: schema ?? "")
         definition.schemaType = format == .avro ? nil : format?.rawValue
-        definition.columnTypes = input.columnTypes
+        definition.columnTypes = inputs[0].columnTypes
+        let further = try zip(streams, inputs).dropFirst().map { stream, input in
+            var source = try source(stream)
+            source.columnTypes = input.columnTypes
+            return source
+        }
+        definition.furtherInputs = further.isEmpty ? nil : further
+        definition.aggregate = try DerivedAggregate(analysis, for: request)
         definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
         let protection = try await derivedProtection.plan(
             definition, analysis, for: request.output, in: request.cluster)
         return BoundQuery(
-            definition: definition, analysis: analysis, protection: protection, plan: plan, input: input,
+            definition: definition, analysis: analysis, protection: protection, plan: plan, inputs: inputs,
             lookups: lookups, unspelledNames: UnspelledNames(in: definition, reading: schemas.values))
     }
 
+    /// An edit keeps the order of the inputs under any of their names, because positions are stored by that order.
+    private static func ordered(_ streams: [TableName], _ named: [TableName: NamedSource], for request: Request)
+        throws(DerivedRefusal) -> [TableName]
+    {
+        var byTopic: [String: TableName] = [:]
+        for stream in streams {
+            guard let other = byTopic.updateValue(stream, forKey: named[stream]?.topic.name ?? "") else { continue }
+            throw .invalid("\(other) and \(stream) are the same topic. Write one of the two names in both places")
+        }
+        let known = request.present?.definition.inputs.compactMap { byTopic[$0.topic] } ?? []
+        return known + streams.filter { !known.contains($0) }
+    }
+
     private func analysis(
-        of query: DerivedQuery, stream: TableName, schemas: [TableName: IcebergSchema],
+        of query: DerivedQuery, streams: [TableName], schemas: [TableName: IcebergSchema],
         _ named: [TableName: NamedSource], _ limits: QueryLimits
     ) async throws -> DerivedAnalysis {
         var tables: [TableName: ColumnRefusals.Table] = [:]
         for (name, source) in named { tables[name] = schemas[name].map { .init(topic: source.topic.name, schema: $0) } }
         try await ColumnRefusals(tables: tables, coversCiphertext: false).require(query.columnCheck, limits: limits)
         do throws(DerivedRefusal) {
-            return try await query.analyze(streams: [stream], schemas: schemas)
+            return try await query.analyze(streams: streams, schemas: schemas)
         } catch {
             guard case .invalid(let cause) = error else { throw error }
-            for (name, source) in named where source.isMasked || name != stream {
+            for (name, source) in named where source.isMasked || query.isAggregate || !streams.contains(name) {
                 let topic = source.topic
                 guard let mask = ColumnRefusals.mask(among: topic.maskedFields, missedIn: cause) else { continue }
                 let remedy =
-                    name == stream
-                    ? "the team's grant is a masked one. Leave the field out, or request a full grant for the team"
-                    : "no lookup table has a masked field. Leave the field out, or take it from the input"
+                    if query.isAggregate {
+                        "an aggregate reads no masked field, even with a full grant. Leave the field out"
+                    } else if streams.contains(name) {
+                        "the team's grant is a masked one. Leave the field out, or request a full grant for the team"
+                    } else {
+                        "no lookup table has a masked field. Leave the field out, or take it from the input"
+                    }
                 throw DerivedRefusal.invalid("'\(mask)' is masked in '\(topic.name)', and \(remedy). \(cause)")
             }
             throw error
         }
     }
 
-    /// An output keeps its format, and a new one gets that of its input.
+    /// An output keeps its format, and a new one gets that of its inputs, or plain JSON if theirs differ.
     ///
     /// - Returns: Nil for plain JSON.
     private func format(
-        after present: DerivedDefinition?, reading input: BoundInput, passing ciphertext: PassedCiphertext
+        after present: DerivedDefinition?, reading inputs: [BoundInput], passing ciphertext: PassedCiphertext
     ) throws -> SchemaFormat? {
         // Only the rules of a schema let consumers decrypt, and `PassedCiphertext` makes them for Avro.
         let encrypted = ciphertext.encryption?.columns ?? []
         guard let present else {
             guard encrypted.isEmpty else { return .avro }
-            let subject = RecordPart.value.subject(of: input.named.topic.name)
-            let latest = input.sample.masking.registry?.versions(of: subject).last
-            return try latest?.definition.format ?? input.source.format(of: input.sample.parts)
+            let formats = try inputs.map { input in
+                let subject = RecordPart.value.subject(of: input.named.topic.name)
+                let latest = input.sample.masking.registry?.versions(of: subject).last
+                return try latest?.definition.format ?? input.source.format(of: input.sample.parts)
+            }
+            return formats.allSatisfy { $0 == formats[0] } ? formats[0] : nil
         }
         guard present.format == .avro || encrypted.isEmpty else {
             throw DerivedRefusal.invalid(
@@ -202,13 +256,14 @@ struct DerivedPlanner: SubjectService {
         return present.format
     }
 
-    private func input(_ named: NamedSource, for request: Request) async throws -> BoundInput {
+    /// - Parameter place: Among the query's inputs.
+    private func input(_ named: NamedSource, at place: Int, isAggregated: Bool, for request: Request) async throws
+        -> BoundInput
+    {
         let topic = named.topic
         let cluster = request.cluster
         let outgrownAt = try await store.read { rows in
-            try rows.derived.writer(of: request.output, in: cluster.name).flatMap {
-                try rows.derived.status(of: $0).outgrownAt
-            }
+            try request.present.flatMap { try rows.derived.status(of: $0).outgrownAt?.within(input: place) }
         }
         let (live, sample) = try await ScanWorker.searching.admitting(in: cluster) {
             try await cluster.within(.trial) {
@@ -219,7 +274,7 @@ struct DerivedPlanner: SubjectService {
             }
         }
         var source = StreamSource(topic: topic.name, masking: sample.masking)
-        source.maskedFields = named.isMasked ? topic.maskedFields : nil
+        source.maskedFields = named.isMasked || isAggregated ? topic.maskedFields : nil
         source.home.context = live.settings[TopicSetting.schemaContext.name].map {
             SchemaScope(topic: topic.name, contextSetting: $0).context
         }
@@ -235,9 +290,10 @@ struct DerivedPlanner: SubjectService {
     /// A query sees inferred columns if the topic's table has them, and keeps them after the topic has got a schema.
     private func inference(for topic: OwnedTopic, _ request: Request) async throws -> StreamWriter.Inference {
         try await store.read { rows in
-            let present = try rows.derived.writer(of: request.output, in: topic.environment)?.definition
-            if let present, present.input.topic == topic.name {
-                let schema = try IcebergSchema(json: JSONValue(parsing: present.input.schema, depthMax: 256))
+            if let present = request.present?.definition,
+                let input = present.inputs.first(where: { $0.topic == topic.name })
+            {
+                let schema = try IcebergSchema(json: JSONValue(parsing: input.schema, depthMax: 256))
                 if OwnColumn.infersColumns(schema) { return .always }
                 // Saving a query again must not give its `*` more columns.
                 if present.query == request.query { return .never }

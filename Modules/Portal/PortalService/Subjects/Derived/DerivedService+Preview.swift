@@ -26,7 +26,7 @@ extension DerivedService {
         }
         let request = DerivedPlanner.Request(
             query: trial.query, key: trial.key, tenant: tenant, output: "\(tenant).preview",
-            cluster: try self.environment(environment), account: account)
+            cluster: try self.environment(environment), account: account, anonymous: trial.anonymous)
         return try await planner.binding(request) { bound, slot in
             await audit(bound.definition, request, from: host)
             let slice = try await run(bound, for: request, during: slot)
@@ -64,7 +64,7 @@ extension DerivedService {
         limits.outputByteCountMax = Self.previewByteCountMax
         limits.turn = min(clock.duration(of: .trial), (slot.end - clock.uptime) / 2)
         let engine = DerivationEngine(
-            bound.plan, sources: [bound.input.source], schemaID: 0, duckDB: slot.duckDB,
+            bound.plan, sources: bound.inputs.map(\.source), schemaID: 0, duckDB: slot.duckDB,
             folder: try planner.lakeService.requireAccess().dataDirectory, limits: limits)
         let lent = try await bound.lookups.lend(by: QueryPlan(), for: loan)
         await bound.lookups.meter(lent)
@@ -79,11 +79,12 @@ extension DerivedService {
 
     /// No row leaves the portal after a mask or a revocation that came while the query ran.
     private func requireUnchanged(_ bound: BoundQuery, for request: DerivedPlanner.Request) async throws {
-        let before = bound.input.named.topic
-        let now = try await planner.sources([bound.analysis.stream] + bound.analysis.lookups, for: request)[
-            bound.analysis.stream]?.topic
-        guard now?.topicID == before.topicID, now?.maskedFields == before.maskedFields else {
-            throw TenancyRefusal.conflict(.busy, "topic '\(before.name)' was changed meanwhile: ask again")
+        let named = try await planner.sources(bound.analysis.streams + bound.analysis.lookups, for: request).named
+        for (stream, before) in zip(bound.analysis.streams, bound.inputs.map(\.named.topic)) {
+            let now = named[stream]?.topic
+            guard now?.topicID == before.topicID, now?.maskedFields == before.maskedFields else {
+                throw TenancyRefusal.conflict(.busy, "topic '\(before.name)' was changed meanwhile: ask again")
+            }
         }
         try await bound.lookups.requireUnchanged()
     }

@@ -9,8 +9,6 @@ package import Tenancy
 internal import Text
 
 extension DerivedService {
-    private static let sizeSetting = "max.message.bytes"
-
     package func create(_ new: NewDerivedTopic, of tenant: String, in environment: String?, by account: Account)
         async throws -> DerivedTopicView
     {
@@ -31,11 +29,11 @@ extension DerivedService {
     package func edit(
         _ name: String, _ edit: DerivedEdit, of tenant: String, in environment: String?, by account: Account
     ) async throws -> DerivedTopicView {
-        let new = NewDerivedTopic(name: name, query: edit.query, key: edit.key)
-        let request = try request(for: new, of: tenant, in: environment, by: account)
-        let present = try await store.read {
-            try $0.derived.named(name, of: tenant, in: request.cluster.name, for: account, as: .developer)
+        var request = try request(for: NewDerivedTopic(name: name, edit), of: tenant, in: environment, by: account)
+        let present = try await store.read { [cluster = request.cluster] in
+            try $0.derived.named(name, of: tenant, in: cluster.name, for: account, as: .developer)
         }
+        request.present = present
         let bound = try await planner.bind(request)
         let decision = try await change(of: present, to: bound, request)
         // This comes first, so that the present query keeps running if the readers of a product are owed notice.
@@ -56,10 +54,12 @@ extension DerivedService {
         async throws -> DerivedCheck
     {
         RequestTrail.note { $0.isDryRun = true }
-        let request = try request(for: new, of: tenant, in: environment, by: account)
+        var request = try request(for: new, of: tenant, in: environment, by: account)
+        request.present = try await store.read { [cluster = request.cluster] in
+            try $0.derived.named(new.name, of: tenant, in: cluster.name)
+        }
         let bound = try await planner.bind(request)
-        if let present = try await store.read({ try $0.derived.named(new.name, of: tenant, in: request.cluster.name) })
-        {
+        if let present = request.present {
             _ = try await change(of: present, to: bound, request)
         } else {
             _ = try await creation(of: bound, request)
@@ -77,7 +77,7 @@ extension DerivedService {
         DerivedPlanner.Request(
             query: new.query, key: new.key, tenant: tenant,
             output: "\(tenant).\(new.name.trimmingPrefix("\(tenant)."))",
-            cluster: try self.environment(environment), account: account)
+            cluster: try self.environment(environment), account: account, keep: new.keep, anonymous: new.anonymous)
     }
 
     /// Switches on the current states that the worker is going to join.
@@ -124,9 +124,7 @@ extension DerivedService {
             }
         }
         for name in derived.writtenTopics { try await provisioner.lookAgain(at: name, in: cluster) }
-        var plans = Self.topics(of: derived, reading: bound.input.live)
-        if !bound.unspelledNames.isEmpty { plans[0].classification = .confidential }
-        plans[0].settings.merge(bound.compactionSettings) { $1 }
+        var plans = bound.topics(of: derived)
         var topics = try await rehearse(decision(with: plans))
         for (index, asked) in topics.enumerated() {
             topics[index] = try await cluster.fitted(asked).topic
@@ -170,7 +168,7 @@ extension DerivedService {
                 + " Cast a column to its former type, or give it a new name\(dropping)")
     }
 
-    /// - Returns: The output and the dead letter topic as the decision would store them.
+    /// - Returns: Its `writtenTopics` as the decision would store them.
     private func rehearse(_ decision: @escaping ChangeTerms.Decision<DerivedTopic>) async throws -> [OwnedTopic] {
         try await store.read { rows in
             var draft = Draft(rows, at: rows.now)
@@ -179,19 +177,6 @@ extension DerivedService {
                 try draft.find(OwnedTopic.self, OwnedTopic.id(derived.environment, $0))
             }
         }
-    }
-
-    private static func topics(of derived: DerivedTopic, reading input: LiveTopic) -> [TopicPlan] {
-        var output = TopicPlan(name: derived.topic)
-        output.description = "Derived from \(derived.definition.input.topic) by a query."
-        output.partitionCount = Int32(clamping: input.partitionCount)
-        output.settings = InheritedSettings.settings(reading: input)
-        var letters = TopicPlan(name: derived.deadLetterTopic)
-        letters.description = "Records on which the query of \(derived.topic) has failed."
-        letters.partitionCount = 1
-        letters.settings = output.settings
-        letters.settings[sizeSetting] = input.overrides[sizeSetting]
-        return [output, letters]
     }
 }
 

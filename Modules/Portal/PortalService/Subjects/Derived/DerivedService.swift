@@ -30,7 +30,7 @@ package struct DerivedService: SubjectService {
 
     /// A page of the derived topics of the account's tenants, by name. A platform administrator gets all of them.
     ///
-    /// - Parameter search: A part of the name or of the input's name.
+    /// - Parameter search: A part of the name or of an input's name.
     package func list(
         in environment: String?, matching search: String, from start: Int, atMost count: Int, for account: Account
     ) async throws -> [DerivedTopicView] {
@@ -42,7 +42,8 @@ package struct DerivedService: SubjectService {
                 ? rows.all(DerivedTopic.self, where: "environment", is: environment)
                 : rows.memberships(of: account).flatMap { try rows.derived.list(of: $0.tenant, in: environment) }
             let found = all.filter {
-                search.isEmpty || "\($0.topic) \($0.definition.input.topic)".lowercased().contains(search)
+                search.isEmpty
+                    || ([$0.topic] + $0.definition.inputs.map(\.topic)).contains { $0.lowercased().contains(search) }
             }
             return Array(found.sorted { $0.topic < $1.topic }.dropFirst(start).prefix(count))
         }
@@ -131,14 +132,16 @@ package struct DerivedService: SubjectService {
             let cluster = environments.first { $0.name == view.environment }
             // After a replay, the group has the offsets of the former run until a worker begins.
             if !status.begunPartitions.isEmpty, let group = await cluster?.groups.memory.group(view.group),
-                !group.isStale,
-                let input = group.topics.first(where: { $0.name == view.input })
+                !group.isStale
             {
-                view.lag = input.lag
-                view.lagMilliseconds = input.lagMilliseconds
+                let inputs = view.inputs.compactMap { name in group.topics.first { $0.name == name } }
+                let lags = inputs.compactMap(\.lag)
+                let ages = inputs.compactMap(\.lagMilliseconds)
+                view.lag = lags.count == view.inputs.count ? lags.clampedSum() : nil
+                view.lagMilliseconds = ages.count == view.inputs.count ? ages.max() : nil
             }
             if let usage = usageService.recentUsage {
-                let storage = [view.topic, view.deadLetterTopic].map {
+                let storage = view.writtenTopics.map {
                     usage.baseCost(ofTopic: $0, in: view.environment)
                 }
                 view.cost = (storage + [usage.cost(ofApplication: view.application)]).clampedSum()

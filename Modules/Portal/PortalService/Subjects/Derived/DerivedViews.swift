@@ -12,6 +12,10 @@ extension DerivedTopicView {
         let health = try rows.derived.health(of: derived, in: condition)
         self.init(derived, columns: columns, state: condition.state, cause: condition.cause ?? health.failure)
         self.health = health
+        if aggregate != nil, let groups = try rows.derived.status(of: derived).groups {
+            aggregate?.groups = groups.count
+            aggregate?.skippedRows = groups.skippedRowCount
+        }
         loss = condition.loss.map { RecordLossView(name: $0.name, problem: $0.problem) }
         warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
         warnings += try rows.derived.lookupWarnings(of: derived)
@@ -27,6 +31,7 @@ extension DerivedCheck {
             input: definition.input.topic, lookups: definition.lookups.map(\.table),
             columns: definition.columnViews(bound.protection.lineage, masked: bound.protection.maskedColumns),
             schema: definition.schema)
+        aggregate = DerivedAggregateView(definition)
         warnings = definition.encryption.flatMap { $0.warnings.isEmpty ? nil : $0.warnings }
     }
 }

@@ -22,7 +22,7 @@ struct InheritedKeySchemas {
 
     /// Oldest first. A version that the output's team has deleted does not come back.
     static func missing(in derived: DerivedTopic, _ registry: RegistryImage) -> [SchemaDefinition] {
-        guard derived.definition.key == nil else { return [] }
+        guard derived.definition.key == nil, derived.definition.aggregate == nil else { return [] }
         let known = Set(
             registry.versions(of: RecordPart.key.subject(of: derived.topic), includingDeleted: true).map(\.id))
         return registry.versions(of: RecordPart.key.subject(of: derived.definition.input.topic))

@@ -15,10 +15,25 @@ enum InheritedSettings {
         timeSetting, TopicSetting.localRetentionMilliseconds.name, KeepForEver.tierSetting, futureSetting,
     ]
 
-    static func settings(reading input: LiveTopic) -> [String: String] {
-        var settings = input.overrides.filter { copiedSettings.contains($0.key) }
+    /// Wide enough for the records of each input.
+    static func settings(reading inputs: [LiveTopic]) -> [String: String] {
+        var settings = inputs.map(settings(reading:)).reduce([:]) { $0.merging($1) { own, _ in own } }
+        for name in [timeSetting, futureSetting] where settings[name] != nil {
+            settings[name] = largest(name, among: inputs)
+        }
         // A compacted input keeps records of any age.
-        if input.retentionMilliseconds == nil { settings[timeSetting] = "-1" }
+        if inputs.contains(where: { $0.retentionMilliseconds == nil }) { settings[timeSetting] = "-1" }
+        return settings
+    }
+
+    /// The largest value that a numeric setting has; nil if all inputs have the cluster's default.
+    static func largest(_ name: String, among inputs: [LiveTopic]) -> String? {
+        guard inputs.contains(where: { $0.overrides[name] != nil }) else { return nil }
+        return inputs.compactMap { $0.settings[name].flatMap { Int64($0) } }.max().map { "\($0)" }
+    }
+
+    private static func settings(reading input: LiveTopic) -> [String: String] {
+        var settings = input.overrides.filter { copiedSettings.contains($0.key) }
         // Records age before the query reads them, so no limit for the past is wide enough, and the cluster may have
         // one.
         let unlimited = "\(Int64.max)"
@@ -33,14 +48,18 @@ enum InheritedSettings {
         func topic(_ name: String) throws -> OwnedTopic? {
             try rows.find(OwnedTopic.self, OwnedTopic.id(derived.environment, name))
         }
-        guard let input = try topic(derived.definition.input.topic) else { return [] }
+        let inputs = try derived.definition.inputs.map(\.topic).compactMap(topic)
         var warnings: [String] = []
-        if let needed = retention(of: input), let kept = try topic(derived.topic).flatMap(retention), kept < needed {
+        if let needed = inputs.compactMap(retention).max(), let kept = try topic(derived.topic).flatMap(retention),
+            kept < needed
+        {
             warnings.append(
                 "The output has a shorter retention than the input, so the rows of old records can expire at once.")
         }
-        guard let allowed = futureLimit(of: input) else { return warnings }
-        let narrower = try derived.writtenTopics.compactMap(topic).filter {
+        guard let allowed = inputs.compactMap(futureLimit).max() else { return warnings }
+        // The groups of an aggregate have the worker's time.
+        let dated = derived.writtenTopics.filter { !derived.restoredTopics.contains($0) }
+        let narrower = try dated.compactMap(topic).filter {
             futureLimit(of: $0) ?? usualFutureLimit < allowed
         }
         return warnings

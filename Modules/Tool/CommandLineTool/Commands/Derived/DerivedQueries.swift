@@ -25,11 +25,15 @@ struct DerivedPreviewCommand: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("The most rows, up to 1000.", valueName: "count"))
     var max = 20
 
+    @Flag(help: "As for 'myelin derived create'.")
+    var anonymous = false
+
     @OptionGroup var environment: EnvironmentOptions
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let trial = DerivedTrial(query: try source.text(in: context), key: key, limit: max)
+        let trial = DerivedTrial(
+            query: try source.text(in: context), key: key, limit: max, anonymous: anonymous ? true : nil)
         let call = PortalCall(
             DerivedEndpoints.preview, try await portal.tenant(tenant), query: environment.query, body: trial)
         try context.show(DerivedPreviewReport(try await portal.success(of: call).body), as: common.output)
@@ -40,11 +44,13 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "create", abstract: "Keeps a query running, and writes its rows to a new topic.",
         discussion: """
-            The query starts at the earliest record of its input.
+            The query starts at the earliest record of its input. With GROUP BY, the new
+            topic has the latest row of each group.
 
             EXAMPLES:
               myelin derived create shop.refunds 'SELECT id FROM shop.orders WHERE refund'
               myelin derived create shop.large-orders --file large-orders.sql --key id
+              myelin derived create shop.daily-sales --file daily-sales.sql --keep 30d
             """)
 
     @OptionGroup var derived: DerivedArgument
@@ -53,13 +59,23 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("The column that becomes the key. Default: the input's key.", valueName: "column"))
     var key: String?
 
+    @Option(
+        help: ArgumentHelp("Delete groups whose time is longer ago than this. Default: forever.", valueName: "duration")
+    )
+    var keep: String?
+
+    @Flag(help: "Declare that the totals are about no person, so that erasures leave them.")
+    var anonymous = false
+
     @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
     var validateOnly = false
 
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let wish = NewDerivedTopic(name: derived.name.name, query: try source.text(in: context), key: key)
+        let wish = NewDerivedTopic(
+            name: derived.name.name,
+            DerivedEdit(query: try source.text(in: context), key: key, keep: keep, anonymous: anonymous ? true : nil))
         guard !validateOnly else {
             // The check would take an existing name for an edit.
             guard try await portal.find(derived.call(DerivedEndpoints.show)) == nil else {
@@ -88,6 +104,15 @@ struct DerivedEditCommand: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("The key column, or '' for the input's key. Default: as before.", valueName: "column"))
     var key: String?
 
+    @Option(help: ArgumentHelp("When groups expire, or forever. Default: as before.", valueName: "duration"))
+    var keep: String?
+
+    @Flag(inversion: .prefixedNo, help: "Whether the totals are about no person. Default: as before.")
+    var anonymous: Bool?
+
+    @Option(help: ArgumentHelp("Accept the loss that a refusal has named.", valueName: "name"))
+    var acceptLoss: String?
+
     @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
     var validateOnly = false
 
@@ -96,12 +121,14 @@ struct DerivedEditCommand: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let query = try source.text(in: context)
         let earlier = try await portal.call(derived.call(DerivedEndpoints.show))
-        let key = key == "" ? nil : key ?? earlier.key
+        let edit = DerivedEdit(
+            query: query, key: key == "" ? nil : key ?? earlier.key, keep: keep, anonymous: anonymous,
+            acceptLoss: acceptLoss)
         guard !validateOnly else {
-            let check = derived.check(NewDerivedTopic(name: earlier.name, query: query, key: key))
+            let check = derived.check(NewDerivedTopic(name: earlier.name, edit))
             return try context.show(try await portal.verbatim(check), as: common.output)
         }
-        let call = derived.call(DerivedEndpoints.edit, body: DerivedEdit(query: query, key: key))
+        let call = derived.call(DerivedEndpoints.edit, body: edit)
         try context.show(try await portal.verbatim(call), as: common.output)
     }
 }

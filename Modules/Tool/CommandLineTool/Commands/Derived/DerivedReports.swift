@@ -11,13 +11,17 @@ struct DerivedRow: TableRow {
     static var columns: [Column] { [.text("TOPIC"), .text("INPUT"), .text("STATE"), .number("LAG"), .text("CAUSE")] }
 
     let topic, input: String
+    let aggregate: DerivedAggregateView?
     let state: DerivedState
     let health: FlowHealth?
     let lag: Int64?
     let cause: String?
 
     var cells: [Cell] {
-        [Cell(topic), Cell(input), state.cell(with: health), Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? "")]
+        let inputs = aggregate?.inputs.joined(separator: ", ") ?? input
+        return [
+            Cell(topic), Cell(inputs), state.cell(with: health), Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? ""),
+        ]
     }
 }
 
@@ -38,9 +42,18 @@ extension DerivedTopicView: Tabular {
         if let cost, let currency = currency.flatMap({ Currency($0) }) {
             facts.add("cost", Cell("\(currency.text(cost)) in the last 30 days"))
         }
-        facts.add("input", Cell(input))
+        for input in inputs { facts.add("input", Cell(input)) }
         for lookup in lookups { facts.add("lookup", Cell(lookup)) }
         if let key { facts.add("key", Cell(key)) }
+        if let aggregate {
+            facts.add("key", Cell(aggregate.keyColumns.isEmpty ? "all" : aggregate.keyColumns.joined(separator: "/")))
+            if let count = aggregate.groups { facts.add("groups", Cell("\(count)")) }
+            if let keep = aggregate.keepMilliseconds { facts.add("keep", Cell(Wording.duration(milliseconds: keep))) }
+            if let count = aggregate.skippedRows, count > 0 {
+                facts.add("skipped", Cell("\(Wording.count(count, "row")) of expired groups"))
+            }
+            if aggregate.anonymous { facts.add("anonymous", Cell("yes")) }
+        }
         facts.add("dead letters", Cell(deadLetterTopic))
         let text = query.split(whereSeparator: \.isNewline).map { String($0).printable }
         return .sections(facts.lines(on: terminal), columns.lines(on: terminal), text, warnings.asWarnings)

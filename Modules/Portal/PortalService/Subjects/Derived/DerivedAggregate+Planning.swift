@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import PortalAPI
+internal import Primitives
+internal import Tenancy
+
+extension DerivedAggregate {
+    private static let keepMillisecondsMin: Int64 = 1_000
+
+    /// Nil for a query that treats each record by itself. An edit keeps the choices that it does not name.
+    init?(_ analysis: DerivedAnalysis, for request: DerivedPlanner.Request) throws(TenancyRefusal) {
+        let present = request.present?.definition.aggregate
+        let keep =
+            if let text = request.keep { try Self.milliseconds(ofKeep: text) } else { present?.expiry?.milliseconds }
+        guard let aggregate = analysis.aggregate else {
+            if keep != nil, request.keep != nil {
+                throw .invalid(
+                    field: "keep",
+                    "deletes old groups, and the query has no GROUP BY. Leave it out, and set retention.ms of the output",
+                    validValue: "")
+            }
+            guard request.anonymous != true else {
+                throw .invalid(field: "anonymous", "is only for a query with groups. Leave it out", validValue: "")
+            }
+            return nil
+        }
+        let keys = aggregate.keyColumns.map { analysis.columns[$0] }
+        self.init(keyColumns: keys.map(\.name), partialText: analysis.tracedText, stateTypes: aggregate.stateTypes)
+        isAnonymous = request.anonymous ?? present?.isAnonymous ?? false
+        guard let keep else { return }
+        guard let time = keys.first(where: { $0.typeName == "DATE" || $0.typeName.hasPrefix("TIMESTAMP") }) else {
+            throw .invalid(
+                field: "keep",
+                "needs a DATE or a TIMESTAMP among the groups, which tells when a group expires. Group by a time too, "
+                    + "such as time_bucket(INTERVAL 1 DAY, _timestamp), or keep the groups forever",
+                validValue: DerivedAggregateView.forever)
+        }
+        expiry = Expiry(column: time.name, milliseconds: keep)
+    }
+
+    /// - Returns: Nil if groups never expire.
+    private static func milliseconds(ofKeep text: String) throws(TenancyRefusal) -> Int64? {
+        guard !["", DerivedAggregateView.forever].contains(text.lowercased()) else { return nil }
+        let milliseconds: Int64
+        do { milliseconds = try DurationText.read(text) } catch {
+            throw .invalid(field: "keep", "\(error)", validValue: "30d")
+        }
+        guard milliseconds >= keepMillisecondsMin else {
+            throw .invalid(field: "keep", "has to be at least a second, or forever", validValue: "30d")
+        }
+        return milliseconds
+    }
+}
