@@ -244,7 +244,8 @@ let broker: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Settings",
             "Metadata", "ClusterControl", "SchemaRegistry", "SchemaValidation", "HTTPEvents", "Transport",
-            "HTTPRouting", "NodeRuntime", "Shard", "KafkaFrontEnd",
+            "HTTPRouting", "NodeRuntime", "Shard", "KafkaFrontEnd", "Cryptography", "RecordText", "KafkaRouting",
+            "MyelinClient",
         ]),
     module(
         "BrokerPorts", .off,
@@ -300,8 +301,7 @@ let broker: [Target] = [
         "HTTPFrontEnd",
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "Settings", "HTTPEvents", "Transport",
-            "Shard",
-            "HTTPFrontEnd",
+            "Shard", "Text", "HTTPFrontEnd",
         ]),
     tests(
         "Erasing",
@@ -339,6 +339,7 @@ let registry: [Target] = [
     module("SchemaValidation", .on, ["Primitives", "Text", "SchemaRegistry"]),
     module("RecordPrivacy", .unchecked, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
     module("ShapeInference", .on, ["Primitives", "Text"]),
+    module("RecordText", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
     module("HTTPEvents", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
     module(
         "RegistryServer", .off,
@@ -349,6 +350,7 @@ let registry: [Target] = [
 
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry", "SchemaValidation"], exclude: ["Vectors"]),
     tests("ShapeInference", ["Primitives", "Text", "SchemaRegistry", "ShapeInference"]),
+    tests("RecordText", ["RecordText"]),
     tests("HTTPEvents", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "HTTPEvents"]),
     tests("RecordPrivacy", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
 ]
@@ -695,14 +697,14 @@ let clients: [Target] = [
 let tool: [Target] = [
     library(
         "ToolRecords", .on,
-        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "TextFiles", "MyelinClient"]),
+        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordText", "TextFiles", "MyelinClient"]),
     library(
         "CommandLineTool", .off,
         [
             "Primitives", "Text", "Certificates", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "ServiceSettings", "SchemaRegistry",
             "TextFiles", "Transport", "HTTPCalls", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
-            "ToolRecords", "DataContracts", "BuildStamp", "ArgumentParser", "Yams",
+            "ToolRecords", "RecordText", "DataContracts", "BuildStamp", "ArgumentParser", "Yams",
         ]),
     library(
         "ToolRoot", .off,
@@ -718,7 +720,7 @@ let tool: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "SchemaRegistry",
             "TextFiles", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
-            "CommandLineTool", "TestNode", "ToolRecords", "ToolRoot", "Settings", "Composition", "myelin",
+            "CommandLineTool", "TestNode", "ToolRecords", "RecordText", "ToolRoot", "Settings", "Composition", "myelin",
             "ArgumentParser", "Yams",
         ]),
 ]

@@ -30,6 +30,7 @@ extension BrokerNode {
             shards: shards, identity: identity, process: process, observer: observer, onStopRequest: onStopRequest)
         var methods = service.rpcService
         shards.registerPeerMethods(in: &methods)
+        ProxiedConnection.register(in: &methods, shards: shards)
         var security = security
         security.resolver = { [shards] in shards[$0].identityResolver }
         let server = try await RPCServer.bind(

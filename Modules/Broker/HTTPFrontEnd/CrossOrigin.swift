@@ -6,10 +6,13 @@ package import Transport
 
 /// Decides what a topic's origins allow: for web pages (CORS), and for the handshake of CloudEvents' webhooks.
 ///
-/// No answer has `Access-Control-Allow-Credentials`, and a page may send only what needs a preflight. A browser thus
-/// never sends an event with a password that it remembers.
+/// No answer to a write has `Access-Control-Allow-Credentials`, and a page may send only what needs a preflight. A
+/// browser thus never sends an event with a password that it remembers. Nor does a page get to see what was read with
+/// such a password.
 package struct CrossOrigin {
     private static let preflightSeconds = 600
+    /// What `EventSource` adds to a request by itself.
+    private static let eventSourceHeaders = ["last-event-id", "cache-control"]
 
     private let request: HTTPRequest
     private let origins: HTTPOrigins
@@ -39,6 +42,25 @@ package struct CrossOrigin {
             headers["access-control-max-age"] = "\(Self.preflightSeconds)"
         }
         return headers
+    }
+
+    /// Like `consent`, for a request to read or to log in.
+    package func consent(to call: ReadRoute.Call) throws(EventRefusal) -> [String: String] {
+        guard request.page != nil else { return [:] }
+        var headers = try consent()
+        headers["access-control-expose-headers"] = (["retry-after"] + KeyLookup.headerNames).joined(separator: ", ")
+        if request.method == "OPTIONS" {
+            headers["access-control-allow-methods"] = call.methods.joined(separator: ", ")
+        }
+        if call == .login || usesNoPasswordOfBrowser { headers["access-control-allow-credentials"] = "true" }
+        return headers
+    }
+
+    /// The browser keeps a preflight's result for the address, so one for `Content-Type` would also permit a write.
+    private var usesNoPasswordOfBrowser: Bool {
+        guard request.method == "OPTIONS" else { return request.headers["authorization"] == nil }
+        let asked = request.headers["access-control-request-headers"]?.lowercased().split { ", ".contains($0) }
+        return asked?.allSatisfy { Self.eventSourceHeaders.contains(String($0)) } ?? true
     }
 
     /// Refuses what a page can send without a preflight, such as a form.

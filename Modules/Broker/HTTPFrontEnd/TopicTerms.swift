@@ -6,13 +6,17 @@ internal import SchemaRegistry
 internal import Settings
 internal import Shard
 internal import Synchronization
+internal import Text
 
-/// A topic as one metadata image has it, with the settings that bind its HTTP senders.
+/// A topic as one metadata image has it, with the settings that bind its HTTP clients.
 final class TopicTerms: Sendable {
     let topic: TopicImage
     let settings: PartitionSettings
     let subjects: RecordRequirements
     let origins: HTTPOrigins
+    let keyFormat: KeyFormat
+    /// How long compaction keeps a tombstone.
+    let tombstoneMilliseconds: Int64
     /// If so, anonymous requests are refused, because a forger could otherwise leave out the signature.
     let hasSignedSender: Bool
     /// Where records without a key may go: the partitions that have a leader, or all if none has.
@@ -23,6 +27,8 @@ final class TopicTerms: Sendable {
         settings = PartitionSettings(configs, topic: topic.name)
         subjects = RecordRequirements(of: topic.name, configs)
         origins = configs[.httpOrigins, of: topic.name]
+        keyFormat = KeyFormat(setting: configs[.keyFormat, of: topic.name])
+        tombstoneMilliseconds = Int64(configs[.deleteRetentionMilliseconds, of: topic.name])
         hasSignedSender = SignedSender.exists(for: topic.name, in: image)
         let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }
         openPartitions = led.isEmpty ? Array(topic.partitions.indices) : led
@@ -35,6 +41,11 @@ final class RecentTopics: Sendable {
     private static let countMax = 4_096
 
     private let entries = Mutex<[TopicID: (terms: TopicTerms, imageOffset: Offset)]>([:])
+
+    /// A topic that does not exist allows no origin, so a client without a login cannot tell the two apart.
+    func origins(of name: String, on home: Int, of shards: ShardSet) async -> HTTPOrigins {
+        await shards.ask(home) { shard, reply in reply(self.terms(of: name, on: shard)?.origins ?? HTTPOrigins()) }
+    }
 
     /// Nil if the shard's image has no such topic.
     func terms(of name: String, on shard: BrokerShard) -> TopicTerms? {

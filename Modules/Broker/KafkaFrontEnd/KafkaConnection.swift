@@ -317,7 +317,9 @@ package final class KafkaConnection: FrameHandler {
     func rates(ofClient clientID: String?) -> ClientRates? {
         let clientID = clientID ?? ""
         if let rates, rates.generation == kafka.quotaGeneration, rates.clientID == clientID { return rates.rates }
-        let found = ClientRates.of(client.principal.name, clientID: clientID, on: shard)
+        // A default quota must not hold up the index of keys, which a broker keeps for all its HTTP readers.
+        let isExempt = client.node != nil && stream is ProxiedConnection
+        let found = isExempt ? nil : ClientRates.of(client.principal.name, clientID: clientID, on: shard)
         rates = (clientID, kafka.quotaGeneration, found)
         return found
     }

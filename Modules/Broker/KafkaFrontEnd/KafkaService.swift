@@ -73,6 +73,8 @@ package final class KafkaService: ShardFrontEnd {
     package weak var rpcServer: RPCServer?
     /// The ids of the admin methods that a Kafka connection may carry to `rpcServer`.
     package var carriedMethods: Set<UInt16> = []
+    /// Tells the HTTP readers, which wait outside the shard.
+    package var afterMetadataChange: (() -> Void)?
     /// Connections that are not read because of a quota.
     var mutedConnections: [ObjectIdentifier: KafkaConnection] = [:]
     /// The topics that are being created automatically, each with the requests that wait for it.
@@ -144,6 +146,7 @@ package final class KafkaService: ShardFrontEnd {
         }
         if fence.follow(shard.image, shard.configs.settings) { securityGeneration += 1 }
         if changes.hasQuotas { quotasChanged() }
+        afterMetadataChange?()
     }
 
     /// Ends the connections whose password has been replaced or removed, or whose identity has another binding now.
@@ -165,6 +168,7 @@ package final class KafkaService: ShardFrontEnd {
 
     package func abandon() {
         metadataQueue.abandon()
+        afterMetadataChange = nil
         (loggedInConnections, mutedConnections) = ([:], [:])
     }
 }

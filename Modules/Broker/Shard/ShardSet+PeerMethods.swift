@@ -3,7 +3,7 @@
 internal import ClusterSecurity
 internal import Primitives
 package import Transport
-internal import WireProtocol
+package import WireProtocol
 
 extension ShardSet {
     /// Registers the methods that other brokers call. They run on the loop of their connection, without a task.
@@ -92,7 +92,7 @@ extension ShardSet {
 extension RPCService {
     /// Other nodes are super users too, but these methods can do more than a super user: they read records above the
     /// high watermark, and write to replicas and to the brokers' own topics.
-    fileprivate mutating func rawForBrokers<Request, Response, ClientItem, ServerItem>(
+    package mutating func rawForBrokers<Request, Response, ClientItem, ServerItem>(
         _ method: Method<Request, Response, ClientItem, ServerItem>, _ serve: @escaping @Sendable (RPCCall) -> Void
     ) {
         raw(method) { call in

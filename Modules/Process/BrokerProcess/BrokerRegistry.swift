@@ -16,9 +16,9 @@ import WireProtocol
 extension BrokerNode: RegistryHost {}
 extension RegistryService: SchemaRegistryPort {}
 
-/// The schema registry in a broker's process, with the HTTP port that it shares with HTTP produce.
+/// The schema registry in a broker's process, with the HTTP port that it shares with the topics.
 struct BrokerRegistry: Server {
-    private typealias Port = (listener: RegistryListener, events: HTTPProduceService)
+    private typealias Port = (listener: RegistryListener, topics: HTTPTopicService)
 
     private static let portDefault = 8081
 
@@ -52,27 +52,27 @@ struct BrokerRegistry: Server {
         for service: RegistryService, _ node: BrokerNode, _ settings: BrokerSettings, _ log: ProcessLog
     ) async throws -> Port {
         let terms = try node.httpTerms(besideListener: settings[.registryListener])
-        let events = HTTPProduceService(
+        let topics = HTTPTopicService(
             of: node.identity, shards: node.shards, terms, logins: node.httpLogins, registry: service)
-        node.observer.observeHTTPProduce { events.currentCounts }
+        node.observer.observeHTTP { topics.currentCounts }
         do {
             let number = settings[.registryPort] ?? portDefault
-            return (try await RegistryListener(for: service, beside: events, port: number, terms), events)
+            return (try await RegistryListener(for: service, beside: topics, port: number, terms), topics)
         } catch {
             guard settings[.registryPort] == nil else { throw error }
             log.logger.notice("\(error): the schema registry takes a free port")
-            return (try await RegistryListener(for: service, beside: events, port: 0, terms), events)
+            return (try await RegistryListener(for: service, beside: topics, port: 0, terms), topics)
         }
     }
 
-    /// Starts reading `_schemas` and taking events. Call it when the broker has joined and has current metadata.
+    /// Starts reading `_schemas` and serving topics. Call it when the broker has joined and has current metadata.
     func follow() async {
         await service.start()
-        port?.events.open()
+        port?.topics.open()
     }
 
     func stop() async {
-        await port?.events.drain()
+        await port?.topics.drain()
         await port?.listener.shutDown()
         await service.close()
     }

@@ -19,12 +19,15 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         case receivingBody(HTTPRequestHead)
         case answering(Task<Void, Never>, isLast: Bool)
         /// The task sends the body of the connection's last answer.
-        case streaming(Task<Void, Never>)
+        case streaming(Task<Void, Never>, isEndless: Bool)
         /// The request is refused, and its rest is dropped. Closing with bytes unread would reset the connection, and
         /// the client would lose the answer (RFC 9112, section 9.6).
         case draining
         case closing
     }
+
+    /// Linux's `TCP_USER_TIMEOUT`: the milliseconds for which sent bytes may stay unacknowledged.
+    private static let acknowledgementTimeout = NIOBSDSocket.Option(rawValue: 18)
 
     private let limits: HTTPLimits
     private let connections: HTTPConnections
@@ -75,7 +78,10 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event as? ChannelEvent == .inputClosed else { return }
-        if case .streaming = state { return }
+        if case .streaming(_, let isEndless) = state {
+            if isEndless { context.close(promise: nil) }
+            return
+        }
         guard case .answering(let task, _) = state else { return closeWhenSent(context) }
         state = .answering(task, isLast: true)
     }
@@ -86,7 +92,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         deadline.cancel()
         door?.close()
         if case .answering(let task, _) = state { task.cancel() }
-        if case .streaming(let task) = state { task.cancel() }
+        if case .streaming(let task, _) = state { task.cancel() }
         state = .closing
         share = nil
         context.fireChannelInactive()
@@ -189,8 +195,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         let door = door ?? ConnectionDoor(to: context.eventLoop)
         self.door = door
         let task = Task { [respond, section = chosen] in
-            let answer =
-                if let section { HTTPAnswer(await section.respond(to: request)) } else { await respond(request) }
+            let answer = if let section { await section.respond(to: request) } else { await respond(request) }
             withExtendedLifetime(held) {}
             guard let stream = answer.stream, head.method != .HEAD else {
                 door.maybeExecute {
@@ -200,7 +205,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
                 return
             }
             @Sendable func send(_ part: HTTPPart<HTTPResponseHead, ByteBuffer>) async throws {
-                try await door.submit { loopBound.value.0.send(part, loopBound.value.1) }
+                try await door.submit { loopBound.value.0.send(part, isEndless: answer.isEndless, loopBound.value.1) }
             }
             do {
                 try await send(.head(HTTPResponseHead(answer.response, to: head, isLast: true, isStreamed: true)))
@@ -236,9 +241,14 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     /// Sends a part of a streamed answer, unless the handler's time was up before its head.
     private func send(
-        _ part: HTTPPart<HTTPResponseHead, ByteBuffer>, _ context: ChannelHandlerContext
+        _ part: HTTPPart<HTTPResponseHead, ByteBuffer>, isEndless: Bool, _ context: ChannelHandlerContext
     ) -> EventLoopFuture<Void> {
-        if case .answering(let task, _) = state { state = .streaming(task) }
+        if case .answering(let task, _) = state {
+            state = .streaming(task, isEndless: isEndless)
+            // The socket takes small parts for a quarter of an hour after its client has vanished.
+            let milliseconds = SocketOptionValue(clamping: limits.handlerMilliseconds)
+            if isEndless { _ = context.channel.setOption(.tcpOption(Self.acknowledgementTimeout), value: milliseconds) }
+        }
         guard case .streaming = state else { return context.eventLoop.makeFailedFuture(ChannelError.ioOnClosedChannel) }
         close(context, after: limits.handlerMilliseconds)
         switch part {

@@ -26,7 +26,7 @@ public struct HTTPLimits: Hashable, Sendable {
     }
 }
 
-/// The HTTP/1.1 server of the admin port, the schema registry, HTTP produce and the portal.
+/// The HTTP/1.1 server of the admin port, the schema registry, topics over HTTP and the portal.
 ///
 /// It runs on a thread of its own, so that no request takes time from a shard.
 public struct HTTPListener: Sendable {

@@ -10,7 +10,7 @@ public protocol HTTPSection: Sendable {
     /// Holds each large body until its answer. A body that finds no room gets 503.
     var bodies: MemoryBudget { get }
 
-    func respond(to request: HTTPRequest) async -> HTTPResponse
+    func respond(to request: HTTPRequest) async -> HTTPAnswer
     /// The response to a request that exceeds a limit of size or time.
     func refuse(status: Int, reason: String, target: String) -> HTTPResponse
 }

@@ -126,20 +126,41 @@ extension BrokerMetrics {
             "myelin_http_produce_requests_total", .counter, .one, ["status"],
             help: "Requests to produce over HTTP, by the status of the answer."
         ).readingSeries { scrape, series in
-            for (status, count) in scrape.httpProduce.requestsByStatus { series.add(count, "\(status)") }
+            for (status, count) in scrape.http.produce.requestsByStatus { series.add(count, "\(status)") }
         },
         Metric(
             "myelin_http_produce_duration_seconds", .histogram, .seconds,
             help: "Time from the arrival of a whole request to produce over HTTP until its answer was ready."
         ).readingSeries { scrape, series in
-            series.add(histogram: scrape.httpProduce.latency[0])
+            series.add(histogram: scrape.http.produce.latency[0])
         },
         Metric(
             "myelin_http_produce_records_total", .counter, help: "Records that came over HTTP and were acknowledged."
-        ).reading { $0.httpProduce.recordCount },
+        ).reading { $0.http.produce.recordCount },
         Metric(
             "myelin_http_produce_held_bytes", .gauge, .bytes,
             help: "Memory of the large bodies and the records of HTTP requests that are not answered yet."
-        ).reading { $0.httpProduce.heldByteCount },
+        ).reading { $0.http.produce.heldByteCount },
+    ]
+
+    static let httpRead: Table = [
+        Metric(
+            "myelin_http_read_requests_total", .counter, .one, ["status"],
+            help: "Requests for a key or a stream over HTTP, by the status of the answer."
+        ).readingSeries { scrape, series in
+            for (status, count) in scrape.http.read.requestsByStatus { series.add(count, "\(status)") }
+        },
+        Metric(
+            "myelin_http_read_duration_seconds", .histogram, .seconds,
+            help: "Time from the arrival of such a request until its answer was ready, or its stream began."
+        ).readingSeries { scrape, series in
+            series.add(histogram: scrape.http.read.latency[0])
+        },
+        Metric("myelin_http_read_records_total", .counter, help: "Records that were sent to readers over HTTP.")
+            .reading { $0.http.read.recordCount },
+        Metric(
+            "myelin_http_read_held_bytes", .gauge, .bytes,
+            help: "Memory of the indexes of keys, and of the records that streams have yet to send."
+        ).reading { $0.http.read.heldByteCount },
     ]
 }

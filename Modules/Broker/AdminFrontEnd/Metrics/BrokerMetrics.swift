@@ -14,7 +14,7 @@ package enum BrokerMetrics {
     static let table = Table(
         [
             requests, quotas, clients, records, logs, repair, cleanup, replication, transactions, groups, node,
-            httpProduce, queues, erasure, tier, relay, links,
+            httpProduce, httpRead, queues, erasure, tier, relay, links,
             ProcessMetrics.all.map { $0.within(\BrokerScrape.process) },
         ].joined())
 

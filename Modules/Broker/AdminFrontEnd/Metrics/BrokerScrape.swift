@@ -22,7 +22,7 @@ struct BrokerScrape: Sendable {
     let image: MetadataImage?
     let lag: LagNumbers
     let clients: ClientMetricsBoard.State
-    let httpProduce: HTTPProduceCounts
+    let http: (produce: HTTPCounts, read: HTTPCounts)
     let scrub: ScrubNumbers
     let eraser: Eraser
     /// The last results of the links that this broker keeps.

@@ -41,7 +41,7 @@ package final class NodeObserver: Sendable {
     private let dataDirectory: String
     private let diskMechanism: String
     private let memory: Mutex<Memory>
-    private let httpProduce = Mutex<@Sendable () -> HTTPProduceCounts>({ HTTPProduceCounts() })
+    private let http = Mutex<@Sendable () -> (produce: HTTPCounts, read: HTTPCounts)>({ (HTTPCounts(), HTTPCounts()) })
 
     package init(
         shards: ShardSet, identity: BrokerIdentity, listeners: [FrameListener], scrubber: Scrubber?,
@@ -61,9 +61,9 @@ package final class NodeObserver: Sendable {
         memory = Mutex(Memory(numbers: Array(repeating: nil, count: shards.loops.count)))
     }
 
-    /// HTTP produce starts after the broker, and then says how its counts are read.
-    package func observeHTTPProduce(_ counts: @escaping @Sendable () -> HTTPProduceCounts) {
-        httpProduce.withLock { $0 = counts }
+    /// The HTTP port opens after the broker has started, and then says how its counts are read.
+    package func observeHTTP(_ counts: @escaping @Sendable () -> (produce: HTTPCounts, read: HTTPCounts)) {
+        http.withLock { $0 = counts }
     }
 
     /// Every metric of a broker.
@@ -84,7 +84,7 @@ package final class NodeObserver: Sendable {
             partitions: numbers.flatMap(\.partitions).sorted { ($0.topic, $0.index) < ($1.topic, $1.index) },
             unansweredShardCount: lag.unansweredShards.union(fresh.indices.filter { fresh[$0] == nil }).count,
             image: image, lag: LagNumbers(lag, at: now), clients: clientMetrics.snapshot,
-            httpProduce: httpProduce.withLock { $0 }(), scrub: scrub, eraser: eraser, linkDuties: linkKeeper.reports(),
+            http: http.withLock { $0 }(), scrub: scrub, eraser: eraser, linkDuties: linkKeeper.reports(),
             snapshotTime: snapshotKeeper.status?.time, certificates: certificates,
             suppressedLogLineCount: process.suppressedLogLineCount(),
             process: ProcessMetrics(

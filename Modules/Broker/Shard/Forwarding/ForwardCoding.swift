@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ClusterSecurity
+package import ClusterSecurity
 internal import KafkaProtocol
 package import Primitives
 package import WireProtocol
@@ -54,11 +54,16 @@ extension Replicas.ForwardedProducer {
     private static let certificateProof = "certificate"
 
     init(_ client: ClientIdentity, _ terms: ProduceTerms, acks: RequiredAcks) {
-        self.init()
+        self.init(client)
         self.acks = acks.rawValue
         version = terms.version
         transactionalID = terms.transactionalID
         hasTimeQuota = terms.requestRate != nil
+    }
+
+    /// Only the identity, which a broker also sends for a reader.
+    package init(_ client: ClientIdentity) {
+        self.init()
         user = client.principal.name
         alias = client.alias?.name
         groups = client.groups.map(\.name)
@@ -77,7 +82,7 @@ extension Replicas.ForwardedProducer {
             principal: shard.usage == nil ? "" : user)
     }
 
-    private var client: ClientIdentity {
+    package var client: ClientIdentity {
         var client = ClientIdentity(.user(user), host: host, listener: listener, node: .init(rawValue: nodeRole))
         client.alias = alias.map { .user($0) }
         client.groups = groups.map { .group($0) }

@@ -4,7 +4,7 @@ internal import ClusterControl
 package import ClusterSecurity
 internal import Metadata
 internal import NodeRuntime
-internal import Primitives
+package import Primitives
 internal import RecordPrivacy
 internal import SchemaRegistry
 
@@ -89,6 +89,15 @@ package final class Masking {
 
     /// Whether masked readers get the topic's records as they are.
     func isOpen(_ topic: TopicID) -> Bool { masks.entry(of: topic, in: shard.image, shard.configs) == .open }
+
+    /// Whether masked readers get every key of the topic that is a single string or number.
+    package func showsKeys(of topic: TopicID) -> Bool {
+        switch masks.entry(of: topic, in: shard.image, shard.configs) {
+        case .masked(let mask): mask.showsKeys
+        case .open: true
+        case .gone, .unreviewed: false
+        }
+    }
 
     /// Masks `runs` in their order, as far as the response has room.
     ///

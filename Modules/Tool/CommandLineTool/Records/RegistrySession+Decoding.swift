@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import RecordText
 import RegistryClient
 import SchemaRegistry
 import Text
@@ -11,7 +12,7 @@ extension RegistrySession {
     func decoder(of keys: TopicKeys, in context: ContextName, as form: DecodingSession.Form, console: Console)
         -> DecodingSession
     {
-        DecodingSession(form, keys: keys.format, console: console) { id in
+        DecodingSession(form, keys: keys.format, limits: nil, tell: console.tell) { id in
             // A key is printed as it is stored unless the registry confirms its schema.
             let holders = try? await client.uses(of: id, in: context)
             return holders?.contains { $0.subject.describesKeys(ofAny: keys.topics) } ?? false

@@ -3,6 +3,7 @@
 import PortalAPI
 import Primitives
 import RecordBatch
+import RecordText
 import SchemaRegistry
 import Text
 import ToolRecords

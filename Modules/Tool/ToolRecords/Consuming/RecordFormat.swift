@@ -2,6 +2,7 @@
 
 import Primitives
 import RecordBatch
+package import RecordText
 import Text
 
 /// How records are printed: text with `%` before a letter, as kcat has it.

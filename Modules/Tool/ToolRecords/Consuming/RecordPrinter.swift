@@ -2,6 +2,7 @@
 
 package import MyelinClient
 import Primitives
+package import RecordText
 import Text
 import TextFiles
 

@@ -42,6 +42,20 @@ struct CrossOriginTests {
         try origin("POST", ["origin": "grid.example", "content-type": type]).checkPreflight()
     }
 
+    @Test("a page sees what its cookie has read, but nothing that a remembered password could read or write")
+    func credentials() throws {
+        func allowsCredentials(_ method: String, _ headers: [String: String], _ call: ReadRoute.Call) throws -> Bool {
+            try origin(method, headers.merging(["origin": shop]) { $1 }).consent(to: call)[
+                "access-control-allow-credentials"] == "true"
+        }
+        let asked = "access-control-request-headers"
+        #expect(try allowsCredentials("GET", ["cookie": "a=b"], .events))
+        #expect(try allowsCredentials("OPTIONS", [asked: "Last-Event-ID, cache-control"], .events))
+        #expect(try allowsCredentials("OPTIONS", [asked: "content-type"], .login))
+        #expect(try !allowsCredentials("GET", ["authorization": "Basic YTpi"], .key("k")))
+        #expect(try !allowsCredentials("OPTIONS", [asked: "last-event-id,content-type"], .events))
+    }
+
     @Test("only a listed CloudEvents sender gets consent")
     func handshake() throws {
         let headers = try origin("OPTIONS", ["webhook-request-origin": "grid.example"]).consent()

@@ -4,6 +4,7 @@ import CommandLineTool
 import MyelinClient
 import Primitives
 import RecordBatch
+import RecordText
 import Testing
 import Text
 import ToolRecords

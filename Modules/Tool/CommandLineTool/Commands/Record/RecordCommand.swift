@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import PortalAPI
+import RecordText
 import SchemaRegistry
 import Text
 import ToolRecords

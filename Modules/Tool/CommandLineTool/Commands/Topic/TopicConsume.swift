@@ -6,6 +6,7 @@ import MyelinClient
 import PortalAPI
 import Primitives
 import RecordBatch
+import RecordText
 import SchemaRegistry
 import Text
 import ToolRecords

@@ -2,12 +2,12 @@
 
 package import Shard
 
-/// What a broker's HTTP senders have sent since its start, whichever broker has stored it.
-package struct HTTPProduceCounts: Sendable {
+/// What a broker's HTTP clients have written or read since its start, whichever broker has the records.
+package struct HTTPCounts: Sendable {
     package var requestsByStatus: [Int: Int64] = [:]
     package private(set) var latency = Histograms(count: 1)
     package var recordCount = 0
-    /// The memory of the requests that are not answered yet.
+    /// The memory that requests in progress hold.
     package var heldByteCount = 0
 
     package init() {}

@@ -12,8 +12,10 @@ package struct FoundRecord: Sendable {
     package let record: Record
     /// A binary key, as people write it in its topic's `KeyFormat`.
     package var keyText: String?
-    var decodedKey: DecodedPart?
-    var decodedValue: DecodedPart?
+    package internal(set) var decodedKey: DecodedPart?
+    package internal(set) var decodedValue: DecodedPart?
+    /// Why a value that seems to have a schema was not decoded.
+    package internal(set) var valueFailure: DecodingFailure?
 
     package init(topic: String, partition: PartitionIndex, record: Record) {
         self.topic = topic
@@ -46,8 +48,8 @@ extension FoundRecord {
     private var storedDocument: JSONValue {
         let (key, value) = (Self.content(record.key), Self.content(record.value))
         return [
-            "topic": .string(topic), "partition": .integer(partition.rawValue),
-            "offset": .integer(record.offset.rawValue), "timestamp": .integer(record.timestamp.rawValue),
+            "topic": .string(topic), "partition": JSONValue(partition.rawValue),
+            "offset": JSONValue(record.offset.rawValue), "timestamp": JSONValue(record.timestamp.rawValue),
             "key": key.text, "keyEncoding": key.encoding, "value": value.text, "valueEncoding": value.encoding,
             "headers": .array(
                 record.headers.map { header in

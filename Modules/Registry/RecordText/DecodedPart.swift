@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Primitives
-import SchemaRegistry
-import Text
+package import Primitives
+internal import SchemaRegistry
+package import Text
 
 /// A key or a value as its schema reads it.
-struct DecodedPart: Sendable {
+package struct DecodedPart: Sendable {
     /// Nil if the part names no schema of the registry.
     let tag: SchemaTag?
     let format: SchemaFormat
-    let json: JSONValue
+    package let json: JSONValue
     /// The dotted paths of the fields that have ciphertext.
     var encryptedNames: [String] = []
 
-    var bytes: SharedBytes { SharedBytes(json.text) }
+    package var bytes: SharedBytes { SharedBytes(json.text) }
 
     /// - Parameter part: `key` or `value`.
     func fields(of part: String) -> [JSONMember] {
         let (id, guid): (JSONValue, JSONValue) =
             switch tag {
-            case .id(let id): (.integer(id.rawValue), .null)
+            case .id(let id): (JSONValue(id.rawValue), .null)
             case .guid(let guid): (.null, .string("\(guid)"))
             case nil: (.null, .null)
             }

@@ -7,7 +7,7 @@ internal import Transport
 /// What the path and the query of a request name.
 package struct EventRoute: Sendable {
     static let prefixes = [eventsPrefix, "/v3/", "/kafka/v3/"]
-    private static let eventsPrefix = "/topics/"
+    static let eventsPrefix = "/topics/"
     private static let parameterNames = ["key", "sender", "recordName", "keyRecordName"]
     /// Bounds the search for misspelled names, which runs before the login.
     private static let checkedNameCountMax = 16
@@ -34,9 +34,7 @@ package struct EventRoute: Sendable {
             throw EventRefusal(
                 status: 404, "Send events to /topics/TOPIC/events, or to /v3/clusters/CLUSTER/topics/TOPIC/records.")
         }
-        guard TopicName.problem(of: topic) == nil else {
-            throw EventRefusal(status: 404, "The path has no valid name of a topic.")
-        }
+        try Self.check(topic: topic)
         self.query = try Self.parameters(query)
         // Other names are ignored, because the services that send webhooks may add their own.
         for name in self.query.keys.filter({ !Self.parameterNames.contains($0) }).sorted().prefix(
@@ -54,7 +52,13 @@ package struct EventRoute: Sendable {
         target.hasPrefix(eventsPrefix) ? .events : .restProxy(cluster: "")
     }
 
-    private static func parameters(_ query: String) throws(EventRefusal) -> [String: String] {
+    static func check(topic: String) throws(EventRefusal) {
+        guard TopicName.problem(of: topic) == nil else {
+            throw EventRefusal(status: 404, "The path has no valid name of a topic.")
+        }
+    }
+
+    static func parameters(_ query: String) throws(EventRefusal) -> [String: String] {
         var parameters: [String: String] = [:]
         let bytes = query.utf8.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }
         for pair in bytes.split(separator: UInt8(ascii: "&")) {
@@ -67,7 +71,7 @@ package struct EventRoute: Sendable {
         return parameters
     }
 
-    private static func decoded(_ bytes: some Collection<UInt8>) throws(EventRefusal) -> String {
+    static func decoded(_ bytes: some Collection<UInt8>) throws(EventRefusal) -> String {
         let text = String(decoding: bytes, as: UTF8.self)
         guard bytes.contains(UInt8(ascii: "%")) else { return text }
         guard let decoded = text.percentDecoded else {

@@ -114,7 +114,7 @@ final class EncodingWorker: Sendable {
     private func lane(of shard: Int) -> WorkLane {
         lanes.withLock { lanes in
             let lane =
-                lanes[shard] ?? WorkLane(queueLength: HTTPProduceService.requestCountMax, timeLimit: Self.laneTime)
+                lanes[shard] ?? WorkLane(queueLength: OpenRequests.countMax, timeLimit: Self.laneTime)
             lanes[shard] = lane
             return lane
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Primitives
-import RecordBatch
+internal import Primitives
+internal import RecordBatch
 package import SchemaRegistry
 package import Text
 
@@ -30,6 +30,9 @@ package final class DecodingSession {
     /// Whether a subject connects a schema with the topic's keys.
     package typealias KeyCheck = (SchemaID) async throws -> Bool
 
+    /// Shows the user a sentence about the records, and below it some advice.
+    package typealias Notice = (String, _ advice: [String]) -> Void
+
     private static let keyHeader = SharedBytes(SchemaTag.keyHeader)
     private static let valueHeader = SharedBytes(SchemaTag.valueHeader)
 
@@ -37,37 +40,52 @@ package final class DecodingSession {
     private let lookUp: Lookup
     private let isOfKeys: KeyCheck
     private var checkedKeyIDs: Set<SchemaID> = []
-    private let console: Console
+    private let limits: WorkLimits?
+    private let tell: Notice
     private var schemas: RecordSchemas
     private var partsWithLatest: Set<RecordPart> = []
     private var undecoded = UndecodedRecords()
+    private var lastFailure: DecodingFailure?
     private var hasToldOfFailure = false
     private var toldNotes: Set<String> = []
 
+    /// - Parameter limits: Bounds the work for each key and value. A server must set them, since users write records.
     package init(
-        _ form: Form, keys keyFormat: KeyFormat, console: Console, isOfKeys: @escaping KeyCheck,
-        lookUp: @escaping Lookup
+        _ form: Form, keys keyFormat: KeyFormat, limits: WorkLimits?, tell: @escaping Notice,
+        isOfKeys: @escaping KeyCheck, lookUp: @escaping Lookup
     ) {
         self.isOfKeys = isOfKeys
         self.form = form
-        self.console = console
+        self.limits = limits
+        self.tell = tell
         self.lookUp = lookUp
         schemas = RecordSchemas(appliesLogicalTypes: form != .encoded)
         schemas.keyFormat = keyFormat
     }
 
-    func decode(_ stored: FoundRecord) async throws -> FoundRecord {
+    package func decode(_ stored: FoundRecord) async throws -> FoundRecord {
+        try await decodeValue(of: decodeKey(of: stored))
+    }
+
+    package func decodeKey(of stored: FoundRecord) async throws -> FoundRecord {
+        guard let key = stored.record.key else { return stored }
         var found = stored
-        if let key = stored.record.key {
-            found.decodedKey = try await decode(.key, key, of: stored)
-            if found.decodedKey == nil { found.keyText = schemas.keyFormat.text(of: key) }
-        }
-        if let value = stored.record.value { found.decodedValue = try await decode(.value, value, of: stored) }
+        found.decodedKey = try await decode(.key, key, of: stored)
+        if found.decodedKey == nil { found.keyText = schemas.keyFormat.text(of: key) }
+        return found
+    }
+
+    package func decodeValue(of stored: FoundRecord) async throws -> FoundRecord {
+        guard let value = stored.record.value else { return stored }
+        var found = stored
+        lastFailure = nil
+        found.decodedValue = try await decode(.value, value, of: stored)
+        found.valueFailure = lastFailure
         return found
     }
 
     package func reportUndecoded() {
-        if let summary = undecoded.summary { console.tell(summary) }
+        if let summary = undecoded.summary { tell(summary, []) }
     }
 
     private func decode(_ part: RecordPart, _ bytes: SharedBytes, of found: FoundRecord) async throws -> DecodedPart? {
@@ -90,16 +108,16 @@ package final class DecodingSession {
             let note =
                 clearText.map { EncryptedFields.warning(ofClearTextIn: $0, topic: found.topic) }
                 ?? FoundRecord.note(onEncrypted: encryptedNames)
-            if let note, toldNotes.insert(note).inserted { console.tell(note) }
+            if let note, toldNotes.insert(note).inserted { tell(note, []) }
         } else if header == nil {
             guard form == .readable else { return nil }
             if partsWithLatest.insert(part).inserted {
                 schemas.note(latest: try await fetch(nil, part, of: found.topic)?.schema, of: part)
             }
         }
-        switch schemas.read(part, bytes, header: header, nil) {
+        switch schemas.read(part, bytes, header: header, limits.map { WorkBudget($0) }) {
         case .decoded(let decoded):
-            let budget = WorkBudget()
+            let budget = WorkBudget(limits ?? .request)
             let json = form == .readable ? decoded.readable(budget) : decoded.value
             if budget.refusal == nil {
                 return DecodedPart(tag: decoded.tag, format: decoded.format, json: json, encryptedNames: encryptedNames)
@@ -112,6 +130,7 @@ package final class DecodingSession {
     }
 
     private func note(_ failure: DecodingFailure, of part: RecordPart, in found: FoundRecord) {
+        lastFailure = failure
         undecoded.note(failure, of: part, partition: found.partition, offset: found.record.offset)
         guard case .mismatch(let error) = failure else { return }
         tellFirstFailure("the \(part) at \(found.partition)/\(found.record.offset) \(failure.reason): \(error)")
@@ -130,7 +149,7 @@ package final class DecodingSession {
     }
 
     private func tellFirstFailure(_ message: String) {
-        if !hasToldOfFailure { console.tell(message, advice: ["Such records are printed as they are stored."]) }
+        if !hasToldOfFailure { tell(message, ["Such records are printed as they are stored."]) }
         hasToldOfFailure = true
     }
 }

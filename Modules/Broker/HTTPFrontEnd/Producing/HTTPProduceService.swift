@@ -2,49 +2,41 @@
 
 internal import ClusterSecurity
 internal import HTTPEvents
-package import HTTPRouting
-package import KafkaFrontEnd
+internal import HTTPRouting
+internal import KafkaFrontEnd
 internal import Metadata
 internal import Primitives
 internal import RecordBatch
 internal import Settings
-package import Shard
+internal import Shard
 internal import Synchronization
-package import Transport
+internal import Transport
 internal import WireProtocol
 
 /// Takes events over HTTP: admits a request, encodes its records, and answers when their leaders have stored them.
 ///
 /// - SeeAlso: docs/contributing/decisions/0065-http-produce.md
-package final class HTTPProduceService: HTTPSection {
-    /// As many as the port has connections. A request goes on for a while after its connection has broken.
-    static let requestCountMax = 1_000
+final class HTTPProduceService: Sendable {
     /// How long a request waits for a new leader. GitHub gives up on a webhook after 10 s.
     private static let retryMilliseconds: Int64 = 8_000
     private static let pause = Duration.milliseconds(50)
     /// How long a request waits for all its acknowledgements.
     private static let deliveryMilliseconds: Int64 = 15_000
-    private static let drainTime = Duration.seconds(5)
     /// About what a request keeps for each record beside its bytes.
     private static let recordOverheadByteCount = 256
 
-    package let prefixes = EventRoute.prefixes
-    package let bodyByteCountMax = EventLimits.bodyByteCountMax
-    package let bodies: MemoryBudget
+    let bodies: MemoryBudget
     /// Holds the encoded records, which a schema's defaults can make much larger than their body.
     private let records: MemoryBudget
     private let clusterID: String
     private let shards: ShardSet
     private let gate: SenderGate
     private let worker: EncodingWorker
-    private let isOpen = Atomic(false)
-    private let requestCount = Atomic(0)
-    private let turn = Atomic(0)
-    private let counts = Mutex(HTTPProduceCounts())
+    private let requests: OpenRequests
+    private let counts = Mutex(HTTPCounts())
 
-    /// The service answers with 503 until `open` is called.
-    package init(
-        of node: BrokerIdentity, shards: ShardSet, _ port: HTTPTerms, logins: RecentLogins,
+    init(
+        of node: BrokerIdentity, shards: ShardSet, _ requests: OpenRequests, logins: HTTPLogins, topics: RecentTopics,
         registry: any SchemaRegistryPort
     ) {
         let byteCountMax = max(node.settings[.queuedRequestBytesMax] / 4, 2 * EventLimits.encodedByteCountMax)
@@ -52,42 +44,28 @@ package final class HTTPProduceService: HTTPSection {
         records = MemoryBudget(byteCountMax: byteCountMax)
         clusterID = node.clusterID
         self.shards = shards
-        gate = SenderGate(shards: shards, port, node.settings, logins: logins)
+        self.requests = requests
+        gate = SenderGate(shards: shards, logins: logins, topics: topics)
         worker = EncodingWorker(registry: registry, loops: shards.loops)
     }
 
-    package var currentCounts: HTTPProduceCounts {
+    var currentCounts: HTTPCounts {
         var current = counts.withLock { $0 }
         current.heldByteCount = bodies.heldByteCount + records.heldByteCount
         return current
     }
 
-    package func open() { isOpen.store(true, ordering: .sequentiallyConsistent) }
-
-    /// Refuses new requests, and gives those in progress a few seconds to be answered.
-    package func drain() async {
-        isOpen.store(false, ordering: .sequentiallyConsistent)
-        let deadline = ContinuousClock.now + Self.drainTime
-        while requestCount.load(ordering: .sequentiallyConsistent) > 0, .now < deadline {
-            guard (try? await Task.sleep(for: Self.pause)) != nil else { return }
-        }
-    }
-
     // MARK: Answers
 
-    package func respond(to request: HTTPRequest) async -> HTTPResponse {
-        let home = turn.add(1, ordering: .relaxed).oldValue % shards.loops.count
+    /// - Parameter home: The shard that does the request's work.
+    func respond(to request: HTTPRequest, on home: Int) async -> HTTPResponse {
         let start = shards.loops[home].now
         var headers: [String: String] = [:]
         var response: HTTPResponse
         do {
             response = try await serve(request, on: home, headers: &headers)
         } catch {
-            response = HTTPResponse(EventAnswer(refusing: error, EventRoute.form(of: request.path)))
-            // A browser would ask the page's visitor for a password.
-            if error.status == 401, request.page == nil {
-                headers["www-authenticate"] = "Basic realm=\"myelin\", charset=\"UTF-8\""
-            }
+            response = HTTPResponse(error, to: request)
         }
         for (name, value) in headers { response.headers[name] = value }
         let nanoseconds = shards.loops[home].now.nanoseconds - start.nanoseconds
@@ -95,7 +73,7 @@ package final class HTTPProduceService: HTTPSection {
         return response
     }
 
-    package func refuse(status: Int, reason: String, target: String) -> HTTPResponse {
+    func refuse(status: Int, reason: String, target: String) -> HTTPResponse {
         counts.withLock { $0.requestsByStatus[status, default: 0] += 1 }
         return HTTPResponse(EventAnswer(refusing: EventRefusal(status: status, reason), EventRoute.form(of: target)))
     }
@@ -105,21 +83,17 @@ package final class HTTPProduceService: HTTPSection {
     private func serve(
         _ request: HTTPRequest, on home: Int, headers: inout [String: String]
     ) async throws(EventRefusal) -> HTTPResponse {
-        defer { requestCount.subtract(1, ordering: .sequentiallyConsistent) }
-        guard requestCount.add(1, ordering: .sequentiallyConsistent).newValue <= Self.requestCountMax else {
-            throw EventRefusal(status: 503, "Too many requests are in progress.")
-        }
-        guard isOpen.load(ordering: .sequentiallyConsistent) else {
-            throw EventRefusal(status: 503, "This broker is starting or stopping.")
-        }
+        try requests.enter()
+        defer { requests.leave() }
         let route = try EventRoute(path: request.path, query: request.query, clusterID: clusterID)
         if request.page != nil || request.method == "OPTIONS" {
-            let origin = CrossOrigin(request, allowing: await gate.origins(of: route.topic, on: home))
+            let origin = CrossOrigin(
+                request, allowing: await gate.topics.origins(of: route.topic, on: home, of: shards))
             headers = try origin.consent()
             if request.method == "POST" { try origin.checkPreflight() }
         }
         guard request.method == "POST" else {
-            headers["allow"] = "OPTIONS, POST"
+            headers["allow"] = route.call == .events ? "GET, OPTIONS, POST" : "OPTIONS, POST"
             guard request.method == "OPTIONS" else { throw EventRefusal(status: 405, "Send events with POST.") }
             return HTTPResponse(status: 200, contentType: "", body: [])
         }
@@ -192,12 +166,5 @@ package final class HTTPProduceService: HTTPSection {
             }
         }
         return delivery
-    }
-}
-
-extension HTTPResponse {
-    fileprivate init(_ answer: EventAnswer) {
-        self.init(status: answer.status, contentType: "application/json", body: answer.body)
-        if answer.status == 503 { headers["retry-after"] = "1" }
     }
 }
