@@ -81,7 +81,7 @@ public struct AggregateAnalysis: Sendable {
         let line =
             "CASE WHEN strlen(key)>\(Self.keyByteCountMax) OR strlen(state)>\(Self.stateByteCountMax) "
             + "THEN error('the key of a group has at most \(Self.keyByteCountMax) bytes, and its values "
-            + "\(Self.stateByteCountMax)') ELSE if(key='',,key)||' '||\(Self.rowCountColumn)||' '||state END"
+            + "\(Self.stateByteCountMax)') ELSE if(key='',\(SQL.literal("''")),key)||' '||\(Self.rowCountColumn)||' '||state END"
         return "SELECT \(line) FROM (SELECT \(key) AS key,\(Self.rowCountColumn),\(state)::VARCHAR AS state "
             + "FROM \(source(ofPartial: text))) ORDER BY key"
     }

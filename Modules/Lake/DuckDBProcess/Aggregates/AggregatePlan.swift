@@ -69,6 +69,10 @@ struct AggregatePlan {
             guard AggregateSplit.pickingFunctions.contains(function), let value = call.list("children").first else {
                 continue
             }
+            // With a further argument, they return a list.
+            guard call.list("children").count == (["min", "max"].contains(function) ? 1 : 2) else {
+                throw .needsState(.aggregate)
+            }
             let sources = lineage.uses.revealed(by: try origins.origin(of: value))
             picked.append(.init(function: function, type: SQLType(of: call), sources: sources))
         }

@@ -24,7 +24,7 @@ struct AggregateSplit {
 
     /// The author's columns.
     let items: [JSONValue]
-    /// The places of the items that have no aggregate.
+    /// The places of the items that use no aggregate.
     let plainPlaces: [Int]
     /// The distinct calls of aggregates. They are sorted, so that their order in the query does not matter.
     let calls: [JSONValue]
@@ -52,7 +52,14 @@ struct AggregateSplit {
         }
         self.select = select
         self.items = items
-        plainPlaces = items.indices.filter { Self.calls(in: items[$0]).isEmpty }
+        var totalNames: Set<String> = []
+        plainPlaces = items.indices.filter { place in
+            guard !Self.calls(in: items[place]).isEmpty || Self.mentions(totalNames, in: items[place]) else {
+                return true
+            }
+            totalNames.insert(QuerySyntax.text(items[place]["alias"]))
+            return false
+        }
         calls = Set(all.map(SyntaxTree.meaning)).sorted { $0.text < $1.text }
     }
 
@@ -144,6 +151,12 @@ struct AggregateSplit {
         guard let node else { return [] }
         if node["class"] == "FUNCTION", functions.contains(QuerySyntax.text(node["function_name"])) { return [node] }
         return SyntaxTree.parts(of: node, except: ["subquery"]).flatMap(calls)
+    }
+
+    private static func mentions(_ names: Set<String>, in node: JSONValue) -> Bool {
+        let path = node.list("column_names").map(QuerySyntax.text)
+        return path.count == 1
+            ? names.contains(path[0]) : SyntaxTree.parts(of: node).contains { mentions(names, in: $0) }
     }
 
     private static func hasStar(_ node: JSONValue) -> Bool {

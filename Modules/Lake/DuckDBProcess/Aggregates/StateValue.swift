@@ -36,7 +36,6 @@ struct StateValue: Sendable {
                     + "or a time, for example with ->> or a cast to VARCHAR")
         }
         guard let function, AggregateSplit.pickingFunctions.contains(function) else { return }
-        guard arguments.count == (["min", "max"].contains(function) ? 1 : 2) else { throw .needsState(.aggregate) }
         if let other = arguments.first(where: { !Self.isStorable($0) && $0 != .scalar("INTERVAL") }) {
             throw .invalid("\(function) cannot keep a \(other.sql.prefix(200)); give it a text, a number or a time")
         }
@@ -60,12 +59,19 @@ struct StateValue: Sendable {
 
     /// - Parameter state: An expression for the struct that was read from JSON.
     func merged(_ state: String, _ other: String) -> String {
-        function == nil ? loaded(from: state) : "combine(\(loaded(from: state)),\(loaded(from: other)))"
+        let (first, second) = (loaded(from: state), loaded(from: other))
+        return switch function {
+        case nil: first
+        case "min": "least(\(first),\(second))"
+        case "max": "greatest(\(first),\(second))"
+        default: "combine(\(first),\(second))"
+        }
     }
 
-    func finalized(_ state: String) -> String {
-        function == nil ? loaded(from: state) : "finalize(\(loaded(from: state)))"
-    }
+    func finalized(_ state: String) -> String { isValue ? loaded(from: state) : "finalize(\(loaded(from: state)))" }
+
+    /// The state of min and max is their value, and DuckDB 2.0.1 cannot cast a TIMESTAMPTZ to such a state.
+    private var isValue: Bool { [nil, "min", "max"].contains(function) }
 
     /// The number of decimal places that the integer in DuckDB's state stands for.
     private var scale: Int? {
@@ -82,7 +88,7 @@ struct StateValue: Sendable {
 
     private func loaded(from state: String) -> String {
         let stored = "\(state)['\(name)']"
-        guard function != nil else { return stored }
+        guard !isValue else { return stored }
         let value = scale == nil ? stored : changingSum(in: stored) { "replace(\($0)::VARCHAR,'.','')::HUGEINT" }
         return "cast_to_type(\(value),(SELECT \(name) FROM \(Self.prototypes)))"
     }

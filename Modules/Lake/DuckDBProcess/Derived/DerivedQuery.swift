@@ -92,10 +92,10 @@ public struct DerivedQuery: Sendable {
                 [split.feed, split.proof].map { Self.planning(SyntaxTree.writing($0)) },
                 thenTraced: [Self.planning(partial)]
                     + [partial, SyntaxTree.writing(split.final)].map { "SELECT to_json(\($0))" }, streams, schemas)
+            rowwise = try PlanLineage(further[0], streams: Set(streams), schemas: schemas)
             aggregate = try AggregateAnalysis(
                 split, proof: further[1], partial: further[2], finalText: further[4].stringValue ?? "",
                 names: described.map { $0["name"]?.stringValue ?? "" }, pickedValues: picked)
-            rowwise = try PlanLineage(further[0], streams: Set(streams), schemas: schemas)
             tracedText = further[3].stringValue ?? ""
         }
         try Self.checkTrace(answers[3], against: rowwise)
