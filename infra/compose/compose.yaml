@@ -24,7 +24,7 @@ services:
       MYELIN_SQL_SANDBOX: best-effort
     ports:
       - 127.0.0.1:8080:8080 # the portal
-      - 127.0.0.1:8081:8081 # the schema registry, and HTTP produce
+      - 127.0.0.1:8081:8081 # the schema registry, and topics over HTTP
       - 127.0.0.1:9092:9092 # Kafka
       - 127.0.0.1:9093:9093 # Kafka, for the portal's applications
       - 127.0.0.1:9190:9190 # the myelin tool

@@ -206,7 +206,7 @@ connect:
   # A Secret whose key 'token' is a platform administrator's. Empty: the Job signs in with portal.admin's first password.
   tokenSecret: ""
 
-# Lets webhooks and other senders outside Kubernetes produce over HTTP. The Ingress must speak HTTPS to the brokers.
+# Lets programs outside Kubernetes write and read topics over HTTP. The Ingress must speak HTTPS to the brokers.
 httpIngress: {enabled: false, host: "", className: "", tlsSecret: "", annotations: {}}
 
 # A load balancer for each broker, and one to bootstrap from.

@@ -1,7 +1,7 @@
 {{- with .Values.httpIngress }}
 {{- if .enabled }}
 # SPDX-License-Identifier: Apache-2.0
-# Only the paths of HTTP produce. The schema registry on the same port stays inside.
+# Only the paths of topics. The schema registry on the same port stays inside.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {{- include "myelin.metadata" (list $ "http") | nindent 2 }}

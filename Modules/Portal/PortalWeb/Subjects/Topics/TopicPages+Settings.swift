@@ -117,7 +117,7 @@ extension TopicPages {
                 isKept: KeepForEver.holds(for: view.live?.settings ?? [:]))
             let origins = FormField.text(
                 Sender.originsSetting, "Allowed origins", values,
-                help: "The web pages that may send records over HTTP, with commas between: https://shop.example.")
+                help: "The web pages that may write and read over HTTP, with commas between: https://shop.example.")
             groups.append(FormView.Group(title: "Configuration", fields: fields + [origins, .hidden("seen", seen)]))
         }
         if view.topic.isSensitive || view.topic.residency != nil {
