@@ -86,7 +86,8 @@ actor DerivedRunner {
         let isAggregate = derived.definition.aggregate != nil
         let tombstones = isAggregate ? nil : TombstoneWatch(of: derived, reading: ends.input, in: context)
         if isAggregate {
-            try await claimGroups(if: !own.isEmpty && !derived.isPaused, ends, rights)
+            // These ends are older than a new claim.
+            if try await maybeClaimGroups(if: !own.isEmpty && !derived.isPaused, ends, rights) { return .behind }
         } else {
             // A paused one claims its partitions too, which fences other workers and keeps its offsets from expiring.
             try await claim(own.keys.sorted(), with: rights)
@@ -99,11 +100,14 @@ actor DerivedRunner {
             let latest = try await lookups()
             await query.review(latest)
             retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows)
-            if let aggregate, await aggregate.needsMaintenance(ends) {
-                try await maintain(aggregate, latest, ends, rights)
-                due = []
+            if let aggregate {
+                try await aggregate.aim(at: ends)
+                due = await aggregate.due(ends)
+                if await aggregate.needsMaintenance() {
+                    try await maintain(aggregate, latest, ends, rights)
+                    due = []
+                }
             }
-            due = await aggregate?.due(among: due) ?? due
             do {
                 if !due.isEmpty || !retries.isEmpty, try await lookupWait.versions(ifSufficient: latest) != nil {
                     try await process(due, after: retries, ends, rights, checkedBy: isPrompt ? nil : tombstones)
@@ -118,7 +122,7 @@ actor DerivedRunner {
         try await tombstones?.note(partitions.offsets)
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
-        let needsMaintenance = await aggregate?.needsMaintenance(ends) == true
+        let needsMaintenance = await aggregate?.needsMaintenance() == true
         wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty && !needsMaintenance
         return wasCaughtUp ? .caughtUp(ends, dueAt: await aggregate?.dueAt(ends)) : .behind
     }
@@ -148,9 +152,15 @@ actor DerivedRunner {
     }
 
     /// Keeps the groups that it has loaded, unless its claim has ended or an erasure has reached them.
-    private func claimGroups(if isWanted: Bool, _ ends: DerivedEnds, _ rights: DerivedRights) async throws {
+    ///
+    /// - Returns: Whether it has made a new claim.
+    private func maybeClaimGroups(if isWanted: Bool, _ ends: DerivedEnds, _ rights: DerivedRights) async throws -> Bool
+    {
         let held = aggregate.take()
-        guard isWanted else { return await partitions.release() }
+        guard isWanted else {
+            await partitions.release()
+            return false
+        }
         if let compacted = ends.inputs.first(where: \.isCompacted) {
             throw DerivedTrouble(
                 .obstacle, "Topic '\(compacted.name)' is compacted now, so a total would count each version of a row.")
@@ -164,12 +174,14 @@ actor DerivedRunner {
             tools.now < max(renewAt, (activeAt ?? renewAt) + Self.idleClaimRenewal)
         {
             aggregate = held
-            return
+            return false
         }
         aggregate = try await AggregateClaim(
             of: derived, partitions, ends, edition: edition, through: calls(with: rights), in: context)
         renewAt = tools.now + Self.idleClaimRenewal
+        activeAt = tools.now
         mark = nil
+        return true
     }
 
     /// - Returns: The partitions that are not known to be at their end.
@@ -199,13 +211,14 @@ actor DerivedRunner {
                 try await retry.slice(of: ends.input, byteCountMax: sliceByteCount / retries.count, through: calls))
         }
         if retries.isEmpty {
+            let goal = await aggregate?.goal ?? stable
             fetched = try await pacing {
-                try await partitions.read(indices, until: stable, byteCountMax: sliceByteCount, through: calls)
+                try await partitions.read(indices, until: goal, byteCountMax: sliceByteCount, through: calls)
             }
         }
         activeAt = tools.now
         guard !fetched.isEmpty else { return }
-        let slices = await lookupWait.cover(aggregate?.bounded(fetched) ?? fetched, before: stable)
+        let slices = await lookupWait.cover(fetched, before: stable)
         if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
             resize(to: 2 * sliceByteCount)
         }

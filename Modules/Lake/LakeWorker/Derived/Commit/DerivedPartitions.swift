@@ -147,7 +147,8 @@ package actor DerivedPartitions {
 
     /// What the last commit has left of the claimed ones among these partitions, or else a new fetch from them.
     ///
-    /// - Parameter ends: As for `SliceFetch`. A partition without one is fetched once.
+    /// - Parameter ends: As for `SliceFetch`. A partition without one is fetched once. An aggregate gets no batch
+    ///   beyond them, so that none of its inputs gets ahead of the others.
     package func read(
         _ indices: [Int32], until ends: [Int32: Offset] = [:], byteCountMax: Int, through calls: ApplicationCalls
     ) async throws -> [PartitionSlice] {
@@ -175,7 +176,8 @@ package actor DerivedPartitions {
         for (partition, position) in positions {
             guard let answer = answers[partition] else { continue }
             let index = InputPartition(partition.partition.rawValue, ofInput: place).index
-            let slice = try await slice(of: index, from: position, in: answer, through: calls)
+            var slice = try await slice(of: index, from: position, in: answer, through: calls)
+            if derived.definition.aggregate != nil, let end = ends[index] { slice = slice?.ending(at: end) }
             claims[index]?.unread = slice
         }
     }

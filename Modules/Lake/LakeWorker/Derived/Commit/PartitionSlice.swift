@@ -32,12 +32,18 @@ package struct PartitionSlice: Sendable {
         }
     }
 
-    /// The slice without the batches from an offset on, which is where a batch or a marker ends.
-    func ending(at offset: Offset) -> Self {
-        guard start.offset < offset, batches.contains(where: { $0.header.baseOffset >= offset }) else { return self }
-        let kept = batches.filter { $0.header.baseOffset < offset }
-        let end = max(offset, kept.last?.header.nextOffset ?? offset)
-        return Self(index: index, start: start, batches: kept, end: ReadPosition(offset: end, epoch: .none))
+    /// The slice without the batches from an offset on; nil if it has nothing before that.
+    func ending(at offset: Offset) -> Self? {
+        guard let first = batches.firstIndex(where: { $0.header.baseOffset >= offset }) else { return self }
+        guard start.offset < offset else { return nil }
+        let last = batches[..<first].last?.header
+        var end = last.map { ReadPosition(offset: $0.nextOffset, epoch: $0.partitionLeaderEpoch) } ?? start
+        // Markers or aborted records follow. Their epoch is known if the batches on both sides have the same.
+        if end.offset < offset {
+            end.offset = offset
+            if end.epoch != batches[first].header.partitionLeaderEpoch { end.epoch = .none }
+        }
+        return Self(index: index, start: start, batches: Array(batches[..<first]), end: end)
     }
 
     /// Nil if nothing follows the position.

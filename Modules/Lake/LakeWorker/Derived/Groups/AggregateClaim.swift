@@ -42,8 +42,8 @@ actor AggregateClaim {
     private var checkpoint: GroupCheckpoint
     /// The last one that this claim has committed.
     private var committed: GroupCheckpoint?
-    /// Set during a backlog: the ends at which rows are written next.
-    private var goal: [Int32: Offset]?
+    /// The ends at which rows are written next, and beyond which no input is read; nil before the first `aim`.
+    private(set) var goal: [Int32: Offset]?
     /// When expired groups are deleted next; nil if they never expire.
     private var expireAt: Instant?
     private var isExpiring = false
@@ -77,7 +77,6 @@ actor AggregateClaim {
         self.context = context
         self.partitions = partitions
         self.edition = edition
-        goal = ends.stableOffsets
         expireAt = derived.definition.aggregate?.expiry.map { _ in context.tools.now }
     }
 
@@ -90,18 +89,45 @@ actor AggregateClaim {
         [expireAt, ends.hasPersonalGroups ? tools.now + Self.erasureReview : nil].compactMap(\.self).min()
     }
 
+    // MARK: The goal
+
+    /// Takes the present ends as the goal, once the output has the rows of the last one. Each round begins with it.
+    ///
+    /// - Parameter ends: From after the claim, because the previous worker may have read beyond earlier ones.
+    func aim(at ends: DerivedEnds) async throws {
+        // A partition without an end would count as read.
+        for index in await partitions.offsets.keys.sorted() {
+            guard ends.partitions[index] == nil || ends.partitions[index]?.error != nil else { continue }
+            let (topic, partition) = (ends.input(ofPartition: index).name, InputPartition(index: index).partition)
+            throw DerivedTrouble(.fault, "Partition \(partition) of '\(topic)' is unavailable.")
+        }
+        let isObsolete: Bool
+        if await hasReachedGoal() {
+            isObsolete = await !table.isStale
+        } else {
+            // A partition that has been truncated would never reach its former end.
+            isObsolete = goal?.contains { $1 > ends.partitions[$0]?.logEndOffset ?? .zero } ?? true
+        }
+        if isObsolete { goal = ends.stableOffsets }
+    }
+
+    /// The partitions to read next. One that is beyond its end may have been truncated, which only a fetch can tell.
+    func due(_ ends: DerivedEnds) async -> [Int32] {
+        await partitions.offsets
+            .filter { $1 < goal?[$0] ?? .zero || $1 > ends.partitions[$0]?.lastStableOffset ?? .zero }.keys.sorted()
+    }
+
+    private func hasReachedGoal(with outputs: [Int32: PartitionOutput] = [:]) async -> Bool {
+        let offsets = await partitions.offsets.merging(outputs.mapValues(\.next.offset)) { $1 }
+        return goal?.allSatisfy { offsets[$0, default: .zero] >= $1 } ?? false
+    }
+
     // MARK: Steps without input
 
     /// Whether `maintain` has to come before further input.
-    func needsMaintenance(_ ends: DerivedEnds) async -> Bool {
-        // A partition that has been truncated would never reach its former end.
-        for (index, info) in ends.partitions
-        where info.error == nil && goal?[index].map({ $0 > info.highWatermark }) == true {
-            goal?[index] = info.highWatermark
-        }
-        if let goal, Self.reach(await partitions.positions, goal) { self.goal = nil }
-        let isStale = await table.isStale
-        return checkpoint.isClearing || isStale && goal == nil || expireAt.map { $0 <= tools.now } == true
+    func needsMaintenance() async -> Bool {
+        if checkpoint.isClearing || expireAt.map({ $0 <= tools.now }) == true { return true }
+        return await table.isStale ? await hasReachedGoal() : false
     }
 
     /// Deletes or publishes the next page of groups.
@@ -149,24 +175,9 @@ actor AggregateClaim {
 
     // MARK: Slices
 
-    /// The partitions to read next, among those that have new records.
-    func due(among indices: [Int32]) async -> [Int32] {
-        guard let goal else { return indices }
-        let offsets = await partitions.offsets
-        return indices.filter { offsets[$0, default: .zero] < goal[$0, default: .zero] }
-    }
-
-    /// During a backlog, no input gets ahead of the others.
-    func bounded(_ slices: [PartitionSlice]) -> [PartitionSlice] {
-        slices.map { slice in goal?[slice.index].map(slice.ending) ?? slice }
-    }
-
     /// Merges a slice into the groups, and commits them with its dead letters and offsets.
     func add(_ slice: DerivedSlice, with outputs: [Int32: PartitionOutput], _ means: Means) async throws {
-        let target = goal ?? means.ends.stableOffsets
-        let hasReached = Self.reach(await partitions.positions.merging(outputs.mapValues(\.next)) { $1 }, target)
-        let publishes = await !table.isStale && hasReached
-        goal = hasReached ? nil : target
+        let publishes = await table.isStale ? false : await hasReachedGoal(with: outputs)
         let (changes, skippedCount) = try await table.add(
             slice.partialGroups, after: horizon, publishes: publishes, by: means.arithmetic)
         checkpoint.skippedRowCount += skippedCount
@@ -208,9 +219,5 @@ actor AggregateClaim {
     /// A key stays in its partition even if somebody adds others, so its records keep their order.
     private static func partition(of topic: Admin.TopicDescription) -> TopicPartition {
         TopicPartition(topic: topic.name, partition: PartitionIndex(0))
-    }
-
-    private static func reach(_ positions: [Int32: ReadPosition], _ ends: [Int32: Offset]) -> Bool {
-        ends.allSatisfy { positions[$0.key]?.offset ?? .zero >= $0.value }
     }
 }
