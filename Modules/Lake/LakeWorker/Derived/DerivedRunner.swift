@@ -170,7 +170,7 @@ actor DerivedRunner {
             aggregate = held
             throw error
         }
-        if let held, held.edition == edition, await partitions.offsets.count == ends.partitions.count,
+        if let held, held.edition == edition, await Set(partitions.offsets.keys).isSuperset(of: ends.partitions.keys),
             tools.now < max(renewAt, (activeAt ?? renewAt) + Self.idleClaimRenewal)
         {
             aggregate = held

@@ -112,7 +112,8 @@ package actor DerivedPartitions {
         // As in `claim`, the revision is checked after the fencing.
         let status = try await rows.changeStatus(of: derived) { _ in }
         let checkpoint = try await restore(status)
-        var positions = checkpoint.positions.filter { indices.contains($0.key) }
+        // A broker may not have heard of a new partition yet. Without its position, it would be counted again.
+        var positions = checkpoint.positions
         for index in indices where positions[index] == nil {
             positions[index] = try await start(of: index, through: calls)
         }
