@@ -176,8 +176,13 @@ actor DerivedRunner {
             aggregate = held
             return false
         }
-        aggregate = try await AggregateClaim(
-            of: derived, partitions, ends, edition: edition, through: calls(with: rights), in: context)
+        do {
+            aggregate = try await AggregateClaim(
+                of: derived, partitions, ends, edition: edition, through: calls(with: rights), in: context)
+        } catch let trouble as DerivedTrouble where trouble.kind == .query {
+            // An erasure that has begun during the load explains why groups are missing.
+            throw try await protection.groupEdition(ends) == edition ? trouble : RoundEnd.overtaken
+        }
         renewAt = tools.now + Self.idleClaimRenewal
         activeAt = tools.now
         mark = nil

@@ -111,7 +111,12 @@ package actor DerivedPartitions {
         let writer = try await calls.takeOver(derived.transactionalID(ofPartition: 0))
         // As in `claim`, the revision is checked after the fencing.
         let status = try await rows.changeStatus(of: derived) { _ in }
-        let checkpoint = try await restore(status)
+        let checkpoint: GroupCheckpoint
+        do { checkpoint = try await restore(status) } catch let trouble as DerivedTrouble where trouble.kind == .query {
+            // A worker that was fenced meanwhile may have read half of its successor's transaction. Then this fails.
+            _ = try await calls.end(as: writer, committing: false)
+            throw trouble
+        }
         // A broker may not have heard of a new partition yet. Without its position, it would be counted again.
         var positions = checkpoint.positions
         for index in indices where positions[index] == nil {
