@@ -77,7 +77,8 @@ actor AggregateClaim {
         self.context = context
         self.partitions = partitions
         self.edition = edition
-        expireAt = derived.definition.aggregate?.expiry.map { _ in context.tools.now }
+        // An edit may have ended the expiry while groups were being deleted.
+        if derived.definition.aggregate?.expiry != nil || checkpoint.horizon != nil { expireAt = context.tools.now }
     }
 
     var counts: DerivedStatus.Groups {
@@ -142,28 +143,25 @@ actor AggregateClaim {
                 changes.states += try await table.add(initial, after: nil, publishes: false, by: means.arithmetic)
                     .changes.states
             }
-        } else if let expiry = derived.definition.aggregate?.expiry, expireAt.map({ $0 <= tools.now }) == true,
-            await !table.isPublishing
-        {
-            changes = try await expire(expiry)
+        } else if expireAt.map({ $0 <= tools.now }) == true, await !table.isPublishing {
+            changes = try await expire(derived.definition.aggregate?.expiry)
         } else {
             changes = try await table.publish(by: means.arithmetic)
         }
         try await commit(changes, [:], means)
     }
 
-    private func expire(_ expiry: DerivedAggregate.Expiry) async throws -> GroupChanges {
-        if !isExpiring {
+    private func expire(_ expiry: DerivedAggregate.Expiry?) async throws -> GroupChanges {
+        if let expiry, !isExpiring {
             let time = tools.runtime.expiryTime.advanced(byMilliseconds: -expiry.milliseconds)
             checkpoint.horizon = max(checkpoint.horizon ?? time, time)
-            checkpoint.timePlace = derived.definition.aggregate?.keyColumns.firstIndex(of: expiry.column)
         }
-        guard let horizon else { preconditionFailure("\(derived.id) expires by a column that is not in its key") }
+        guard let horizon else { throw DerivedTrouble(.query, "It expires groups by a column that is not in its key.") }
         let page = try await table.drop(before: horizon)
         isExpiring = !page.isDone
-        let interval = Duration.milliseconds(expiry.milliseconds / 10)
         if page.isDone {
-            expireAt = tools.now + min(max(interval, Self.expiryIntervals.lowerBound), Self.expiryIntervals.upperBound)
+            let (shortest, longest) = (Self.expiryIntervals.lowerBound, Self.expiryIntervals.upperBound)
+            expireAt = expiry.map { tools.now + min(max(.milliseconds($0.milliseconds / 10), shortest), longest) }
         }
         return page.changes
     }
@@ -180,7 +178,7 @@ actor AggregateClaim {
         let publishes = await table.isStale ? false : await hasReachedGoal(with: outputs)
         let (changes, skippedCount) = try await table.add(
             slice.partialGroups, after: horizon, publishes: publishes, by: means.arithmetic)
-        checkpoint.skippedRowCount += skippedCount
+        checkpoint.skippedRowCount = checkpoint.skippedRowCount.clampedPlus(skippedCount)
         let (count, countMax) = (await table.summary.count, tools.settings[.derivedGroupCountMax])
         guard count <= max(countMax, committed?.groups.count ?? 0) else {
             throw DerivedTrouble(

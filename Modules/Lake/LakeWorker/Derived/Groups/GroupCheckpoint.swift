@@ -31,7 +31,7 @@ struct GroupCheckpoint: Codable, Equatable, Sendable {
     /// Groups before this time have expired. It never moves back, because a deleted group cannot continue.
     var horizon: Timestamp?
     /// The place of that time in the keys.
-    var timePlace: Int?
+    private(set) var timePlace: Int?
     var skippedRowCount: Int64 = 0
 
     /// The checkpoint with which a run continues.
@@ -44,6 +44,8 @@ struct GroupCheckpoint: Codable, Equatable, Sendable {
         hasBegun: Bool
     ) throws(DerivedTrouble) {
         let types = derived.definition.aggregate?.stateTypes ?? []
+        let place = derived.definition.aggregate.flatMap { own in own.keyColumns.firstIndex { $0 == own.expiry?.column }
+        }
         let last = stored.flatMap { try? JSONDecoder().decode(Self.self, from: Data($0.array)) }
         func lost(_ cause: String) -> DerivedTrouble {
             DerivedTrouble(
@@ -51,19 +53,25 @@ struct GroupCheckpoint: Codable, Equatable, Sendable {
                 "Topic '\(derived.stateTopic ?? "")' \(cause), so the totals cannot continue. To compute them again from "
                     + "the input, run: myelin derived replay \(derived.topic) --environment \(derived.environment)")
         }
+        func isPartition(_ index: Int) -> Bool {
+            (0..<Int(InputPartition(0, ofInput: derived.definition.inputs.count).index)).contains(index)
+        }
         guard let last, last.run >= derived.run else {
             guard !hasBegun else { throw lost("has lost its records") }
-            (run, stateTypes, self.edition) = (derived.run, types, edition)
+            (run, stateTypes, self.edition, timePlace) = (derived.run, types, edition, place)
             return
         }
         // A failover or a restore may have lost an edit that the state has seen.
         guard last.version == Self.presentVersion, last.run == derived.run,
-            AggregateAnalysis.canRead(last.stateTypes, as: types)
+            AggregateAnalysis.canRead(last.stateTypes, as: types),
+            last.horizon == nil || place == nil || place == last.timePlace
         else { throw lost("was written by another version of the query") }
         // Only an erasure may take groups away.
-        guard last.groups == found || last.edition != edition else { throw lost("lacks records, or has foreign ones") }
+        guard last.groups == found || last.edition != edition, last.offsets.keys.allSatisfy(isPartition) else {
+            throw lost("lacks records, or has foreign ones")
+        }
         self = last
-        (stateTypes, self.edition) = (types, edition)
+        (stateTypes, self.edition, timePlace) = (types, edition, place ?? last.timePlace)
     }
 
     var positions: [Int32: ReadPosition] {
