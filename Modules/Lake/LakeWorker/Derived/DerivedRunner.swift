@@ -78,7 +78,12 @@ actor DerivedRunner {
         let isPrompt = exchange(&wasCaughtUp, with: false)
         if let outage = context.source.outage.withLock({ $0 }) { throw outage }
         _ = await partitions.takeFailure()
-        let rights = try await rights()
+        let rights: DerivedRights
+        do { rights = try await self.rights() } catch let obstacle as DerivedTrouble {
+            // No round reviews the erasures until it has passed, so the groups must not stay on the disk.
+            aggregate = nil
+            throw obstacle
+        }
         let ends = try await DerivedEnds(of: derived, in: context.source)
         let own = ends.partitions.filter {
             keeper(of: "\(derived.id) \(derived.claim(ofPartition: $0.key))", among: workers) == tools.id
@@ -299,7 +304,7 @@ actor DerivedRunner {
         let (total, failed) = unreported
         let update: @Sendable (inout DerivedStatus) -> Void = { status in
             if total > 0 { status.outcomes = RecentOutcomes.adding(total, failed: failed, to: status.outcomes) }
-            status.groups = groups
+            status.groups = groups ?? status.groups
         }
         let stored = try await context.rows.read { [derived] in try $0.derived.status(of: derived) }
         var updated = stored

@@ -37,7 +37,9 @@ struct InputWatch: Sendable {
             )
         }
         while !Task.isCancelled {
-            let answers = await source.brokers.continuations(of: positions, in: partitions[0].topicID, byteCountMax: 1)
+            // The client divides the bytes among the leaders that it knows, and a fetch of none would not wait.
+            let answers = await source.brokers.continuations(
+                of: positions, in: partitions[0].topicID, byteCountMax: positions.count)
             let isQuiet = positions.allSatisfy { partition, position in
                 if case .batches(_, position)? = answers[partition] { true } else { false }
             }

@@ -82,7 +82,9 @@ actor AggregateClaim {
     }
 
     var counts: DerivedStatus.Groups {
-        DerivedStatus.Groups(count: committed?.groups.count ?? 0, skippedRowCount: checkpoint.skippedRowCount)
+        get async {
+            await DerivedStatus.Groups(count: table.summary.count, skippedRowCount: checkpoint.skippedRowCount)
+        }
     }
 
     /// When it needs a round although no record comes.
@@ -176,11 +178,12 @@ actor AggregateClaim {
     /// Merges a slice into the groups, and commits them with its dead letters and offsets.
     func add(_ slice: DerivedSlice, with outputs: [Int32: PartitionOutput], _ means: Means) async throws {
         let publishes = await table.isStale ? false : await hasReachedGoal(with: outputs)
+        let formerCount = await table.summary.count
         let (changes, skippedCount) = try await table.add(
             slice.partialGroups, after: horizon, publishes: publishes, by: means.arithmetic)
         checkpoint.skippedRowCount = checkpoint.skippedRowCount.clampedPlus(skippedCount)
         let (count, countMax) = (await table.summary.count, tools.settings[.derivedGroupCountMax])
-        guard count <= max(countMax, committed?.groups.count ?? 0) else {
+        guard count <= max(countMax, formerCount) else {
             throw DerivedTrouble(
                 .query,
                 "It stopped at its limit of \(countMax) groups. Edit it to expire groups with --keep, group by fewer "
