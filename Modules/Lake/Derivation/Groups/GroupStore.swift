@@ -19,7 +19,7 @@ package struct GroupStoreFault: Error, CustomStringConvertible {
     package let description: String
 }
 
-/// The groups of an aggregate by their keys, in a SQLite file that has no name and ends with this object.
+/// The groups of an aggregate by their keys, in a SQLite file that only this object reads.
 ///
 /// It calls SQLite directly, because a slice makes a hundred thousand calls. It is not thread-safe.
 @safe final class GroupStore {
@@ -40,17 +40,19 @@ package struct GroupStoreFault: Error, CustomStringConvertible {
     /// Nothing is ever rolled back: after a failure, the groups are loaded again from their topic.
     private static let setUp = """
         PRAGMA journal_mode = OFF;
+        PRAGMA synchronous = OFF;
         CREATE TABLE groups (key BLOB PRIMARY KEY, state BLOB, hash INTEGER, stale INTEGER) WITHOUT ROWID;
         CREATE INDEX stale ON groups (key) WHERE stale;
-        BEGIN
+        BEGIN EXCLUSIVE
         """
 
     private var database: OpaquePointer?
     /// In the order of `Statement`.
     private var statements: [OpaquePointer?] = unsafe []
 
-    init() throws(GroupStoreFault) {
-        try check(unsafe sqlite3_open_v2("", &database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nil))
+    init(at path: String) throws(GroupStoreFault) {
+        let flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX
+        try check(unsafe sqlite3_open_v2(path, &database, flags, nil))
         try check(unsafe sqlite3_exec(database, Self.setUp, nil, nil, nil))
         for statement in Statement.allCases {
             var prepared: OpaquePointer?

@@ -23,25 +23,36 @@ package actor GroupTable {
         }
     }
 
-    /// The former states of a slice's groups do not fit into memory. A smaller slice has fewer.
+    package struct Limits: Sendable {
+        /// Of the former states of a slice's groups.
+        package var sliceByteCountMax = 64 << 20
+        /// Of one step of `drop` or `publish`.
+        package var pageCountMax = 50_000, pageByteCountMax = 8 << 20
+
+        package init() {}
+    }
+
+    /// The former states of a slice's groups do not fit into memory. The table is unchanged.
     package struct SliceTooLarge: Error {}
 
     /// The key of the one record in the state topic that is not a group. No group's key has this character.
     package static let checkpointKey = SharedBytes("#checkpoint")
-    private static let byteCountMax = 64 << 20
-    /// Of one step of `drop` or `publish`.
-    private static let pageCountMax = 50_000, pageByteCountMax = 8 << 20
 
     package private(set) var summary = Summary()
     /// Whether some rows of the output may differ from their groups.
     package private(set) var isStale = true
     private let store: GroupStore
+    private let limits: Limits
     /// Whether any group may differ from its row. Nothing is known about that after loading.
     private var isAllStale = true
     /// The last key of the walk that is under way.
     private var dropCursor = SharedBytes.empty, publishCursor = SharedBytes.empty
 
-    package init() throws(GroupStoreFault) { store = try GroupStore() }
+    /// - Parameter path: Of a new file, which the caller may unlink at once. If it is empty, SQLite chooses the disk.
+    package init(at path: String = "", limits: Limits = Limits()) throws(GroupStoreFault) {
+        store = try GroupStore(at: path)
+        self.limits = limits
+    }
 
     // MARK: Loading
 
@@ -110,7 +121,7 @@ package actor GroupTable {
                     groups.append(try store.group(key))
                     formerStates.append(groups[place].state)
                     byteCount += groups[place].state?.count ?? 0
-                    guard byteCount <= Self.byteCountMax else { throw SliceTooLarge() }
+                    guard byteCount <= limits.sliceByteCountMax else { throw SliceTooLarge() }
                 }
                 if let former = groups[place].state {
                     pairs.append((former, state))
@@ -166,10 +177,10 @@ package actor GroupTable {
     private func page(after cursor: inout SharedBytes, onlyStale: Bool) throws -> [Group] {
         var groups: [Group] = []
         var byteCount = 0
-        var isFull: Bool { groups.count >= Self.pageCountMax || byteCount >= Self.pageByteCountMax }
+        var isFull: Bool { groups.count >= limits.pageCountMax || byteCount >= limits.pageByteCountMax }
         try store.visit(after: cursor, onlyStale: onlyStale) { group in
             groups.append(group)
-            byteCount += group.state?.count ?? 0
+            byteCount += group.key.count + (group.state?.count ?? 0)
             return !isFull
         }
         cursor = isFull ? groups[groups.count - 1].key : .empty

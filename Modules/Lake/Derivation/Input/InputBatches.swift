@@ -37,6 +37,8 @@ package struct InputBatches: Sendable {
     package let start: Offset
     /// Whether a schema that is still missing makes a dead letter, although a cluster link might yet copy it.
     package var hasWaitedForSchemas = false
+    /// The engine leaves further records for the next call.
+    package var recordCountMax = Int.max
 
     package init(partition: Int32, index: Int32? = nil, batches: [Batch], from start: Offset) {
         self.partition = partition
@@ -54,6 +56,7 @@ package struct InputBatches: Sendable {
 
     func unpack(countMax: Int, byteCountMax: Int, using decompressor: Decompressor) throws(DerivationFault) -> Unpacked
     {
+        let countMax = min(countMax, recordCountMax)
         var result = Unpacked(end: start)
         var hasRoom: Bool {
             result.unreadable == nil && result.records.count < countMax && result.byteCount < byteCountMax

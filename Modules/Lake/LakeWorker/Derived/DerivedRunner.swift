@@ -52,6 +52,8 @@ actor DerivedRunner {
     private var wasCaughtUp = false
     private var renewAt: Instant
     private var sliceByteCount = 1 << 20
+    /// Of a slice. It falls if the states of an aggregate are large, because even one batch may have too many groups.
+    private var recordCountMax = Int.max
     /// The committed records with an outcome that the status does not count yet, and the dead letters among them.
     private var unreported: (total: Int64, failed: Int64) = (0, 0)
     private var reportAt: Instant
@@ -228,7 +230,8 @@ actor DerivedRunner {
         }
         activeAt = tools.now
         guard !fetched.isEmpty else { return }
-        let slices = await lookupWait.cover(fetched, before: stable)
+        var slices = await lookupWait.cover(fetched, before: stable)
+        for index in slices.indices { slices[index].recordCountMax = max(1, recordCountMax / slices.count) }
         if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
             resize(to: 2 * sliceByteCount)
         }
@@ -244,8 +247,14 @@ actor DerivedRunner {
         try await WithheldRecords(ends: ends, source: context.source).addDeadLetters(for: masked, to: &outputs)
         for (retry, slice) in zip(retries, fetched) { retry.conclude(slice, in: &outputs, ends, at: tools.wallClock) }
         if let aggregate {
-            try await change(aggregate, stamper, versions, mark, ends, rights) { [outputs] means in
-                try await aggregate.add(result, with: outputs, means)
+            do {
+                try await change(aggregate, stamper, versions, mark, ends, rights) { [outputs] means in
+                    try await aggregate.add(result, with: outputs, means)
+                }
+            } catch is GroupTable.SliceTooLarge where recordCountMax > 1 {
+                recordCountMax = max(1, min(recordCountMax, result.inputCount) / 4)
+                self.aggregate = aggregate
+                return
             }
             count(outputs, of: slices)
         } else if !outputs.isEmpty {

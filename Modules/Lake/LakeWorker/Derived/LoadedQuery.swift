@@ -132,6 +132,7 @@ actor LoadedQuery: SliceQuery {
             partition: InputPartition(index: slice.index).partition, index: slice.index,
             batches: waited.isEmpty ? slice.batches : waited, from: slice.start.offset)
         input.hasWaitedForSchemas = !waited.isEmpty
+        input.recordCountMax = slice.recordCountMax
         return input
     }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Derivation
+internal import FoundationEssentials
 internal import Tenancy
 internal import Transport
 
@@ -12,5 +14,15 @@ struct DuckDBQueries: QueryEngine {
 
     func query(of derived: DerivedTopic, in context: DerivedContext) -> any SliceQuery {
         LoadedQuery(derived, in: context, folder: folder)
+    }
+
+    /// The system's temporary folder may be read-only, or in memory.
+    func makeGroupTable() throws -> GroupTable {
+        // SQLite reports a folder that is missing.
+        try? FileManager.default.createDirectory(
+            atPath: folder, withIntermediateDirectories: false, attributes: [.posixPermissions: 0o700])
+        let path = "\(folder)/\(UInt64.random(in: 0 ... .max))"
+        defer { try? FileManager.default.removeItem(atPath: path) }
+        return try GroupTable(at: path)
     }
 }

@@ -10,6 +10,9 @@ package protocol QueryEngine: Sendable {
 
     /// The query loads nothing before its first slice.
     func query(of derived: DerivedTopic, in context: DerivedContext) -> any SliceQuery
+
+    /// An empty one, whose file has no name.
+    func makeGroupTable() throws -> GroupTable
 }
 
 /// The query of one revision of a derived topic. Calls must not overlap.

@@ -54,6 +54,14 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
         Query(derived: derived, engine: self)
     }
 
+    /// The limits are so low that a few groups take several steps.
+    func makeGroupTable() throws -> GroupTable {
+        var limits = GroupTable.Limits()
+        limits.pageCountMax = process.stage.pick([2, 5, 1_000])
+        limits.sliceByteCountMax = process.stage.pick([200, 1 << 20])
+        return try GroupTable(limits: limits)
+    }
+
     private func run(_ derived: DerivedTopic, on slices: [PartitionSlice]) async throws -> DerivedSlice {
         running.append(derived)
         loaded.insert(derived.id)

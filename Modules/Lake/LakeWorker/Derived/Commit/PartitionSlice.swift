@@ -12,6 +12,8 @@ package struct PartitionSlice: Sendable {
     /// The first may begin before `start`. There are none if the log has only markers and aborted records here.
     package private(set) var batches: [Batch]
     package let end: ReadPosition
+    /// The query leaves further records for the next slice.
+    package var recordCountMax = Int.max
 
     /// The position of a reader that has processed all records before `offset`.
     package func position(before offset: Offset) -> ReadPosition {

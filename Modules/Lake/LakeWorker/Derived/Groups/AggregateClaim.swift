@@ -58,7 +58,7 @@ actor AggregateClaim {
         through calls: ApplicationCalls, in context: DerivedContext
     ) async throws {
         guard let state = ends.state else { preconditionFailure("\(derived.id) is no aggregate") }
-        let table = try GroupTable()
+        let table = try context.tools.queries.makeGroupTable()
         checkpoint = try await partitions.claimAll(ends.partitions.keys.sorted(), through: calls) { status in
             var stored: SharedBytes?
             try await calls.read(Self.partition(of: state), of: state.topicID) {
