@@ -63,8 +63,11 @@ actor DerivedRounds {
         var summary = Summary(dueAt: earliest)
         do {
             let outcome = try await runner.round(among: workers)
-            try await report(derived.isPaused ? .paused : .running, of: derived)
-            retries = RetryTimer()
+            // After rows have failed, the next claim begins with steps that write only states. They prove nothing.
+            if await !runner.owesRows || retries.failingSince == nil {
+                try await report(derived.isPaused ? .paused : .running, of: derived)
+                retries = RetryTimer()
+            }
             let isActive = await runner.activeAt.map { tools.now < $0 + Self.residence } ?? false
             switch outcome {
             case .behind: if isAggregate { summary.watch = InputWatch(earliest: earliest, partitions: []) }

@@ -61,6 +61,8 @@ actor DerivedRunner {
     private(set) var backlog: Int64 = 0
     /// When it last read its input.
     private(set) var activeAt: Instant?
+    /// Set from an aggregate's first attempt to publish its groups until all their rows are written.
+    private(set) var owesRows = false
 
     private var tools: WorkerTools { context.tools }
 
@@ -86,15 +88,17 @@ actor DerivedRunner {
             aggregate = nil
             throw obstacle
         }
-        let ends = try await DerivedEnds(of: derived, in: context.source)
-        let own = ends.partitions.filter {
+        var ends = try await DerivedEnds(of: derived, in: context.source)
+        var own = ends.partitions.filter {
             keeper(of: "\(derived.id) \(derived.claim(ofPartition: $0.key))", among: workers) == tools.id
         }
         let isAggregate = derived.definition.aggregate != nil
         let tombstones = isAggregate ? nil : TombstoneWatch(of: derived, reading: ends.input, in: context)
         if isAggregate {
-            // These ends are older than a new claim.
-            if try await maybeClaimGroups(if: !own.isEmpty && !derived.isPaused, ends, rights) { return .behind }
+            if try await maybeClaimGroups(if: !own.isEmpty && !derived.isPaused, ends, rights) {
+                ends = try await DerivedEnds(of: derived, in: context.source)
+                own = ends.partitions
+            }
         } else {
             // A paused one claims its partitions too, which fences other workers and keeps its offsets from expiring.
             try await claim(own.keys.sorted(), with: rights)
@@ -111,7 +115,9 @@ actor DerivedRunner {
                 try await aggregate.aim(at: ends)
                 due = await aggregate.due(ends)
                 if await aggregate.needsMaintenance() {
+                    if await aggregate.hasReachedGoal() { owesRows = true }
                     try await maintain(aggregate, latest, ends, rights)
+                    if await !aggregate.needsMaintenance() { owesRows = false }
                     due = []
                 }
             }
@@ -165,6 +171,7 @@ actor DerivedRunner {
     {
         let held = aggregate.take()
         guard isWanted else {
+            owesRows = false
             await partitions.release()
             return false
         }
@@ -191,7 +198,6 @@ actor DerivedRunner {
             throw try await protection.groupEdition(ends) == edition ? trouble : RoundEnd.overtaken
         }
         renewAt = tools.now + Self.idleClaimRenewal
-        activeAt = tools.now
         mark = nil
         return true
     }

@@ -120,7 +120,7 @@ actor AggregateClaim {
             .filter { $1 < goal?[$0] ?? .zero || $1 > ends.partitions[$0]?.lastStableOffset ?? .zero }.keys.sorted()
     }
 
-    private func hasReachedGoal(with outputs: [Int32: PartitionOutput] = [:]) async -> Bool {
+    func hasReachedGoal(with outputs: [Int32: PartitionOutput] = [:]) async -> Bool {
         let offsets = await partitions.offsets.merging(outputs.mapValues(\.next.offset)) { $1 }
         return goal?.allSatisfy { offsets[$0, default: .zero] >= $1 } ?? false
     }
