@@ -120,10 +120,11 @@ final class HTTPReadService: Sendable {
                 StreamQuery(request), gate: gate(authorization), leaders: leaders[home], decoders: decoders, streams)
         case .key(let path):
             let lookup = KeyLookup(
-                gate: gate(authorization), leaders: leaders[home], indexes: indexes, decoders: decoders)
-            let response = try await lookup.response(for: RequestedKey(path: path))
+                gate: gate(authorization), leaders: leaders[home], indexes: indexes, decoders: decoders,
+                share: MemoryBudget.Share(of: streams.memory))
+            let answer = try await lookup.answer(for: RequestedKey(path: path))
             counts.withLock { $0.recordCount += 1 }
-            return HTTPAnswer(response)
+            return answer
         }
     }
 

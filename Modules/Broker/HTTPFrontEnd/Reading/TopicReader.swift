@@ -55,7 +55,7 @@ final class TopicReader {
         let call: Leaders.Call
     }
 
-    static let noMemory = ReaderRefusal(503, "This broker's streams hold too many records that are not sent yet.")
+    static let noMemory = ReaderRefusal(503, "This broker holds too many records that readers have yet to take.")
 
     /// With these three, `next` returns well within the 30 s that the listener allows between two parts of a stream.
     private static let waitMilliseconds: Int32 = 10_000

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import HTTPRouting
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Metadata
@@ -20,12 +21,28 @@ struct KeyLookup {
     /// The headers that tell which record the value is from.
     static let headerNames = ["myelin-partition", "myelin-offset", "myelin-timestamp"]
 
+    /// A smaller value leaves with the head of its answer, and the limit of connections bounds the sum of those.
+    private static let smallByteCountMax = 64 << 10
+
     let gate: ReaderGate
     let leaders: Leaders
     let indexes: KeyIndexes
     let decoders: RecordDecoders
+    /// Holds the fetched batch, and then the value until the caller has taken it.
+    let share: MemoryBudget.Share
 
-    func response(for key: RequestedKey) async throws -> HTTPResponse {
+    func answer(for key: RequestedKey) async throws -> HTTPAnswer {
+        var response = try await response(for: key)
+        guard response.body.count > Self.smallByteCountMax else { return HTTPAnswer(response) }
+        guard share.grow(to: response.body.count) else { throw TopicReader.noMemory }
+        let body = exchange(&response.body, with: [])
+        return HTTPAnswer(response) { [share] write in
+            defer { withExtendedLifetime(share) {} }
+            try await EventStream.send(body, by: write)
+        }
+    }
+
+    private func response(for key: RequestedKey) async throws -> HTTPResponse {
         try await gate.admit(retrying: leaders) { admission, deadline in
             guard admission.view.terms.settings.compacts else {
                 throw ReaderRefusal(409, "\(gate.topic) is not compacted. Use SQL.")
@@ -112,10 +129,13 @@ struct KeyLookup {
         // The first batch comes whatever the limit, and the leader waits only if that is in the object store.
         var request = FetchRequest(after: [(topic.partition(index), position)], in: topic.id, byteCountMax: 1)
         request.topics[0].partitions[0].currentLeaderEpoch = topic.partitions[index].leaderEpoch.rawValue
-        let answers = try await withCheckedThrowingContinuation { done in
+        let answers: [FetchResponse.PartitionData] = try await withCheckedThrowingContinuation { done in
             leaders.fetch(
                 request, from: topic.partitions[index].leader, as: admission.client, withinMilliseconds: milliseconds
-            ) { done.resume(with: $0) }
+            ) { [share] result in
+                let byteCount = (try? result.get())?.first?.records.byteCount ?? 0
+                done.resume(with: share.grow(to: byteCount) ? result : .failure(TopicReader.noMemory))
+            }
         }
         switch answers.first.map({ PartitionStep($0, after: PartitionCursor(entry.offset)) }) {
         case .batches(let batches, let next)? where next.offset > entry.offset:
@@ -144,6 +164,10 @@ struct KeyLookup {
 
     // MARK: The value
 
+    private static func undecoded(_ failure: DecodingFailure) -> ReaderRefusal {
+        ReaderRefusal(422, "The key's value \(failure.reason). Read it with a Kafka client.")
+    }
+
     private func value(of record: Record, _ admission: ReaderAdmission) async throws -> HTTPResponse {
         func json(_ bytes: some Sequence<UInt8>) -> HTTPResponse {
             HTTPResponse(status: 200, contentType: "application/json", body: Array(bytes) + [UInt8(ascii: "\n")])
@@ -154,13 +178,13 @@ struct KeyLookup {
             of: FoundRecord(topic: gate.topic, partition: PartitionIndex(0), record: record))
         if let text = found.decodedValue?.json.text(within: WorkBudget(.record)) { return json(text.utf8) }
         if let failure = found.decodedValue == nil ? found.valueFailure : .tooLarge {
-            throw ReaderRefusal(422, "The key's value \(failure.reason). Read it with a Kafka client.")
+            throw Self.undecoded(failure)
         }
         let value = record.value ?? .empty
         // Plain JSON stays as it was written, with all the digits of its numbers.
-        if (try? JSONValue(parsing: value, dialect: .lenient, budget: WorkBudget(.record))) != nil {
-            return json(value.array)
-        }
+        let budget = WorkBudget(.record)
+        if (try? JSONValue(parsing: value, dialect: .lenient, budget: budget)) != nil { return json(value.array) }
+        guard budget.refusal == nil else { throw Self.undecoded(.tooLarge) }
         guard KeyName.isText(value) else {
             return HTTPResponse(status: 200, contentType: "application/octet-stream", body: value.array)
         }

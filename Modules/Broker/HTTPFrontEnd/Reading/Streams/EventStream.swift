@@ -15,7 +15,7 @@ internal import Transport
 
 /// Sends the committed records of a topic to one reader, as server-sent events. One task runs it.
 final class EventStream {
-    private typealias Writer = @Sendable ([UInt8]) async throws -> Void
+    typealias Writer = @Sendable ([UInt8]) async throws -> Void
 
     /// The reader has had its `limit`, or has met a gap that it has not accepted.
     private struct End: Error {}
@@ -259,12 +259,15 @@ final class EventStream {
     private func flush() async throws {
         guard !text.bytes.isEmpty else { return }
         if cursor.partitions.count > Self.partitionCountWithIDsMax { tellCursor() }
-        let bytes = exchange(&text, with: EventText()).bytes
-        // A large record goes in several parts, each with its own deadline.
-        for start in stride(from: 0, to: bytes.count, by: 2 * Self.partByteCount) {
-            try await write(Array(bytes[start..<min(start + 2 * Self.partByteCount, bytes.count)]))
-        }
+        try await Self.send(exchange(&text, with: EventText()).bytes, by: write)
         lastWrite = leaders.loop.now
+    }
+
+    /// A large record goes in several parts, each with its own deadline.
+    static func send(_ bytes: [UInt8], by write: Writer) async throws {
+        for start in stride(from: 0, to: bytes.count, by: 2 * partByteCount) {
+            try await write(Array(bytes[start..<min(start + 2 * partByteCount, bytes.count)]))
+        }
     }
 }
 

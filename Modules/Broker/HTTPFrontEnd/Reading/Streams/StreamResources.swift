@@ -3,7 +3,7 @@
 internal import HTTPRouting
 internal import Synchronization
 
-/// Bounds the number of a broker's streams, and the memory of the records that they have yet to send.
+/// Bounds the number of a broker's streams, and the memory of the records that they and lookups have yet to send.
 package final class StreamResources: Sendable {
     /// One stream's place, which is free again when the stream releases it.
     package final class Seat: Sendable {
