@@ -43,6 +43,9 @@ public struct OwnedTopic: ProvisionedRow {
     public var maskedFields: [String] = []
     /// For each mask that the portal has compared with the schemas and the records, whether it has matched a field.
     public var maskMatches: [String: Bool]?
+    /// The columns of the aggregate whose groups it holds; nil for any other topic. In SQL its name then means each
+    /// group's latest row, also after the query is deleted, and on its mirrors.
+    public var groupColumns: [DerivedDefinition.Column]?
     /// The desired partition count. 0 means the cluster's default for a new topic, and no change for an existing one.
     public var partitionCount: Int32 = 0
     /// The settings that users have set. An empty value means the cluster's default.
@@ -65,7 +68,7 @@ public struct OwnedTopic: ProvisionedRow {
         (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
         (seenAfter, isLeftBehind, inCluster) = (current.seenAfter, current.isLeftBehind, current.inCluster)
         isWorkerStorage = current.isWorkerStorage
-        maskMatches = current.maskMatches
+        (maskMatches, groupColumns) = (current.maskMatches, current.groupColumns)
     }
 
     /// All settings of the row are applied again after an edit, which must not undo what others have set in the

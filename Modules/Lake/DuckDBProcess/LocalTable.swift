@@ -61,6 +61,19 @@ public struct LocalTable: Sendable {
         return table
     }
 
+    /// The table with only these columns. One that it lacks is null. The table must have no tail of its own.
+    package func showing(_ shown: IcebergSchema) -> LocalTable {
+        precondition(computation != nil || narrower == nil && openLines == nil, "a table with a tail hides columns")
+        var table = self
+        table.schema = shown
+        let absent = shown.fields.filter { field in !schema.fields.contains { $0.id == field.id } }
+        guard let computation, !absent.isEmpty else { return table }
+        let nulls = absent.map { "NULL::\(SQL.type($0.type)) AS \(SQL.name($0.name))" }.joined(separator: ",")
+        let present = shown.fields.filter { !absent.contains($0) }.map { SQL.name($0.name) + "," }.joined()
+        table.computation = { "SELECT \(present)\(nulls) FROM (\(computation($0)))" }
+        return table
+    }
+
     /// The rows as an SQL table.
     ///
     /// - Parameters:

@@ -2,7 +2,7 @@
 
 /// What a derived topic does, as its team sees it.
 public enum DerivedState: String, Codable, CaseIterable, Sendable {
-    /// The portal prepares it, or no worker has taken up its last change yet.
+    /// The portal prepares it, no worker has taken up its last change yet, or an aggregate has yet to write its rows.
     case starting
     case running, paused
     /// It waits for something, such as a lookup table, and then continues by itself.

@@ -154,7 +154,9 @@ extension DerivedTopics {
         } else if let worst = stopped ?? reports.first(where: { $0.state == .held }) {
             progress.state = worst.state
             progress.cause = worst.cause
-        } else if let report = reports.first, reports.count == workers.count {
+        } else if let report = reports.first(where: { $0.state == .starting }) ?? reports.first,
+            reports.count == workers.count
+        {
             progress.state = report.state
         } else if workers.isEmpty, now > derived.changedAt.advanced(byMilliseconds: Self.startMilliseconds) {
             progress.state = .held

@@ -10,7 +10,7 @@ public struct DerivedTopic: Row, Hashable {
     public static let kind = "derived-topic"
     public static let groupSuffix = ".derived"
     static let deadLetterSuffix = "-dead-letters"
-    static let stateSuffix = "-state"
+    public static let stateSuffix = "-state"
 
     public enum Phase: String, Codable, Sendable {
         /// A portal has yet to give the cluster the topics, the schema, the ACLs and the key for this definition.

@@ -12,6 +12,12 @@ extension DerivedTopics<Draft> {
             }
             derived.writtenIDs[name] = id
         }
+        if derived.definition.aggregate != nil,
+            var output = try topic(derived.topic, withID: derived.writtenIDs[derived.topic], in: derived.environment)
+        {
+            output.groupColumns = derived.definition.columns
+            put(output)
+        }
         derived.phase = .ready
         derived.trouble = nil
         derived.schemaID = schemaID

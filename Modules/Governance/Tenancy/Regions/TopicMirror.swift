@@ -115,7 +115,7 @@ extension Regions<Draft> {
         var topic = before
         topic.give(to: source.tenant)
         (topic.description, topic.classification) = (source.description, source.classification)
-        topic.maskedFields = source.maskedFields
+        (topic.maskedFields, topic.groupColumns) = (source.maskedFields, source.groupColumns)
         topic.raise(to: Protection(settings: topic.inCluster ?? [:]))
         guard topic != before else { return }
         try draft.protections.put(topic, after: before)

@@ -51,7 +51,9 @@ public enum StatefulFeature: String, Sendable {
         switch self {
         case .aggregate:
             "Use \(AggregateSplit.mainFunctions.joined(separator: ", ")) in the outermost SELECT, and filter by HAVING"
-        case .window, .limit, .order: "Put that into the query that reads the output"
+        case .window: "Put that into the query that reads the output"
+        case .limit, .order:
+            "Remove ORDER BY, LIMIT and OFFSET here, and put them into the query that reads the output"
         case .distinct: "Use GROUP BY"
         case .distinctAggregate: "Use approx_count_distinct"
         case .setOperation: "Only UNION ALL of topics can stand below a GROUP BY. Rewrite it so"

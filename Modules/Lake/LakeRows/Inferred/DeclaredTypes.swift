@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Iceberg
+package import Iceberg
 
 /// The types that a team has given to inferred columns. Such a column never widens. In a list or a map, the type
 /// is that of the elements.
@@ -46,17 +46,17 @@ package struct DeclaredTypes: Equatable, Sendable {
         }
     }
 
-    private static func type(named name: String) -> IcebergType? {
+    package static func type(named name: String) -> IcebergType? {
         let name = name.lowercased().filter { !$0.isWhitespace }
         switch name {
         case "string", "text", "varchar": return .string
         case "boolean", "bool": return .boolean
-        case "long", "bigint", "integer", "int": return .long
+        case "long", "bigint", "integer", "int", "smallint", "tinyint": return .long
         case "double": return .double
         case "decimal": return .decimal(precision: RowPlan.precisionMax, scale: 9)
         case "date": return .date
         case "timestamp": return .timestamp
-        case "timestamptz": return .timestamptz
+        case "timestamptz", "timestampwithtimezone": return .timestamptz
         default:
             guard let match = name.wholeMatch(of: #/decimal\((\d+),(\d+)\)/#), let precision = Int(match.1),
                 let scale = Int(match.2), (1...RowPlan.precisionMax).contains(precision), scale <= precision

@@ -65,7 +65,7 @@ actor DerivedRounds {
             let outcome = try await runner.round(among: workers)
             // After rows have failed, the next claim begins with steps that write only states. They prove nothing.
             if await !runner.owesRows || retries.failingSince == nil {
-                try await report(derived.isPaused ? .paused : .running, of: derived)
+                try await report(derived.isPaused ? .paused : runner.hasStarted ? .running : .starting, of: derived)
                 retries = RetryTimer()
             }
             let isActive = await runner.activeAt.map { tools.now < $0 + Self.residence } ?? false

@@ -63,6 +63,8 @@ actor DerivedRunner {
     private(set) var activeAt: Instant?
     /// Set from an aggregate's first attempt to publish its groups until all their rows are written.
     private(set) var owesRows = false
+    /// False until an aggregate has written the rows of its first backlog.
+    private(set) var hasStarted = false
 
     private var tools: WorkerTools { context.tools }
 
@@ -135,6 +137,7 @@ actor DerivedRunner {
         try await tombstones?.note(partitions.offsets)
         try await reportOutcomes()
         guard !derived.isPaused else { return .paused }
+        if await aggregate?.isStale == false || !isAggregate || own.isEmpty { hasStarted = true }
         let needsMaintenance = await aggregate?.needsMaintenance() == true
         wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty && !needsMaintenance
         return wasCaughtUp ? .caughtUp(ends, dueAt: await aggregate?.dueAt(ends)) : .behind

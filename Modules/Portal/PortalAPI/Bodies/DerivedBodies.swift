@@ -136,6 +136,8 @@ package struct DerivedAggregateView: Codable, Hashable, Sendable {
     package var anonymous: Bool
     /// Has the states of the groups. Only the query can use it.
     package var stateTopic: String?
+    /// The output's name in SQL, where it has the latest row of each group.
+    package var table: String?
     /// How many groups it has; absent until a worker has counted them.
     package var groups: Int?
     /// The rows of the input that came after their group had expired.
@@ -159,6 +161,7 @@ package struct DerivedAggregateView: Codable, Hashable, Sendable {
         var view = DerivedAggregateView(inputs: ["shop.orders", "shop.refunds"], keyColumns: ["day", "store"])
         view.keepMilliseconds = 2_592_000_000
         view.stateTopic = "shop.large-orders-state"
+        view.table = "shop.large_orders"
         view.groups = 1_200
         view.skippedRows = 3
         return view

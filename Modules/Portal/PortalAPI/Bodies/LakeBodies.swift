@@ -112,6 +112,8 @@ package struct LakeTableView: APIBody {
     package var lagSeconds: Int
     package var current: Bool?
     package var currentTable: CurrentTable?
+    /// Present if the topic is an aggregate's output. The table then has every change, and `currentTable` the groups.
+    package var isAggregate: Bool?
     /// Present if the fields of plain JSON become columns.
     package var infer: Bool?
     /// The declared types of its columns. Only for its readers.
@@ -162,6 +164,7 @@ package struct LakeTableView: APIBody {
         )
         view.columns = [Field(name: "amount", type: "string", notes: ["It has numbers and strings."])]
         view.current = true
+        view.isAggregate = true
         view.infer = true
         view.columnTypes = ["count": "long"]
         view.currentTable = CurrentTable(name: "orders_current", completeUntil: .example)

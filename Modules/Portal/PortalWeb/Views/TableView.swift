@@ -47,9 +47,9 @@ package struct TableView: PageContent {
         package init(
             _ content: String, note: String? = nil, href: PagePath? = nil, isWarning: Bool = false,
             isCode: Bool = false, isCopyable: Bool = false, tags: [Tag] = [], button: PostButton? = nil,
-            drawing: String? = nil
+            drawing: String? = nil, isChanged: Bool = false
         ) {
-            let classes = (isWarning ? ["late"] : []) + (isCode ? ["name"] : [])
+            let classes = (isWarning ? ["late"] : []) + (isCode ? ["name"] : []) + (isChanged ? ["changed"] : [])
             (self.content, self.note, target, self.isCopyable) = (content, note, href, isCopyable)
             (look, cellTags, cellButton) = (classes.isEmpty ? nil : classes.joined(separator: " "), tags, button)
             self.drawing = drawing

@@ -46,6 +46,16 @@ struct RegionTests {
         #expect(try (world.rows.find(RegionCopy.self, Self.copyID) != nil) == (state == .approved))
     }
 
+    @Test("the mirror of an aggregate's output holds the same groups")
+    func mirrorOfAggregate() throws {
+        var world = try TenancyWorld()
+        var source = try world.catalogued("production/pay.refunds")
+        source.groupColumns = [DerivedDefinition.Column(name: "store", type: "VARCHAR")]
+        try world.rows.decide { [source] in $0.put(source) }
+        try world.noteMirror(of: "pay.refunds")
+        #expect(try world.catalogued(Self.copyID).groupColumns == source.groupColumns)
+    }
+
     @Test("nobody asks for a copy that is asked for, granted or there", arguments: 0..<3)
     func duplicates(earlier: Int) throws {
         var world = try TenancyWorld()

@@ -87,6 +87,9 @@ actor AggregateClaim {
         }
     }
 
+    /// Whether some rows of the output may differ from their groups.
+    var isStale: Bool { get async { await table.isStale } }
+
     /// When it needs a round although no record comes.
     func dueAt(_ ends: DerivedEnds) -> Instant? {
         [expireAt, ends.hasPersonalGroups ? tools.now + Self.erasureReview : nil].compactMap(\.self).min()

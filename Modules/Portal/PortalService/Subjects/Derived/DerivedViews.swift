@@ -12,6 +12,9 @@ extension DerivedTopicView {
         let health = try rows.derived.health(of: derived, in: condition)
         self.init(derived, columns: columns, state: condition.state, cause: condition.cause ?? health.failure)
         self.health = health
+        if aggregate != nil, let output = try rows.find(OwnedTopic.self, derived.id) {
+            aggregate?.table = try rows.lake.table(of: output)?.fullName ?? LakeName.standardFullName(for: output)
+        }
         if aggregate != nil, let groups = try rows.derived.status(of: derived).groups {
             aggregate?.groups = groups.count
             aggregate?.skippedRows = groups.skippedRowCount

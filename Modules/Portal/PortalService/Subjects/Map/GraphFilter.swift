@@ -29,7 +29,7 @@ struct GraphFilter {
     }
 
     mutating func fill(_ graph: inout VisibleGraph) {
-        let numbers = edges.numbers
+        let numbers = edges.numbers.filter { !isInternal(company.edges[$0]) }
         for number in numbers { placeTopic(company.edges[number].topic) }
         for number in numbers { addFlow(over: number) }
         for (topic, name) in tables { addTable(name, of: topic) }
@@ -40,6 +40,13 @@ struct GraphFilter {
         graph.isTruncated = edges.isTruncated
         graph.idleTopicCount = idle.count
         graph.longestIdleTopic = idle.min { $0.since == $1.since ? $0.name < $1.name : $0.since < $1.since }
+    }
+
+    /// An aggregate keeps its groups in a topic, and reads that and its output when a worker takes it over.
+    private func isInternal(_ edge: CompanyGraph.Edge) -> Bool {
+        let (user, topic) = (company.vertices[edge.user].name, company.vertices[edge.topic].name)
+        guard topic.hasPrefix(user), company.catalogue.applications[user] == .derived else { return false }
+        return topic == user ? !edge.isWrite : topic == user + DerivedTopic.stateSuffix
     }
 
     private mutating func placeTopic(_ number: Int) {

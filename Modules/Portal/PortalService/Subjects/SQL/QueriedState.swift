@@ -5,12 +5,16 @@ internal import Iceberg
 internal import LakeTail
 internal import Tenancy
 
-/// What a `QueriedTopic` has besides if its name is that of the topic's current state.
+/// What a `QueriedTopic` has besides if its name is that of the topic's current state, or of an aggregate's output.
 ///
 /// Its `entry` is that of the state if a worker has computed one, and otherwise that of the history.
 struct QueriedState: Sendable {
     /// The table of all records; nil if the topic has none.
     let history: LakeEntry?
+    /// Whether it has only the columns of its topic's aggregate.
+    var showsGroups = false
+    /// Why the aggregate that fills its topic may lack records, as a clause.
+    var groupDelay: String?
     /// Nil if the committed state answers alone.
     var live: LiveState?
     /// The tail whose changes the state has, either committed or on top; nil if it has not reached one.

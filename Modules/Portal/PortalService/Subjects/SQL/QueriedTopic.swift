@@ -27,7 +27,10 @@ struct QueriedTopic: Sendable {
     /// That of the rows in which `TopicOpener.find` has found it.
     var mark: TableMark?
 
-    var schema: IcebergSchema {
+    /// The columns that a query sees.
+    var schema: IcebergSchema { groupSchema ?? storedSchema }
+
+    var storedSchema: IcebergSchema {
         state?.live?.schema ?? tail?.columns.schema ?? table?.metadata.schema ?? IcebergSchema(fields: [])
     }
 
@@ -59,6 +62,7 @@ struct QueriedTopic: Sendable {
     ///
     /// - Parameter start: A time before the tail was read.
     func completeUntil(inQueryOf start: Timestamp) -> Timestamp? {
+        guard state?.groupDelay == nil else { return nil }
         // A table's own time says nothing about a link.
         guard let tail = latestTail else { return isTableOfMirror ? nil : entry?.completeUntil }
         guard let link = tail.link else { return tail.isHeldBack ? entry?.completeUntil : start }

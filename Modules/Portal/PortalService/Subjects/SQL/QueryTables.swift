@@ -50,7 +50,7 @@ struct QueryTables: Sendable {
     var unkeptStates: [OwnedTopic] { sources.filter { $0.state?.isKept == false }.map(\.topic) }
 
     private var lacking: [FieldsWithoutColumns] {
-        sources.compactMap { FieldsWithoutColumns(of: $0.name.description, $0.schema, errorCount: $0.errorCount) }
+        sources.compactMap { FieldsWithoutColumns(of: $0.name.description, $0.storedSchema, errorCount: $0.errorCount) }
     }
 
     func refusals(for query: Query) -> ColumnRefusals {
@@ -75,7 +75,7 @@ struct QueryTables: Sendable {
         var local = try await access.lend(selections.flatMap(\.self), for: loan, until: end, in: cluster)
         for (source, own) in zip(sources, selections) {
             let lent = own.map { _ in local.removeFirst() }
-            var table = lent.first ?? LocalTable(schema: source.schema, files: [])
+            var table = lent.first ?? LocalTable(schema: source.storedSchema, files: [])
             if let live = source.state?.live {
                 let (history, basis) = live.parts(lent)
                 table = live.table(of: history, on: basis)
@@ -84,7 +84,7 @@ struct QueryTables: Sendable {
                     tail.files, openLines: tail.openLines, as: tail.columns.schema, stored: tail.columns.stored,
                     omitted: source.omitted)
             }
-            tables[source.name] = table
+            tables[source.name] = source.groupSchema.map(table.showing) ?? table
             byteCounts.append(own.reduce(Int64(source.tail?.byteCount ?? 0)) { $0 + $1.byteCount })
         }
         return Lent(tables: tables, byteCounts: byteCounts)
@@ -182,7 +182,7 @@ struct QueryTables: Sendable {
     var warnings: [String] {
         var warnings: [String] = []
         for source in sources {
-            if let cause = source.delay ?? linkDelay(of: source) {
+            if let cause = source.state?.groupDelay ?? source.delay ?? linkDelay(of: source) {
                 let extent = source.completeUntil(inQueryOf: start).map { "is complete only until \(Moment($0).text)" }
                 warnings.append("\(source.name): The answer \(extent ?? "may lack records"), because \(cause).")
             }

@@ -20,7 +20,8 @@ extension TopicOpener {
     private static let keySecret = UInt128.random(in: 0 ... .max)
 
     func state(of claim: QueriedState.Claim, named name: TableName, _ rows: StoredRows) throws -> QueriedTopic {
-        let (state, topic) = (claim.state, claim.topic)
+        var state = claim.state
+        let topic = claim.topic
         guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
         let region = access.lakeService.access?.region
         var entry = state.history?.currentState
@@ -30,6 +31,7 @@ extension TopicOpener {
             try rows.requireServed(history, to: account, inRegion: region) { _ in true }
             entry = history
         }
+        state.groupDelay = try rows.derived.delay(ofGroupsIn: topic, at: rows.now)
         return QueriedTopic(name: name, topic: topic, entry: entry, state: state)
     }
 
@@ -157,9 +159,11 @@ extension TopicOpener {
 
     /// For a state that no worker keeps.
     private func refusal(of source: QueriedTopic, because cause: String) -> LongTopic {
+        let other =
+            source.topic.groupColumns == nil ? ", or query the records of '\(source.topic.name)' themselves" : ""
         let rule =
             "reads \(source.name), which needs a lake worker, because \(cause). Run 'myelin table create "
-            + "\(source.topic.name) --current', or query the records of '\(source.topic.name)' themselves"
+            + "\(source.topic.name) --current'\(other)"
         return LongTopic(topic: source.topic.name, rule: rule, needsState: true)
     }
 }

@@ -101,6 +101,11 @@ struct TopicOpener: Sendable {
         guard let topic = try topic ?? TopicNames.topic(named: name.description, in: cluster.name, rows) else {
             return nil
         }
+        if topic.groupColumns != nil {
+            // A sum over all records of an aggregate would add up each group's history.
+            let groups = QueriedState(history: entry, showsGroups: true)
+            return try state(of: .init(state: groups, topic: topic), named: name, rows)
+        }
         guard try rows.lake.mayRead(topic, account, at: rows.now) else { throw TableDenied(topic: topic) }
         if let entry { try rows.requireServed(entry, to: account, inRegion: region, reading: mayRead) }
         return QueriedTopic(name: name, topic: topic, entry: entry)

@@ -56,7 +56,8 @@ extension AgentTool {
                 "query_sql", SQLEndpoints.run,
                 "Runs one SELECT in DuckDB's SQL on the tables of topics. Call it for counts, sums and joins. Begin "
                     + "with `SHOW TABLES`, and `DESCRIBE shop.orders` for a table's columns; `_timestamp` is a record's "
-                    + "time. The answer is small: if `isCut` is true it lacks rows, so aggregate. `tables` tells up to "
+                    + "time. A derived topic with GROUP BY has one row for each group. "
+                    + "The answer is small: if `isCut` is true it lacks rows, so aggregate. `tables` tells up to "
                     + "when the data is complete. Each query is audited and billed."),
             tool(
                 "list_consumer_groups", GroupEndpoints.groups,

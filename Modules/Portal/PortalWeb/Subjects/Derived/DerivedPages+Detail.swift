@@ -53,11 +53,14 @@ extension DerivedPages {
 
     @Sendable private func showDerived(_ visit: Visit) async throws -> PageAnswer {
         let derived = try await derived(visit)
+        let showsGroups = derived.aggregate != nil && (visit.refreshedPart ?? Self.groupsPart) == Self.groupsPart
+        let groups = showsGroups ? await changedGroups(of: derived, visit) : nil
+        if showsGroups, visit.refreshedPart != nil { return .part(part(showing: groups, of: derived)) }
         let role = try await service.tenants.role(of: visit.account, in: derived.tenant) ?? .viewer
         let csrf = visit.session.csrfToken
         var head = PageHead(
             heading: derived.topic, tags: [Tag("Derived topic", icon: .derived)] + environmentTags(derived.environment),
-            note: "Team \(derived.tenant) · from \(derived.input)",
+            note: "Team \(derived.tenant) · from \(derived.inputs.joined(separator: ", "))",
             buttons: [PageLink("Lineage", href(LineagePath.page(of: derived.topic), in: derived.environment))],
             mainAction: PageLink("Records", href(RecordPath.list(of: derived.topic), in: derived.environment)))
         if role >= .developer { head.buttons.append(PageLink("Change the query", address("edit", of: derived))) }
@@ -67,14 +70,19 @@ extension DerivedPages {
         let letters = await deadLetters(of: derived, visit)
         live.append(lastError(among: letters, derived))
         let rate = Fact(rateOf: service.topics.recentActivity(of: derived.topic, in: derived.environment))
-        live.append(
-            Tiles([state(of: derived), rate, lag(of: derived), count(of: letters, derived), cost(of: derived)]))
+        var facts = [state(of: derived), rate, lag(of: derived), count(of: letters, derived), cost(of: derived)]
+        if let aggregate = derived.aggregate { facts.insert(count(ofGroupsIn: aggregate), at: 1) }
+        live.append(Tiles(facts))
         let main = Stack([
             role == .admin ? lossPanel(of: derived, csrf: csrf) : nil,
+            showsGroups ? part(showing: groups, of: derived) : nil,
             Panel("Query", [CodeBlock(derived.query)]),
             DerivedPanels.columns(derived.columns, key: derived.key, lookups: derived.lookups),
         ])
-        let side = Stack([about(derived), role >= .developer ? actions(on: derived, role: role, csrf: csrf) : nil])
+        let commands = showsGroups ? try await commands(toRead: derived, key: groups?.exampleKey) : nil
+        let side = Stack([
+            commands, about(derived), role >= .developer ? actions(on: derived, role: role, csrf: csrf) : nil,
+        ])
         var page = PageView(
             head, at: .derived,
             [Refreshing(id: "derived", from: href(of: derived), Stack(live)), Stack([main, side], as: .two)])
@@ -150,11 +158,12 @@ extension DerivedPages {
         func link(_ name: String, _ path: (String) -> PagePath) -> TableView.Cell {
             .init(name, href: href(path(name), in: derived.environment))
         }
-        var facts = [("Input", link(derived.input, TopicPath.page))]
+        var facts = derived.inputs.map { ("Input", link($0, TopicPath.page)) }
+        let groupKey = derived.aggregate.map { $0.keyColumns.isEmpty ? "all" : $0.keyColumns.joined(separator: "/") }
         facts += derived.lookups.map { ("Lookup", TableView.Cell($0)) }
         facts += [
             ("Output", link(derived.topic, TopicPath.page)),
-            ("Key", .init(derived.key ?? "that of the input record")),
+            ("Key", .init(groupKey ?? derived.key ?? "that of the input record")),
             ("Application", link(derived.application, ApplicationPath.page)),
             ("Changed", .init(Words.date(derived.changedAt.timestamp), note: derived.changedBy)),
         ]

@@ -34,10 +34,14 @@ struct DerivedPages: SubjectPages {
         guard view.role != nil, let derived = try await service.derived.writer(of: view.topic, for: account) else {
             return nil
         }
+        let inputs = derived.inputs.joined(separator: ", ")
         let sentence =
-            view.topic.name == derived.topic
-            ? "A query derives this topic from \(derived.input). The query is \(derived.shownState)."
-            : "This topic has the records of \(derived.input) on which the query of \(derived.topic) has failed."
+            switch view.topic.name {
+            case derived.topic: "A query derives this topic from \(inputs). The query is \(derived.shownState)."
+            case derived.deadLetterTopic:
+                "This topic has the records of \(inputs) on which the query of \(derived.topic) has failed."
+            default: "The query of \(derived.topic) keeps the states of its groups in this topic."
+            }
         let tone = derived.tone == .good ? .neutral : derived.tone
         return Callout(sentence, tone, link: PageLink("Open the query", href(of: derived)))
     }
@@ -52,7 +56,10 @@ struct DerivedPages: SubjectPages {
         let rows: [[TableView.Cell]] = found.prefix(query.count).map { derived in
             [
                 .init(derived.topic, note: derived.cause, href: href(of: derived)),
-                .init(derived.input, href: href(TopicPath.page(derived.input), in: environment)),
+                .init(
+                    derived.input,
+                    note: derived.inputs.count > 1 ? "and \(derived.inputs.dropFirst().joined(separator: ", "))" : nil,
+                    href: href(TopicPath.page(derived.input), in: environment)),
                 .init("", tags: [Tag(derived.shownState, derived.tone)]),
                 .init(derived.lag.map(Wording.grouped) ?? "–"),
                 .init(rateOf: service.topics.recentActivity(of: derived.topic, in: environment)),
@@ -71,7 +78,7 @@ struct DerivedPages: SubjectPages {
         if isEmpty {
             list.emptyState = EmptyState(
                 .derived, "No derived topics yet",
-                text: "A derived topic has the rows that a SQL query makes from each record of another topic.")
+                text: "A derived topic has the rows of a SQL query that keeps running, such as a filter or a total.")
         }
         let tabs = service.environments.map {
             PageLink($0.name, href(DerivedPath.list, in: $0.name), isCurrent: $0.name == environment)

@@ -2,14 +2,15 @@
 
 internal import PortalAPI
 internal import PortalService
+internal import Tenancy
 
 // How to read a table: here, and in other programs.
 extension LakePages {
     private static let readers = ["pyiceberg", "DuckDB", "Trino", "Spark"]
 
     func queryLink(_ table: LakeTableView) -> PageLink {
-        sqlLink(
-            "Query in SQL", "SELECT * FROM \(table.fullName.sqlName) ORDER BY _timestamp DESC LIMIT 20", table)
+        let order = table.isAggregate == true ? "" : " ORDER BY _timestamp DESC"
+        return sqlLink("Query in SQL", "SELECT * FROM \(table.fullName.sqlName)\(order) LIMIT 20", table)
     }
 
     func readingPanel(of table: LakeTableView, _ visit: Visit) -> Panel {
@@ -17,13 +18,14 @@ extension LakePages {
         let page = href(LakePath.table(of: table.topic), in: table.environment)
         let errors = sqlLink(
             "See the rows with an error",
-            "SELECT _partition, _offset, _error FROM \(table.fullName.sqlName) WHERE _error IS NOT NULL LIMIT 100",
+            "SELECT _partition, _offset, _error FROM \(table.nameToRead.sqlName) WHERE _error IS NOT NULL LIMIT 100",
             table)
         return Panel(
             "Read the table", link: queryLink(table),
             [
                 table.errorRecords > 0 ? Callout("", link: errors) : nil,
                 Links(Self.readers.map { PageLink($0, page.with("reader", $0.lowercased()), isCurrent: $0 == reader) }),
+                table.isAggregate == true ? groupsNote(about: table) : nil,
                 CodeBlock(settings(for: reader, table, uri: visit.origin + IcebergCatalog.path)),
                 Callout("TOKEN is one of your API tokens.", link: PageLink("Create token", AccountPath.page)),
                 Callout(
@@ -35,12 +37,19 @@ extension LakePages {
             ])
     }
 
+    private func groupsNote(about table: LakeTableView) -> Callout {
+        let history = "For these programs, \(table.fullName) has every change of every group."
+        return table.current == true
+            ? Callout("\(history) \(table.nameToRead) has each group’s latest row.")
+            : Callout("\(history) Switch the current state on to get \(table.nameToRead).", .warning)
+    }
+
     private func sqlLink(_ label: String, _ query: String, _ table: LakeTableView) -> PageLink {
         PageLink(label, href(SQLPath.page.with("query", query), in: table.environment))
     }
 
     private func settings(for reader: String, _ table: LakeTableView, uri: String) -> String {
-        let (warehouse, query) = (table.environment, "SELECT * FROM myelin.\(table.fullName.sqlName) LIMIT 20;")
+        let (warehouse, query) = (table.environment, "SELECT * FROM myelin.\(table.nameToRead.sqlName) LIMIT 20;")
         let vends = service.lake.vendsCredentials
         return switch reader {
         case "DuckDB":
@@ -76,11 +85,16 @@ extension LakePages {
             catalog = load_catalog(
                 "myelin", uri="\(uri)",
                 warehouse="\(warehouse)", token="TOKEN")
-            table = catalog.load_table("\(table.fullName)")
+            table = catalog.load_table("\(table.nameToRead)")
             print(table.scan(limit=20).to_arrow())
             """
         }
     }
+}
+
+extension LakeTableView {
+    /// The Iceberg table with the rows that the topic's name means in SQL.
+    fileprivate var nameToRead: String { isAggregate == true ? fullName + LakeCurrent.nameSuffix : fullName }
 }
 
 extension String {

@@ -51,6 +51,11 @@ struct LineageFlows {
     }
 
     private mutating func add(_ seen: SeenLink) {
+        // The topic with the states of an aggregate is no step in the flow of its records.
+        let (principal, name) = (seen.edge.principal, seen.edge.topic)
+        if kinds[principal] == .derived, name == principal + DerivedTopic.stateSuffix, name != lineage.topic.name {
+            return
+        }
         let group = walk.slowestGroup(of: seen)
         let topic = topicNode(seen.edge.topic, of: seen.topicTenant)
         let user = userNode(seen, group: group)

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import PortalAPI
+import Tenancy
 import HTTPCalls
 import Transport
 
@@ -45,7 +46,8 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
         commandName: "create", abstract: "Keeps a query running, and writes its rows to a new topic.",
         discussion: """
             The query starts at the earliest record of its input. With GROUP BY, the new
-            topic has the latest row of each group.
+            topic has the latest row of each group, and the command waits about ten
+            seconds for the first totals.
 
             EXAMPLES:
               myelin derived create shop.refunds 'SELECT id FROM shop.orders WHERE refund'
@@ -85,8 +87,19 @@ struct DerivedCreate: ParsableCommand, PortalCommand {
         }
         let call = PortalCall(
             DerivedEndpoints.create, derived.name.tenant, query: derived.environment.query, body: wish)
-        try context.show(try await portal.verbatim(call), as: common.output)
+        var created = try await portal.verbatim(call)
+        let warnings = created.warnings
+        // The next command of a script may read the totals.
+        for _ in 0..<Self.startPollCountMax where created.aggregate != nil && created.state == .starting {
+            try await Task.sleep(for: .milliseconds(100))
+            guard let now = try? await portal.verbatim(derived.call(DerivedEndpoints.show)) else { break }
+            created = now
+        }
+        try context.show(created, as: common.output)
+        for line in warnings.filter({ !created.warnings.contains($0) }).asWarnings { context.console.tell(line) }
     }
+
+    private static let startPollCountMax = 100
 }
 
 struct DerivedEditCommand: ParsableCommand, PortalCommand {
