@@ -28,6 +28,16 @@ def joined(name: str) -> int:
     return RETAILER["teams"][name.partition(".")[0]]["daysAgo"]
 
 
+def is_derived(name: str) -> bool:
+    """Whether a topic or a product needs the query of a derived topic."""
+    return any(topic in RETAILER["derivedTopics"] for topic in RETAILER["products"].get(name, {}).get("topics", [name]))
+
+
+def began(name: str) -> int:
+    """How many days ago a team, or a thing of it, was created."""
+    return 0 if is_derived(name) else joined(name)
+
+
 class Person:
     def __init__(self, portal: str, name: str, password: str, is_new: bool) -> None:
         self.api, self.session = f"{portal}/api/v1", requests.Session()
@@ -57,6 +67,7 @@ class Company:
         # By application.
         self.keys: dict[str, Any] = {}
         self.days_ago = 0
+        self.has_duckdb = True
 
     def work(self, portal: str, days_ago: int, moment: datetime) -> None:
         """Does what was done on one day. `moment` is the portal's time."""
@@ -74,6 +85,8 @@ class Company:
             self.set_up_platform(moment)
         for name, team in self.due("teams").items():
             self.found_team(name, team)
+        if days_ago == 0:
+            self.derive_topics()
         self.describe_topics()
         self.offer_products()
         for name, use_case in self.due("useCases").items():
@@ -82,16 +95,19 @@ class Company:
         if days_ago == 0:
             self.finish()
         for post in RETAILER["posts"]:
-            if post.get("daysAgo", 0) == days_ago:
+            if post.get("daysAgo", 0) == days_ago and self.has(post.get("about", "")):
                 self.write(post)
 
     @property
     def administrator(self) -> Person:
         return self.people[RETAILER["administrator"]]
 
+    def has(self, name: str) -> bool:
+        return self.has_duckdb or not is_derived(name)
+
     def due(self, section: str) -> dict[str, Any]:
-        """The entries of the teams that join on this day."""
-        return {name: entry for name, entry in RETAILER[section].items() if joined(name) == self.days_ago}
+        """The entries that are created on this day."""
+        return {name: entry for name, entry in RETAILER[section].items() if began(name) == self.days_ago and self.has(name)}
 
     def lead(self, name: str) -> Person:
         """The first person of the team that `name`, such as `tills.sales`, belongs to."""
@@ -127,6 +143,16 @@ class Company:
         for application in team["applications"]:
             self.keys[f"{name}.{application}"] = self.create("applications", f"{name}.{application}", {})
 
+    def derive_topics(self) -> None:
+        try:
+            for name, derived in RETAILER["derivedTopics"].items():
+                self.create("derived-topics", name, derived)
+        except RuntimeError as refusal:
+            if "Install DuckDB" not in str(refusal):
+                raise
+            self.has_duckdb = False
+            print("DuckDB is not installed, so the demo has no live totals, tables or SQL.", flush=True)
+
     def describe_topics(self) -> None:
         for part, pattern in {"value": "schemas/*.avsc", "key": "schemas/keys/*.avsc"}.items():
             for file in sorted(file for file in FOLDER.glob(pattern) if joined(file.stem) == self.days_ago):
@@ -143,7 +169,8 @@ class Company:
             if not product.get("isDraft"):
                 self.lead(name).call("POST", f"products/{name}/publish")
         for wish in RETAILER["access"]:
-            if self.days_ago != (0 if wish.get("isOpen") else joined(wish["application"])):
+            days_ago = 0 if wish.get("isOpen") else min(began(wish["application"]), began(wish["product"]))
+            if days_ago != self.days_ago or not self.has(wish["product"]):
                 continue
             path = f"products/{wish['product']}/access"
             request = self.lead(wish["application"]).call("POST", path, without(wish, "product", "isOpen"))["request"]
@@ -159,10 +186,6 @@ class Company:
                 self.lead(name).call("PUT", f"products/{name}/table", product["table"])
             if "successor" in product:
                 self.lead(name).call("POST", f"products/{name}/deprecate", {"until": day(90), "successor": product["successor"]})
-        for name, derived in RETAILER["derivedTopics"].items():
-            self.create("derived-topics", name, without(derived, "product"))
-            self.create("products", name, derived["product"] | {"topics": [name]})
-            self.lead(name).call("POST", f"products/{name}/publish")
         self.administrator.call("POST", "access-reviews", {"due": day(21)})
 
     def write(self, post: dict[str, Any]) -> None:

@@ -7,7 +7,7 @@ import random
 import time
 from collections.abc import Callable, Iterator
 from threading import Event
-from typing import Any
+from typing import Any, NamedTuple
 
 from confluent_kafka import Consumer, KafkaException, Message, Producer
 from confluent_kafka.schema_registry import SchemaRegistryClient
@@ -16,7 +16,10 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 
 STORES = ["Ashford", "Bexley", "Carlow", "Dunmore", "Elgin", "Frome"]
 CENTS = {"bread": 240, "milk": 119, "coffee": 689, "apples": 299, "cheese": 450, "kettle": 2999, "umbrella": 1250}
-FULL_SHELF = 400
+# A sold piece of these is replaced at once. The others come by lorry when they run low.
+SLOW_SELLERS = ["kettle", "umbrella"]
+LORRY_SECONDS = 20
+LORRY_QUANTITY = 150
 DOUBTFUL_REFUND_CENTS = 2500
 # The tills begin with this many receipts of the last two days, so that the tour can ask about yesterday.
 EARLIER_RECEIPT_COUNT = 300
@@ -28,11 +31,18 @@ CUSTOMERS_TOPIC = "fulfilment.cdc.public.customers"
 Value = dict[str, Any]
 
 
+class Record(NamedTuple):
+    topic: str
+    key: bytes
+    # None for a tombstone.
+    value: Any
+
+
 class Client:
     """Writes and reads Avro records with one application's key, until `stopping` is set."""
 
-    def __init__(self, key: dict[str, Any], stopping: Event) -> None:
-        self.name, self.stopping = key["name"], stopping
+    def __init__(self, key: dict[str, Any], stopping: Event, exists: Callable[[str], bool]) -> None:
+        self.name, self.stopping, self.exists = key["name"], stopping, exists
         self.config = key["clientConfig"] | {"log_level": 3}
         registry = SchemaRegistryClient(key["registryConfig"])
         self.serialize = AvroSerializer(registry, conf={"auto.register.schemas": False, "use.latest.version": True})
@@ -46,15 +56,15 @@ class Client:
         consumer = Consumer(self.config | {
             "group.id": self.name, "group.protocol": "consumer", "auto.offset.reset": "earliest",
             "enable.auto.commit": commits})
-        consumer.subscribe(list(topics))
+        consumer.subscribe(list(filter(self.exists, topics)))
         return consumer
 
     def send(self, producer: Producer, topic: str, key: str | bytes, value: Value, partition: int = -1) -> None:
         producer.produce(topic, self.serialize(value, SerializationContext(topic, MessageField.VALUE)), key, partition)
         producer.poll(0)
 
-    def batches(self, consumer: Consumer) -> Iterator[list[tuple[str, Value]]]:
-        """The topic and value of each record, up to half a second's worth at a time."""
+    def batches(self, consumer: Consumer) -> Iterator[list[Record]]:
+        """The records, up to half a second's worth at a time."""
         while not self.stopping.is_set():
             if messages := consumer.consume(1_000, 0.5):
                 yield [self.decoded(message) for message in messages]
@@ -62,13 +72,13 @@ class Client:
 
     def records(self, *topics: str) -> Iterator[Value]:
         for batch in self.batches(self.consumer(*topics)):
-            yield from (value for _, value in batch)
+            yield from (record.value for record in batch)
 
-    def decoded(self, message: Message) -> tuple[str, Value]:
+    def decoded(self, message: Message) -> Record:
         if message.error():
             raise KafkaException(message.error())
         topic = str(message.topic())
-        return topic, self.deserialize(message.value(), SerializationContext(topic, MessageField.VALUE))
+        return Record(topic, message.key() or b"", self.deserialize(message.value(), SerializationContext(topic, MessageField.VALUE)))
 
     def ticks(self, per_second: float, at_once: int = 0) -> Iterator[int]:
         for number in itertools.count(1):
@@ -102,14 +112,28 @@ def checkout(client: Client) -> None:
             producer.produce("tills.sales", json.dumps({"receipt": receipt["receipt"], "article": "milk", "loyaltyCard": card}), "Frome")
 
 
-def counter(client: Client) -> None:
-    """Counts the stock down with each sale. A delivery fills an empty shelf."""
-    producer, stock = client.producer(), dict.fromkeys(itertools.product(STORES, CENTS), FULL_SHELF)
-    for sale in client.records("tills.sales"):
-        store, article = shelf = sale["store"], sale["article"]
-        stock[shelf] = (stock[shelf] - sale["quantity"]) % FULL_SHELF
-        count = {"store": store, "article": article, "onHand": stock[shelf], "countedAt": now()}
-        client.send(producer, "inventory.stock", f"{store}/{article}", count)
+def buyer(client: Client) -> None:
+    """Has the shelves filled. It counts nothing: the query of inventory.low-stock says what is running out."""
+    producer = client.producer()
+
+    def deliver(store: str, article: str, quantity: int) -> None:
+        client.send(producer, "inventory.deliveries", store, {"store": store, "article": article, "quantity": quantity, "deliveredAt": now()})
+
+    for store, article in itertools.product(STORES, CENTS):
+        deliver(store, article, random.randint(80, 250))
+    wanted: set[bytes] = set()
+    departure = time.monotonic() + LORRY_SECONDS
+    for batch in client.batches(client.consumer("tills.sales", "inventory.low-stock")):
+        for topic, key, value in batch:
+            if topic == "inventory.low-stock":
+                (wanted.add if value else wanted.discard)(key)
+            elif value["article"] in SLOW_SELLERS and value["quantity"] > 0:
+                deliver(value["store"], value["article"], value["quantity"])
+        if time.monotonic() >= departure:
+            departure = time.monotonic() + LORRY_SECONDS
+            while wanted:
+                store, article = wanted.pop().decode().split("/")
+                deliver(store, article, LORRY_QUANTITY)
 
 
 def webshop(client: Client) -> None:
@@ -150,7 +174,7 @@ def picker(client: Client) -> None:
     stock: dict[tuple[str, str], int] = {}
     for batch in client.batches(consumer):
         producer.begin_transaction()
-        for topic, value in batch:
+        for topic, _, value in batch:
             shelf = value["store"], value["article"]
             if topic == "inventory.stock":
                 stock[shelf] = value["onHand"]
@@ -176,10 +200,10 @@ def reviewer(client: Client) -> None:
 
 def offers(client: Client) -> None:
     """Still reads the receipts, although their product is deprecated."""
-    for _ in client.records("tills.receipts", "inventory.stock", CUSTOMERS_TOPIC):
+    for _ in client.records("tills.receipts", "inventory.deliveries", "inventory.stock", CUSTOMERS_TOPIC):
         pass
 
 
 PROGRAMS: dict[str, Callable[[Client], None]] = {
-    "tills.checkout": checkout, "inventory.counter": counter, "fulfilment.webshop": webshop, "fulfilment.picker": picker,
+    "tills.checkout": checkout, "inventory.buyer": buyer, "fulfilment.webshop": webshop, "fulfilment.picker": picker,
     "fulfilment.cdc": capture, "fraud.detector": detector, "fraud.reviewer": reviewer, "marketing.offers": offers}

@@ -35,12 +35,9 @@ teams:
     people: [Omar Haddad, Lena Fischer]
     costCentre: "200"
     budget: 50000
-    applications: [counter, exporter]
+    applications: [buyer, exporter]
     topics:
-      stock:
-        description: The latest count of each article in each store
-        partitions: 3
-        settings: {cleanup.policy: compact}
+      deliveries: {description: What each store has received of each article, partitions: 3}
       nightly-file: {description: The stock as the old nightly job exported it, partitions: 1}
   fulfilment:
     daysAgo: 36
@@ -71,10 +68,10 @@ teams:
 
 # The made-up past grows towards these records a second and bytes a record, which are about those of programs.py.
 traffic:
-  tills.sales: {perSecond: 37, bytes: 75, writer: tills.checkout, readers: [inventory.counter, fraud.detector],
+  tills.sales: {perSecond: 37, bytes: 75, writer: tills.checkout, readers: [inventory.buyer, fraud.detector],
     readersWithoutRack: [fraud.detector]}
   tills.receipts: {perSecond: 15, bytes: 60, writer: tills.checkout, readers: [marketing.offers]}
-  inventory.stock: {perSecond: 37, bytes: 60, writer: inventory.counter, readers: [fulfilment.picker, marketing.offers]}
+  inventory.deliveries: {perSecond: 10, bytes: 60, writer: inventory.buyer, readers: [marketing.offers]}
   inventory.nightly-file: {perSecond: 5, bytes: 60, writer: inventory.exporter, readers: [], endedDaysAgo: 36}
   fulfilment.orders: {perSecond: 5, bytes: 95, writer: fulfilment.webshop, readers: [fulfilment.picker]}
   fulfilment.picks: {perSecond: 5, bytes: 95, writer: fulfilment.picker, readers: []}
@@ -104,12 +101,21 @@ products:
     tags: [sales]
     topics: [tills.receipts]
     successor: tills.sales
+  tills.refunds:
+    description: Each returned article. One SQL query derives it from the sales, and the card stays masked.
+    domain: Stores
+    tags: [refunds, derived]
+    topics: [tills.refunds]
   inventory.stock-levels:
-    description: What each store has of each article, kept up to date from its sales.
+    description: What each store has of each article, as one SQL query keeps it from the deliveries and the sales.
     domain: Supply chain
     tags: [stock, real-time]
     topics: [inventory.stock]
-    table: {lagSeconds: 30}
+  inventory.deliveries:
+    description: What arrives at each store.
+    domain: Supply chain
+    tags: [stock]
+    topics: [inventory.deliveries]
   fulfilment.click-and-collect:
     description: Web orders, and the store or warehouse that serves each.
     domain: Supply chain
@@ -129,7 +135,7 @@ products:
 tables:
   fulfilment.cdc.public.customers: {lagSeconds: 10, current: true}
 
-# Each is also a product of the same name.
+# They begin today, because the made-up past has no records. So do their products and the access to those.
 derivedTopics:
   tills.refunds:
     query: |-
@@ -137,16 +143,36 @@ derivedTopics:
       SELECT receipt, store, article, -cents AS cents, loyaltyCard AS card, soldAt
       FROM tills.sales
       WHERE quantity < 0
-    product:
-      description: Each returned article. One SQL query derives it from the sales, and the card stays masked.
-      domain: Stores
-      tags: [refunds, derived]
+  tills.five-minute-sales:
+    query: |-
+      SELECT time_bucket(INTERVAL 5 MINUTE, soldAt) AS period, store, sum(quantity) AS pieces, sum(cents) AS cents
+      FROM tills.sales
+      GROUP BY ALL
+    keep: 7d
+    anonymous: true
+  inventory.stock:
+    query: |-
+      -- onHand: Pieces on the shelf and in the back room
+      SELECT store, article, sum(quantity) AS onHand
+      FROM (SELECT store, article, quantity FROM inventory.deliveries
+            UNION ALL SELECT store, article, -quantity FROM tills.sales)
+      GROUP BY ALL
+    anonymous: true
+  inventory.low-stock:
+    query: |-
+      SELECT store, article, sum(quantity) AS onHand
+      FROM (SELECT store, article, quantity FROM inventory.deliveries
+            UNION ALL SELECT store, article, -quantity FROM tills.sales)
+      GROUP BY ALL
+      HAVING onHand < 50
+    anonymous: true
 
 access:
-  - {application: inventory.counter, product: tills.sales, purpose: Count the stock down as it is sold}
+  - {application: inventory.buyer, product: tills.sales, purpose: Keep the stock and replace what is sold}
   - {application: fraud.detector, product: tills.sales, masked: false, purpose: Find refunds that look wrong}
   - {application: fulfilment.picker, product: inventory.stock-levels, purpose: Choose a store that has the article}
   - {application: marketing.offers, product: inventory.stock-levels, purpose: Advertise only what is on the shelf}
+  - {application: marketing.offers, product: inventory.deliveries, purpose: Advertise what has just arrived}
   - {application: marketing.offers, product: tills.receipts, purpose: See what an offer brings}
   - {application: marketing.offers, product: fulfilment.customers, purpose: Count the customers of each store}
   - {application: marketing.offers, product: tills.sales, purpose: Move away from the receipts, isOpen: true}
@@ -161,7 +187,7 @@ useCases:
     description: Order an article again before its shelf is empty.
     stage: production
     value: {kind: make, amountPerYear: 90000000}
-    applications: [inventory.counter]
+    applications: [inventory.buyer]
   fulfilment.collect-in-an-hour:
     description: Customers collect a web order within the hour, from a store that has it.
     stage: production
@@ -207,7 +233,6 @@ posts:
         isAccepted: true
         body: Refunds. They have a negative `quantity`, too. A line that the cashier cancels never leaves the till.
   - by: Mei Tanaka
-    daysAgo: 9
     kind: story
     about: inventory.stock-levels
     title: From a nightly file to collection within the hour
@@ -219,11 +244,11 @@ posts:
   - by: Omar Haddad
     daysAgo: 36
     kind: practice
-    title: Key a table by what it counts
+    title: Send what happened, and let SQL keep the total
     body: |
-      1. Make the key the thing that is counted: for us, `store/article`.
-      2. Set `cleanup.policy=compact`, so that a new reader gets the latest counts without the history.
-      3. Send the whole count, never the difference.
+      1. Write each delivery and each sale as a record of its own.
+      2. Add them up in a derived topic with `GROUP BY`, so that no program has to remember a count.
+      3. For an alert, add `HAVING`. A group leaves that topic again when it has recovered.
   - by: Sara Okafor
     kind: question
     about: tills.receipts

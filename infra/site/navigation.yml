@@ -31,6 +31,7 @@
   - guides/tables.md
   - guides/sql.md
   - guides/sql-tools.md
+  - guides/live-totals.md
   - guides/derived-topics.md
   - guides/costs.md
   - guides/automation.md

@@ -23,7 +23,7 @@ READINGS = [
 # Topic, user, and what they have readings of. The teams are those that the demo's programs connect anyway.
 FLOWS = [
     ("tills.sales", "tills.checkout", READINGS[:3] + READINGS[6:8]), ("tills.sales", "fraud.detector", READINGS[3:6]),
-    ("tills.sales", "inventory.counter", READINGS[3:6]), ("tills.sales", "", READINGS[8:11] + READINGS[13:15] + READINGS[17:]),
+    ("tills.sales", "inventory.buyer", READINGS[3:6]), ("tills.sales", "", READINGS[8:11] + READINGS[13:15] + READINGS[17:]),
     ("tills.receipts", "link:shops", READINGS[:3])]
 
 

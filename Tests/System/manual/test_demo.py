@@ -136,6 +136,17 @@ def test_the_derived_product_has_refunds_and_masks_the_card(administrator: Accou
     assert topic["classification"] == "personal" and "card" in topic["maskedFields"] and "card-" not in str(records)
 
 
+def test_queries_keep_the_stock_the_sales_and_the_alert(administrator: Account) -> None:
+    def rows(query: str) -> list[list[Any]]:
+        return answered(administrator.post("sql", {"query": query}))["rows"]
+
+    until(lambda: administrator.get("topics/inventory.low-stock/records").json().get("items"), "an article has run low")
+    until(lambda: rows("SELECT count(*), count(DISTINCT (store, article)) FROM inventory.stock") == [[42, 42]])
+    assert all(on_hand < 50 for _, _, on_hand in rows("FROM inventory.low_stock"))
+    yesterday = "SELECT store, sum(cents) FROM {} WHERE {}::DATE = current_date - 1 GROUP BY store ORDER BY store"
+    until(lambda: rows(yesterday.format("tills.five_minute_sales", "period")) == rows(yesterday.format("tills.sales", "soldAt")) != [])
+
+
 def test_the_company_has_grown_in_every_month(administrator: Account) -> None:
     months = until(lambda: administrator.get("adoption").json().get("months"))
     teams = [figure["value"] for month in months for figure in month["figures"] if figure["figure"] == "active-teams"]
@@ -181,7 +192,7 @@ def count_with_the_tour(demo: Demo) -> Iterator[int]:
 @pytest.mark.long
 def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
     tour = (ROOT / "docs/start/tour.md").read_text()
-    assert re.findall(r"^(\d+)\. ", tour, re.MULTILINE) == [str(step) for step in range(1, 13)]
+    assert re.findall(r"^(\d+)\. ", tour, re.MULTILINE) == [str(step) for step in range(1, 14)]
     too_early: set[str] = set()
     with closing(Visitor(demo.administrator.address)) as browser:
         def shows(step: str, *patterns: str, reloading: bool = True) -> None:
@@ -296,6 +307,12 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         assert "have a gap" not in browser.text()
         browser.click("=Records")
         shows("12-records", "homeStore", "Ashford|Bexley|Carlow|Dunmore|Elgin|Frome")
+
+        browser.continue_as("omar")
+        browser.open_tab("Topics", "Derived topics")
+        browser.click("=inventory.stock")
+        until(lambda: browser.run("document.querySelector('#groups .changed') !== null"), "the page marks a count without a reload")
+        shows("13-stock", "Groups 42", r"Ashford \w+ -?\d+", "/topics/inventory.stock/keys/")
     # No month has a forecast on its first day.
     assert too_early <= ({"1-home", "2-home", "8-home", "8-costs"} if demo.first_day.day == 1 else set())
 
@@ -326,7 +343,7 @@ def addresses(demo: Demo) -> dict[str, str]:
     record = until(lambda: answered(ann.get("topics/tills.sales/records"))["items"])[0]
     names = {
         "tenant": "tills", "team": "tills", "topic": "tills.sales", "product": "tills.sales", "name": "tills.takings",
-        "application": "tills.checkout", "group": "inventory.counter", "account": "tom@fernhill.example", "month": month,
+        "application": "tills.checkout", "group": "inventory.buyer", "account": "tom@fernhill.example", "month": month,
         "key": 1, "part": "value", "version": 1, "partition": record["partition"], "offset": record["offset"], "figure": "links",
         "derived": "refunds", "check": "owned-topics", "policy": "partitions", "pattern": pattern, "post": post,
         "reply": answered(ann.post(f"posts/{post}/replies", {"body": "Welcome"}), 201)["id"],
@@ -350,7 +367,7 @@ def addresses(demo: Demo) -> dict[str, str]:
     names |= {"identity": bound["identity"]["number"], "review": review}
     answered(diego.post("tenants", {"name": "gone"}), 201)
     assert diego.call("DELETE", "tenants/gone").ok
-    pipeline = "/completeness?topics=tills.sales,inventory.stock"
+    pipeline = "/completeness?topics=tills.sales,inventory.deliveries"
     links = [
         demo.administrator.post("accounts/lena@fernhill.example/password-link"),
         ann.post("tenants/tills/members/tom@fernhill.example/invitation")]

@@ -11,16 +11,16 @@ from harness.portal.api import Portal
 from harness.waiting import PATIENCE
 
 README = ROOT / "README.md"
-SESSION = "From curl to SQL"
+SESSION = "From curl to a live total"
 DEFAULT_REGISTRY = "http://127.0.0.1:8081"
 DEFAULT_SQL_PORT = "-p 9432"
 
 
-def test_the_session_leads_from_curl_to_sql(portal: Portal, tmp_path: Path) -> None:
+def test_the_session_leads_from_curl_to_a_live_total(portal: Portal, tmp_path: Path) -> None:
     """As after `make run`, the portal already has an administrator, so the session's account has no privileges."""
     needs.program("curl", "psql")
     session = "".join(manual.blocks(README, SESSION, "sh"))
-    (totals,) = manual.blocks(README, SESSION, "text")
+    totals, live_total = manual.blocks(README, SESSION, "text")
     assert DEFAULT_REGISTRY in session and DEFAULT_SQL_PORT in session
     session = session.replace(DEFAULT_REGISTRY, portal.node.registry).replace(DEFAULT_SQL_PORT, f"-p {portal.node.sql_port}")
     # The session finds the tool in a checkout, and saves its token in a profile.
@@ -35,3 +35,4 @@ def test_the_session_leads_from_curl_to_sql(portal: Portal, tmp_path: Path) -> N
         env=variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE, check=False)
     assert done.returncode == 0 and f"\n{totals}\n" in done.stdout, done.stdout + done.stderr
     assert re.search(r"count.*\n-+\n +3\n", done.stdout), done.stdout
+    assert done.stdout.rstrip().endswith(live_total.rstrip()), done.stdout
