@@ -4,6 +4,7 @@
 import io
 import json
 import struct
+import subprocess
 import tempfile
 from collections.abc import Iterable
 from contextlib import closing
@@ -19,6 +20,7 @@ from google.protobuf import descriptor_pb2, descriptor_pool, message_factory, ti
 from google.type import date_pb2, timeofday_pb2
 from grpc_tools import protoc
 
+from harness.node import DUCKDB
 from harness.portal.tenant_clients import Application, Team, answered, numbers
 from harness.waiting import PATIENCE, briefly, turns_until, until
 
@@ -46,6 +48,14 @@ def read_all(application: Application, topic: str, isolation: str) -> list[Messa
             else:
                 records.append(record)
     return sorted(records, key=lambda record: (record.partition(), record.offset()))
+
+
+def run_once(query: str, folder: Path, **tables: list[Row]) -> list[Row]:
+    """DuckDB's answer. The query names each table in braces."""
+    for name, rows in tables.items():
+        (folder / f"{name}.json").write_text(json.dumps(rows))
+    text = query.format(**{name: f"'{name}.json'" for name in tables})
+    return json.loads(subprocess.run([DUCKDB, "-json", "-c", text], cwd=folder, check=True, capture_output=True).stdout or "[]")
 
 
 def message_class(schema: str) -> Any:
@@ -129,6 +139,14 @@ class Derived:
 
     def rows(self, count: int) -> list[Row]:
         return [self.decode(record) for record in self.records(count)]
+
+    def latest(self) -> dict[str, Row]:
+        """The row of each key that is not deleted."""
+        last = {record.key().decode(): record for record in committed(self.reader, self.topic)}
+        return {key: self.decode(record) for key, record in last.items() if record.value() is not None}
+
+    def has(self, rows: dict[str, Row]) -> None:
+        until(lambda: self.latest() == rows, str(rows), lambda: (self.latest(), self.show()))
 
     def letters(self, count: int) -> list[Message]:
         return self.records(count, self.dead_letter_topic)

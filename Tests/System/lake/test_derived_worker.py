@@ -2,7 +2,6 @@
 """A derived topic has the results of each input record once, or says why not (docs/reference/derived-topics.md)."""
 
 import itertools
-import json
 import os
 import random
 import signal
@@ -27,13 +26,13 @@ from confluent_kafka.admin import (
 
 from harness.chance import choose_seed
 from harness.lake.workers import PROMPT, Worker, samples
-from harness.node import BINARIES, DUCKDB, Node, clean_environment
+from harness.node import BINARIES, Node, clean_environment
 from harness.portal.api import Pages, Portal
 from harness.portal.command_line import Tool
 from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.waiting import PATIENCE, briefly, until
-from lake.derived import Derived, Row, Source, committed
+from lake.derived import Derived, Row, Source, committed, run_once
 
 # `make nightly` asks for 100.
 KILLS = int(os.environ.get("MYELIN_KILLS", "3"))
@@ -273,13 +272,6 @@ def test_a_worker_with_a_certificate_runs_the_query_as_its_application(tmp_path:
         orders.write(numbered(1))
         until(lambda: "TOPIC_AUTHORIZATION_FAILED" in copy.show().get("cause", ""), facts=copy.show)
         assert copy.rows(1) == numbered(0)
-
-
-def run_once(query: str, folder: Path, **tables: list[Row]) -> list[Row]:
-    for name, rows in tables.items():
-        (folder / f"{name}.json").write_text(json.dumps(rows))
-    text = query.format(**{name: f"'{name}.json'" for name in tables})
-    return json.loads(subprocess.run([DUCKDB, "-json", "-c", text], cwd=folder, check=True, capture_output=True).stdout)
 
 
 def kill_in_turns(workers: list[Worker], topic: str, chance: random.Random) -> None:

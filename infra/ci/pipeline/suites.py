@@ -372,6 +372,7 @@ GROUPS: Groups = with_installations({
         scaled("partitions", "storage/test_many_partitions.py", "MYELIN_PARTITIONS", 100_000, 5_000, load=Load.BUSY),
         scaled("lake-kills", "lake/test_lake_worker.py", "MYELIN_KILLS", 100, 10, only="workers_that_are_killed"),
         scaled("derived-kills", "lake/test_derived_worker.py", "MYELIN_KILLS", 100, 15, only="after_kills"),
+        scaled("aggregate-kills", "lake/test_aggregates.py", "MYELIN_KILLS", 60, 9, only="after_kills"),
         scaled("lake-columns", "lake/test_lake_columns.py", "LAKE_SEEDS", 150, 35, load=Load.BUSY),
         scaled("portal-kills", "portal/test_portal_faults.py", "PORTAL_ROUNDS", 200, 5, only="once_while", minutes=120),
         scaled("registry-kills", "registry/test_registry_cluster.py", "REGISTRY_REGISTRATIONS", 10_000, 600, only="killed"),
