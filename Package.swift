@@ -408,7 +408,7 @@ let lake: [Target] = [
             "ServiceSettings", "SchemaRegistry", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "NodeRuntime",
             "AdminClient", "MyelinClient", "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess", "LakeFiles",
             "RowStore", "OrderedCollections", "Text", "RecordPrivacy", "Tiering", "KafkaProtocol", "KafkaRouting",
-            "ClusterSecurity", "Derivation", "LakeTail",
+            "Derivation", "LakeTail",
         ]),
 
     tests("Iceberg", ["Primitives", "Text", "Iceberg"]),
@@ -495,7 +495,7 @@ let portal: [Target] = [
             "Primitives", "Tenancy", "Settings", "ServiceSettings", "Transport", "HTTPRouting", "HTTPCalls", "RowStore",
             "PortalService", "PortalWeb", "ConnectPortal", "CommunityPortal", "ObjectStorage", "Telemetry",
             "NodeRuntime", "Logging", "ReviewsPortal", "SSOPortal", "DirectoryPortal", "EncryptionPortal",
-            "PostgresPortal",
+            "PostgresPortal", "SubscriptionsPortal",
         ]),
 
     tests("Markdown", ["Markdown"]),
@@ -511,6 +511,7 @@ let portal: [Target] = [
             "RecordSearch", "PortalService", "PortalWeb", "Portal", "ConnectModel", "ConnectPortal", "TestNode",
             "ClusterSecurity", "ReviewsModel", "ReviewsPortal", "TokenCheck", "PostgresPortal", "TestServer",
             "Logging", "ObjectStorage", "Settings", "DuckDBProcess", "TestDuckDB", "ResultRows", "ServiceSettings",
+            "SubscriptionsPortal",
         ],
         exclude: ["Snapshots"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore", "GRDB"]),
@@ -534,6 +535,22 @@ let connect: [Target] = [
 
     tests(
         "ConnectModel", ["ClusterSecurity", "ConnectModel", "OrderedCollections", "Primitives", "Tenancy", "TestRows"]),
+]
+
+let subscriptions: [Target] = [
+    module("SubscriptionsModel", .off, ["PortalAPI", "Primitives", "Tenancy", "Text"]),
+    module(
+        "SubscriptionsPortal", .off,
+        [
+            "AdminClient", "AdminProtocol", "HTTPCalls", "MaskedReading", "MyelinClient", "PortalAPI", "PortalService",
+            "PortalWeb", "Primitives", "RecordBatch", "RecordText", "RegistryClient", "RowStore", "SchemaRegistry",
+            "Settings", "SubscriptionsModel", "Tenancy", "Text", "Transport", "WireProtocol",
+        ]),
+    module(
+        "SubscriptionsCommands", .off,
+        ["ArgumentParser", "CommandLineTool", "PortalAPI", "SubscriptionsModel", "Tenancy", "Text"]),
+
+    tests("SubscriptionsModel", ["Primitives", "SubscriptionsModel", "Tenancy", "TestRows"]),
 ]
 
 let community: [Target] = [
@@ -633,7 +650,7 @@ let postgres: [Target] = [
 /// The portal's features. Each has a folder with its modules, as in `Modules/Portal/Features/Connect`.
 let features: KeyValuePairs<String, [Target]> = [
     "Connect": connect, "Community": community, "Reviews": reviews, "SSO": sso, "Directory": directory,
-    "Encryption": encryption, "Postgres": postgres,
+    "Encryption": encryption, "Postgres": postgres, "Subscriptions": subscriptions,
 ]
 
 let clients: [Target] = [
@@ -711,7 +728,7 @@ let tool: [Target] = [
         [
             "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "Transport", "KafkaClient",
             "PortalAPI", "BuildStamp", "CommandLineTool", "ConnectCommands",
-            "CommunityCommands", "ReviewsCommands", "EncryptionCommands",
+            "CommunityCommands", "ReviewsCommands", "EncryptionCommands", "SubscriptionsCommands",
             "ArgumentParser",
         ]),
 

@@ -22,6 +22,7 @@
   - guides/transactions.md
   - guides/schemas.md
   - guides/connectors.md
+  - guides/subscriptions.md
   - guides/stream-processing.md
   - guides/testing.md
 - Share and query data:

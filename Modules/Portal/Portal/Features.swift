@@ -8,10 +8,13 @@ package import PortalWeb
 internal import PostgresPortal
 internal import ReviewsPortal
 internal import SSOPortal
+internal import SubscriptionsPortal
 
 extension Feature {
     /// The one list of the portal's features.
-    package static let all: [Feature] = [.connect, .community, .reviews, .sso, .directory, .encryption, .postgres]
+    package static let all: [Feature] = [
+        .connect, .subscriptions, .community, .reviews, .sso, .directory, .encryption, .postgres,
+    ]
 }
 
 extension Subject {

@@ -19,7 +19,8 @@ extension PortalStatus {
         },
         Metric(
             "myelin_portal_failing_flows", .gauge, .one, ["notice"], seriesCountMax: 10,
-            help: "Connectors, derived topics and tables that have an open notice of a failure, by its type."
+            help:
+                "Connectors, subscriptions, derived topics and tables that have an open notice of a failure, by its type."
         ).readingSeries { status, series in
             for (notice, count) in status.failingFlowCounts { series.add(count, notice) }
         },

@@ -7,6 +7,7 @@ import CommunityCommands
 import ConnectCommands
 import EncryptionCommands
 import ReviewsCommands
+import SubscriptionsCommands
 
 /// The root of all commands.
 struct MyelinCommand: ParsableCommand {
@@ -41,7 +42,7 @@ struct MyelinCommand: ParsableCommand {
         "Cluster operations": CoreCommands.cluster,
         "Topics and consumer groups": CoreCommands.topics,
         "Schema registry": CoreCommands.registry,
-        "Kafka Connect": connectCommands,
+        "Kafka Connect and subscriptions": connectCommands + subscriptionCommands,
         "Iceberg tables and SQL": CoreCommands.lake,
         "Tiered storage and disaster recovery": CoreCommands.recovery,
         "Security and compliance": CoreCommands.security + reviewCommands + encryptionCommands,

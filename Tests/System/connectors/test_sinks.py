@@ -123,7 +123,7 @@ def test_certificates_name_a_sink_until_it_is_forgotten(portal: Portal, shop: Sh
     request = portal.administrator.post("privacy-requests", {"kind": "find", "subjects": ["ann"]}).json()["id"]
     until(lambda: "behind a sink connector" in portal.administrator.get(f"privacy-requests/{request}").text)
 
-    assert "connector deleted" in shop.tool("sink", "list")
+    assert "deleted" in shop.tool("sink", "list")
     shop.tool("sink", "forget", name, "--yes")
     assert shop.erase(topic)["result"] == "passed"
 

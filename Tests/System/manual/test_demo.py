@@ -60,6 +60,7 @@ def demo() -> Iterator[Demo]:
     ports, first_day = free_ports(5), this_date()
     flags = [f"--{name}-port={port}" for name, port in zip(("portal", "kafka", "rpc", "admin", "registry"), ports)]
     settings = [f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.client.timeout.ms=30000", "sql.timeout.ms=120000"]
+    settings.append("portal.webhook.hosts=127.0.0.1")
     flags += [f"--set=myelin.{setting}" for setting in settings]
     flags += [f"--set={name}={value}" for name, value in ISSUER.items() if "portal" not in name]
     command = [sys.executable, ROOT / "infra/demo/run", "--node", BINARIES, *flags]
@@ -357,6 +358,9 @@ def addresses(demo: Demo) -> dict[str, str]:
     assert demo.administrator.call("PUT", "tenants/tills/connect", new_registration()).ok
     answered(ann.call("PUT", "tenants/tills/connectors/capture", {"config": SOURCE}))
     answered(ann.call("PUT", "tenants/tills/connectors/archive", {"config": sink("tills.cards"), "format": "json"}))
+    receiver = f"{demo.administrator.address}/hook"
+    answered(ann.post("tenants/tills/subscriptions", {"name": "cards-out", "topic": "tills.cards", "url": receiver}), 201)
+    names |= {"subscription": "cards-out"}
     names |= {"connector": "capture", "sink": "tills.archive", "subject": "tills.sales-value"}
     bound = answered(demo.administrator.post("applications/tills.checkout/identities", {"subject": "tour"}), 201)
     # The demo has started a review, and only a closed one has a report.

@@ -31,9 +31,9 @@ def before_call(context: Any, case: Any, **options: Any) -> None:
     # The portal takes an empty flag as false, and does not refuse it.
     if not is_valid and case.query and "" in case.query.values():
         case.query = {name: "empty" if value == "" else value for name, value in case.query.items()}
-    # The portal calls the `url` of a webhook or a worker, so no generated address may arrive there.
+    # The portal calls the `url` of a webhook, a subscription or a worker, so no generated address may arrive there.
     if isinstance(case.body, dict) and isinstance(url := case.body.get("url"), str):
         path = quote(url[:50], safe="", errors="replace")
         case.body = case.body | {"url": f"{RECEIVER}/{path}" if is_valid else "no address"}
-    elif case.path.endswith(("/webhooks", "/connect")) and isinstance(case.body, str | bytes):
+    elif case.path.endswith(("/webhooks", "/connect", "/subscriptions", "/{subscription}")) and isinstance(case.body, str | bytes):
         case.body = []

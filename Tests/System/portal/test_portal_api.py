@@ -21,7 +21,17 @@ from harness.chance import choose_seed
 from harness.extremes import EXTREME_NUMBERS, EXTREME_TEXTS
 from harness.node import ROOT
 from harness.portal.api import PASSWORD, Account, Portal
-from harness.portal.api_world import ISSUER, World, body_of, logs_in, new_key, numbers, problem, tenant_of
+from harness.portal.api_world import (
+    ISSUER,
+    LOOPBACK_HOOKS,
+    World,
+    body_of,
+    logs_in,
+    new_key,
+    numbers,
+    problem,
+    tenant_of,
+)
 from harness.portal.receivers import HookServer, MailServer
 from harness.waiting import PATIENCE, until
 
@@ -30,7 +40,7 @@ IS_LONG_FUZZ = "API_FUZZ_EXAMPLES" in os.environ
 FUZZ_EXAMPLES = int(os.environ.get("API_FUZZ_EXAMPLES", "2"))
 FUZZ_SEED = int(os.environ.get("API_FUZZ_SEED", choose_seed(is_new=IS_LONG_FUZZ)))
 FINAL_STEPS = ("/approve", "/reject", "/revoke", "/owner", "/retirement", "/retire", "/deprecate", "/workers")
-PORTAL_SETTINGS = {"myelin.audit.enable": "true"} | ISSUER
+PORTAL_SETTINGS = {"myelin.audit.enable": "true"} | ISSUER | LOOPBACK_HOOKS
 
 
 # Who may do what
@@ -191,7 +201,7 @@ def targets_in(portal: Portal) -> list[Target]:
 def fuzzed() -> Iterator[tuple[list[Target], HookServer]]:
     """A portal of its own. All its mail goes to one server on loopback, and its webhooks may name only another."""
     with MailServer() as mail, HookServer() as hooks:
-        with closing(Portal(**ISSUER | mail.settings | {"myelin.portal.webhook.hosts": "127.0.0.1"})) as portal:
+        with closing(Portal(**ISSUER | mail.settings | LOOPBACK_HOOKS)) as portal:
             yield targets_in(portal), hooks
             assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
 

@@ -32,7 +32,7 @@ BOUNDS = {
         "/products/{product}/terms", "/sinks/{sink}", "/tenants/{tenant}/connectors/{connector}",
         "/tenants/{tenant}/connectors/{connector}/offsets", "/tenants/{tenant}/derived-topics/{derived}", "/groups/{group}",
         "/requests/{request}", "/use-cases/{name}", "/patterns/{pattern}", "/posts/{post}",
-        "/topics/{topic}/records/{partition}/{offset}"],
+        "/tenants/{tenant}/subscriptions/{subscription}", "/topics/{topic}/records/{partition}/{offset}"],
 }
 
 

@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Notices on Home, in the API, by webhook and by mail, with a real SMTP server and real HTTP servers on loopback."""
 
-import base64
-import hashlib
-import hmac
 import re
 import subprocess
 
@@ -186,9 +183,7 @@ def test_each_format_of_webhook_keeps_text_as_text_while_another_receiver_hangs(
     assert standard.body["type"] == "request.opened" and standard.body["data"] == {
         "application": application.name, "createdBy": reader.account.email, "link": f"{portal.address}/requests/{request}",
         "operation": "read", "purpose": PURPOSE, "request": request, "state": "open", "tenant": reader.name, "topic": topic}
-    signed = f"{standard.headers['webhook-id']}.{standard.headers['webhook-timestamp']}.".encode() + standard.raw
-    code = hmac.digest(base64.b64decode(secret.removeprefix("whsec_")), signed, hashlib.sha256)
-    assert standard.headers["webhook-signature"] == f"v1,{base64.b64encode(code).decode()}"
+    assert standard.is_signed_by(secret)
 
     heading, words = (block["text"] for block in slack.body["blocks"])
     assert heading["text"] == f"*<{portal.address}/requests/{request}|Request to decide>*"

@@ -25,6 +25,7 @@ REFUSED_HERE = {
     "POST /topics/{topic}/retirement/restore", "DELETE /topics/{topic}/archive", "POST /privacy-requests/{privacy}/repeat",
     "POST /topics/{topic}/dead-letters/resend", "POST /topics/{topic}/table/accept-loss", "POST /topics/{topic}/table/withdraw-masks",
     "POST /sinks/{sink}/confirmations", "POST /tenants/{tenant}/derived-topics/{derived}/accept-loss",
+    "POST /tenants/{tenant}/subscriptions/{subscription}/skip", "POST /tenants/{tenant}/subscriptions/{subscription}/accept-loss",
 }
 
 

@@ -8,12 +8,12 @@ import pytest
 
 from harness.lake.workers import sql
 from harness.portal.api import Account, Pages, Portal
-from harness.portal.api_world import ISSUER, World, body_of, logs_in, problem, tenant_of
+from harness.portal.api_world import ISSUER, LOOPBACK_HOOKS, World, body_of, logs_in, problem, tenant_of
 from harness.portal.command_line import run_tool
 from harness.portal.tenant_clients import Team, answered
 from harness.waiting import until
 
-PORTAL_SETTINGS = {"myelin.audit.enable": "true"} | ISSUER
+PORTAL_SETTINGS = {"myelin.audit.enable": "true"} | ISSUER | LOOPBACK_HOOKS
 
 
 def second_admin(portal: Portal, admin: Account, team: str) -> Account:

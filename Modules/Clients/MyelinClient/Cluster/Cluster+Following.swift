@@ -36,9 +36,10 @@ extension MyelinClient {
     ///   - byteCountMax: For all partitions. The first batch of each leader is returned even if it is larger. With 0,
     ///     the brokers answer at once.
     ///   - rack: If set, the records come from in-sync replicas in this rack.
+    ///   - waits: Whether a leader without records waits a moment for some.
     package func continuations(
         of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int, rack: String?,
-        withinMilliseconds milliseconds: Int64
+        waits: Bool = true, withinMilliseconds milliseconds: Int64
     ) async -> [TopicPartition: Continuation] {
         var found: [TopicPartition: Continuation] = [:]
         var byLeader: [NodeID: [(TopicPartition, ReadPosition)]] = [:]
@@ -52,6 +53,7 @@ extension MyelinClient {
         for (leader, positions) in byLeader {
             var request = FetchRequest(after: positions, in: topic, byteCountMax: Int32(byteCountMax / byLeader.count))
             if let rack, byteCountMax > 0 { request.rackID = rack }
+            if !waits { request.maxWaitMs = 0 }
             do {
                 let answers = try await cluster.fetch(request, from: leader, withinMilliseconds: milliseconds)
                 for (partition, position) in positions {

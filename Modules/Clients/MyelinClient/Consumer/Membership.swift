@@ -166,21 +166,10 @@ struct Membership {
     }
 
     func commit(_ offsets: [TopicPartition: Offset], through cluster: Cluster) async throws(ClientError) {
-        var request = OffsetCommitRequest()
-        request.groupID = group
+        var request = OffsetCommitRequest(
+            committing: offsets.mapValues { ReadPosition(offset: $0, epoch: .none) }, of: group)
         request.generationIDOrMemberEpoch = generation
         request.memberID = memberID
-        request.topics = offsets.keys.groupedByTopic.map { topic, partitions in
-            var entry = OffsetCommitRequest.OffsetCommitRequestTopic()
-            entry.name = topic
-            entry.partitions = partitions.map { partition in
-                var place = OffsetCommitRequest.OffsetCommitRequestPartition()
-                place.partitionIndex = partition.partition.rawValue
-                place.committedOffset = offsets[partition]?.rawValue ?? -1
-                return place
-            }
-            return entry
-        }
         let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 9, withinMilliseconds: settings.requestMilliseconds)
         for topic in response.topics {

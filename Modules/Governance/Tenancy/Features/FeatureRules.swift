@@ -88,6 +88,8 @@ public enum CoreChange: Sendable {
     case handOver(ClientApplication)
     /// Deletes it, or begins its retirement.
     case removeTopic(OwnedTopic)
+    /// Moves or deletes the offsets of a consumer group.
+    case editGroup(String, environment: String)
     case enableAccount(Account)
     case deleteAccount(Account)
     /// A person is about to act. The refusal is a `CredentialRefusal`.

@@ -3,7 +3,8 @@
 public import Primitives
 internal import Text
 
-/// Whether a connector, a derived topic or a table gets its work done, which a live process does not prove.
+/// Whether a connector, a subscription, a derived topic or a table gets its work done, which a live process does not
+/// prove.
 ///
 /// - SeeAlso: docs/reference/connectors.md
 public struct FlowHealth: Codable, Hashable, Sendable {

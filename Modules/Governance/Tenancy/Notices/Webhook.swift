@@ -23,10 +23,12 @@ public struct Webhook: Row {
     /// Why an attempt has failed.
     public struct Failure: Sendable {
         public let reason: String
+        /// Nil if the receiver has not answered.
+        public let status: Int?
         public let pausedUntil: Timestamp?
 
-        public init(_ reason: String, pausedUntil: Timestamp? = nil) {
-            (self.reason, self.pausedUntil) = (reason, pausedUntil)
+        public init(_ reason: String, status: Int? = nil, pausedUntil: Timestamp? = nil) {
+            (self.reason, self.status, self.pausedUntil) = (reason, status, pausedUntil)
         }
     }
 

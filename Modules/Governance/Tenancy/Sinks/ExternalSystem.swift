@@ -48,6 +48,17 @@ public struct ExternalSystem: Codable, Hashable, Sendable, CustomStringConvertib
         table = first("collection", "table.name.format")
     }
 
+    /// A web server to which records are posted.
+    ///
+    /// - Parameter address: Its host and port. The path of its URL may be a token.
+    public init(webServer address: String) {
+        product = "HTTP"
+        scheme = "http"
+        self.address = address
+        database = nil
+        table = nil
+    }
+
     /// Such as `db:5432/shop`; nil if the settings do not tell.
     public var location: String? {
         let parts = [address, database].compactMap(\.self)

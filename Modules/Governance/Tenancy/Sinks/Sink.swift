@@ -3,11 +3,13 @@
 public import Primitives
 internal import Settings
 
-/// What a sink connector has taken out of a cluster. The row outlives the connector, as the records do.
+/// What a sink connector or a subscription has taken out of a cluster. The row outlives either, as the records do.
 ///
 /// - SeeAlso: docs/guides/erasure.md
 public struct Sink: Row, Hashable {
     public static let kind = "sink"
+    /// Ends the name of the consumer group of a sink that the portal runs itself.
+    public static let groupSuffix = ".myelin-subscription"
 
     /// What a connector asks to read.
     public struct Demand: Codable, Hashable, Sendable {

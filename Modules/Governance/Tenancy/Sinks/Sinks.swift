@@ -39,7 +39,8 @@ extension Sinks {
     public func forgettable(_ name: String, in environment: String, by account: Account) throws -> Sink {
         let sink = try administered(name, in: environment, by: account)
         guard try !flows(of: sink.tenant, in: environment).contains(where: { $0.name == name && $0.isSink }) else {
-            throw TenancyRefusal.conflict(.inUse, "the sink \(name) still has its connector: delete that first")
+            throw TenancyRefusal.conflict(
+                .inUse, "the sink \(name) still has its connector or subscription: delete that first")
         }
         return sink
     }

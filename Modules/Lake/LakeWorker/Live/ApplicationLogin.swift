@@ -2,7 +2,6 @@
 
 internal import AdminClient
 internal import AdminProtocol
-internal import ClusterSecurity
 internal import KafkaProtocol
 internal import KafkaRouting
 internal import MyelinClient
@@ -21,21 +20,11 @@ struct ApplicationLogin: ApplicationBrokers {
         throws
     {
         rack = address.rack
-        var credentials = RPCCredentials(login: (user, password, .scramSHA512))
-        if var tls = address.credentials.tls?.settings {
-            // With the worker's certificate, brokers would give the query the rights of a portal.
-            tls.certificatePath = nil
-            tls.keyPath = nil
-            tls.keyPassword = nil
-            tls.inline.certificate = nil
-            tls.inline.key = nil
-            credentials.tls = try TLSContext(tls)
-        }
         // The brokers in the worker's settings may have left the cluster since it started.
         let answering = cluster.rpcAddresses[cluster.answeringNodeID].map { "\($0)," } ?? ""
         client = try MyelinClient(
             bootstrap: answering + address.bootstrap, clientID: "myelin-derived", createsTopics: false,
-            credentials: credentials)
+            credentials: address.credentials.replaced(byUser: user, password: password))
     }
 
     func close() async { await client.close() }

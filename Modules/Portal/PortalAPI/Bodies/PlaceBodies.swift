@@ -96,7 +96,7 @@ extension PlaceItem {
             case "tier": "tiered storage"
             case "relay": "replication objects"
             case "table": "Iceberg table"
-            case "sink": "sink connector"
+            case "sink": "connector or subscription"
             case Self.formerMirror: "former mirror"
             case "dead-letters": "dead letters"
             case "unmirrored": "unmirrored records"

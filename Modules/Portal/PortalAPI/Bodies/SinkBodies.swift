@@ -38,7 +38,7 @@ extension SinkView {
     /// Its state in a few words.
     package var standing: String {
         !hasConnector
-            ? "connector deleted" : !refusals.isEmpty ? "outside a residency" : reading.isEmpty ? "no access" : "active"
+            ? "deleted" : !refusals.isEmpty ? "outside a residency" : reading.isEmpty ? "no access" : "active"
     }
 }
 

@@ -28,7 +28,7 @@ package final class ClusterEnvironment: Sendable {
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool
-    private let credentials: RPCCredentials
+    package let credentials: RPCCredentials
     private let clientTrust: TrustFile?
     let clientTimeoutMilliseconds: Int
     private let bootstrapName: String?

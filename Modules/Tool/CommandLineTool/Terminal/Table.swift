@@ -117,6 +117,11 @@ package struct Facts: Sendable {
 
     package mutating func add(_ name: String, _ value: Cell) { rows.append((name, value)) }
 
+    /// Leaves out the texts that are nil or empty.
+    package mutating func add(given texts: KeyValuePairs<String, String?>) {
+        for case (let name, let text?) in texts where !text.isEmpty { add(name, Cell(text)) }
+    }
+
     package func lines(on terminal: Terminal) -> [String] {
         let width = rows.reduce(0) { max($0, TextWidth.columns(of: $1.name)) }
         return rows.map { row in

@@ -19,6 +19,9 @@ ISSUER = {
     "sasl.oauthbearer.jwks.endpoint.url": f"https://127.0.0.1:{free_ports(1)[0]}/keys",
     "myelin.portal.pipeline.issuers": f"ci=https://127.0.0.1:{free_ports(1)[0]}"}
 
+# A subscription is refused unless the portal may reach its URL, which is the portal's own here.
+LOOPBACK_HOOKS = {"myelin.portal.webhook.hosts": "127.0.0.1"}
+
 
 def tenant_of(account):
     name = f"team{next(numbers)}"
@@ -195,6 +198,16 @@ class World:
         present = self.admin.get(f"tenants/{self.tenant}/derived-topics").json()["items"]
         return present[0]["name"] if present else self._made("derived-topics", query=self.derived_query)
 
+    def _subscription(self) -> str:
+        """All calls share one until it is deleted, because a tenant can have only a few."""
+        present = self.admin.get(f"tenants/{self.tenant}/subscriptions").json()["items"]
+        if present:
+            return present[0]["name"]
+        wish = {"name": f"n{next(numbers)}", "topic": self._topic(self.admin, self.tenant), "url": self.hook}
+        answer = self.admin.post(f"tenants/{self.tenant}/subscriptions", wish)
+        assert answer.status_code == 201, answer.text
+        return wish["name"]
+
     @property
     def derived_query(self) -> str:
         return f"SELECT _offset AS id FROM {self.lasting_topic}"
@@ -261,6 +274,7 @@ class World:
             "connector": self._connector,
             "sink": self._sink,
             "derived": self._derived,
+            "subscription": self._subscription,
             "key": lambda: 1,
             "identity": self._identity,
             "delegation": self._delegation,
@@ -316,6 +330,10 @@ def body_of(document, operation, world):
         return {"fields": []}
     if reference.endswith("/FlinkJob"):
         return {"topics": [world.lasting_topic]}
+    if reference.endswith("/NewSubscription"):
+        return {"name": f"new{next(numbers)}", "topic": world.thing("topic", "", "admin"), "url": world.hook}
+    if reference.endswith("/SubscriptionEdit"):
+        return {"url": world.hook}
     if "url" in body:
         body["url"] = world.hook
     if "application" in body:

@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Servers on loopback to which a portal delivers: a real SMTP server, and one for webhooks."""
 
+import base64
 import email
 import email.policy
+import hmac
 import json
 import ssl
 import subprocess
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass
 from email.message import EmailMessage
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -112,22 +115,34 @@ class Post:
     def body(self) -> Any:
         return json.loads(self.raw)
 
+    def is_signed_by(self, secret: str) -> bool:
+        """As https://www.standardwebhooks.com specifies."""
+        signed = f"{self.headers['webhook-id']}.{self.headers['webhook-timestamp']}.".encode() + self.raw
+        code = hmac.digest(base64.b64decode(secret.removeprefix("whsec_")), signed, "sha256")
+        return self.headers["webhook-signature"] == f"v1,{base64.b64encode(code).decode()}"
+
 
 class HookServer:
-    """Answers `/broken…` with 500, `/slow…` only once `release` is set, and everything else with 204."""
+    """Answers `/broken…` with 500, `/slow…` only once `release` is set, and everything else with 204.
+
+    For a path in `answers`, that function gives the status.
+    """
 
     def __init__(self) -> None:
         self.posts: list[Post] = []
         self.release = threading.Event()
+        self.answers: dict[str, Callable[[Post], int]] = {}
         hooks = self
 
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self) -> None:
                 headers = {name.lower(): value for name, value in self.headers.items()}
-                hooks.posts.append(Post(self.path, headers, self.rfile.read(int(headers["content-length"]))))
+                post = Post(self.path, headers, self.rfile.read(int(headers["content-length"])))
+                hooks.posts.append(post)
                 if self.path.startswith("/slow"):
                     hooks.release.wait()
-                self.send_response(500 if self.path.startswith("/broken") else 204)
+                usual = 500 if self.path.startswith("/broken") else 204
+                self.send_response(hooks.answers[self.path](post) if self.path in hooks.answers else usual)
                 self.end_headers()
 
             def log_message(self, *_: Any) -> None:

@@ -75,9 +75,3 @@ extension ConnectorOffsets: Tabular {
 extension ConnectorState {
     fileprivate var cell: Cell { Cell(rawValue, self == .running ? .good : .warning) }
 }
-
-extension Facts {
-    fileprivate mutating func add(given texts: KeyValuePairs<String, String?>) {
-        for case (let name, let text?) in texts where !text.isEmpty { add(name, Cell(text)) }
-    }
-}

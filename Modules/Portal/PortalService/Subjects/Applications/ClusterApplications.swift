@@ -3,7 +3,7 @@
 internal import AdminClient
 internal import ClusterSecurity
 internal import Settings
-internal import Tenancy
+package import Tenancy
 internal import WireProtocol
 
 /// The keys and client settings of applications in one cluster.
@@ -31,6 +31,11 @@ package struct ClusterApplications: ClusterPart {
         }
     }
 
+    /// Replaces the keys of an application as which the portal itself logs in. No row knows of this key.
+    package func giveOwnKey(_ password: String, to application: ClientApplication) async throws {
+        try await give(application.replacementKey, password: password, to: application)
+    }
+
     func remove(_ key: IssuedKey, of application: ClientApplication) async throws {
         try await cluster.ignoring(.notFound) { () async throws(RPCError) in
             try await admin.removePassword(labeled: key.label, of: application.user, for: .scramSHA512)
@@ -38,7 +43,7 @@ package struct ClusterApplications: ClusterPart {
     }
 
     /// Removes every password of the application's user, also those that an operator has set.
-    func removeKeys(of application: ClientApplication) async throws {
+    package func removeKeys(of application: ClientApplication) async throws {
         for mechanism in SaslMechanism.scram { try await removePassword(of: application, for: mechanism) }
     }
 

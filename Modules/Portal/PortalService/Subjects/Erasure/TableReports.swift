@@ -56,7 +56,9 @@ private struct KnownReport: Sendable {
 extension StoredRows {
     /// For jobs that rest while the rows stay the same. Lake workers renew their lease and the lake's all the time.
     func positionBesidesHeartbeats() throws -> Int64 {
-        try rows.position(ignoring: [LakeLease.kind, DerivedWorkers.kind, "lake-owner", "lake-claim"])
+        try rows.position(ignoring: [
+            LakeLease.kind, DerivedWorkers.kind, "lake-owner", "lake-claim", "subscription-lease",
+        ])
     }
 
     package func hasLiveLakeWorker() throws -> Bool {

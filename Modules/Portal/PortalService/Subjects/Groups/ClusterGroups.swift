@@ -41,6 +41,9 @@ package struct ClusterGroups: ClusterPart {
         try? await cluster.within(.pagePart) { try await readAll() }
     }
 
+    /// The group as it was seen last, without a question to the cluster.
+    package func lastSeen(_ name: String) async -> GroupStatus? { await memory.group(name) }
+
     /// The group as it is now, or else as it was seen last; nil if there is no such group.
     package func describe(_ name: String) async throws -> GroupStatus? {
         let known = await memory.group(name)

@@ -32,7 +32,7 @@ extension PortalWorker {
         let stalled = try await store.read { rows in
             try groups.filter {
                 try $0.isStalled && !told.contains($0.name) && rows.groups.tenant(ofGroup: $0.name, in: name) != nil
-                    && rows.derived.owner(ofGroup: $0.name, in: name) == nil
+                    && rows.derived.owner(ofGroup: $0.name, in: name) == nil && !$0.name.hasSuffix(Sink.groupSuffix)
             }
         }
         guard !stalled.isEmpty || !ended.isEmpty else { return }

@@ -100,6 +100,7 @@ extension GroupService {
             throw TenancyRefusal.conflict(
                 .inUse, "the group '\(name)' belongs to the derived topic '\(derived.name)': replay or delete that")
         }
+        try await store.read { try $0.checkWithFeatures(.editGroup(name, environment: group.status.environment)) }
         return group.status
     }
 

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
-internal import Primitives
+package import Primitives
 internal import Tenancy
 
-/// The time from which a group or a derived topic reads its input again.
-enum ReplayTime {
+/// The time from which a group, a derived topic or a subscription reads its input.
+package enum ReplayTime {
     /// - Returns: nil if the text is not a time after 1970.
     /// - Throws: A refusal that names both readings of an ambiguous time.
-    static func read(_ text: String, field: String, at now: Timestamp) throws -> Timestamp? {
+    package static func read(_ text: String, field: String, at now: Timestamp) throws -> Timestamp? {
         // A shorter number than epoch milliseconds could be an offset.
         let word = text.filter { !$0.isWhitespace }
         guard Int64(word) == nil || word.count == 13 else { return nil }

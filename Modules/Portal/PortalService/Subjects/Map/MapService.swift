@@ -121,7 +121,7 @@ package struct MapService: SubjectService {
                 lags[group.name, default: [:]][topic.name] = CompanyGraph.Lag(
                     group: group.name, team: holdsName[group.claimant] == true ? group.claimant : "",
                     milliseconds: topic.lagMilliseconds, recordCount: topic.lag,
-                    trouble: cause.needsAttention && !group.isOfDerivedTopic ? cause.label : nil)
+                    trouble: cause.needsAttention && !group.isManaged ? cause.label : nil)
             }
         }
         return lags
@@ -145,6 +145,9 @@ package struct MapService: SubjectService {
 }
 
 extension GroupStatus {
-    /// Such a group never has members, so it would seem to have stopped. Its derived topic has a health of its own.
-    package var isOfDerivedTopic: Bool { members.isEmpty && name.hasSuffix(DerivedTopic.groupSuffix) }
+    /// Such a group never has members, so it would seem to have stopped. Its derived topic or subscription has a
+    /// health of its own.
+    package var isManaged: Bool {
+        members.isEmpty && [DerivedTopic.groupSuffix, Sink.groupSuffix].contains(where: name.hasSuffix)
+    }
 }

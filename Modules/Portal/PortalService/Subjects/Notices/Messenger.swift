@@ -20,7 +20,7 @@ package final class Messenger: Sendable {
     private let mailSettings: MailSettings?
     let clock: PortalClock
     /// The deadline of an attempt at a webhook.
-    let webhookMilliseconds: Int64
+    package let webhookMilliseconds: Int64
     /// They have the headlines of their notices.
     let features: [any FeatureRules]
     private let address = Mutex("")

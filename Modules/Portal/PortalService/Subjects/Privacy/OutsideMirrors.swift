@@ -29,7 +29,7 @@ struct OutsideMirrors {
             case .mirror, nil: break
             case .sink:
                 place.obstacle = .init(
-                    "it is the system behind a sink connector, which the portal cannot read",
+                    "it is the system behind a sink connector or a subscription, which the portal cannot read",
                     remedy: "have the sink's team carry out the request there, and then close this one")
             case .table:
                 place.obstacle = .init(

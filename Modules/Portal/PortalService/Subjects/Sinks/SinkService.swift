@@ -8,14 +8,15 @@ internal import Settings
 package import Tenancy
 internal import WireProtocol
 
-/// Keeps sink connectors in their clusters' graphs of copies, and takes people's statements about their systems.
+/// Keeps sinks in their clusters' graphs of copies, and takes people's statements about their systems.
 package struct SinkService: SubjectService {
     package let context: ServiceContext
 
     /// Refuses a sink that the residency of one of its topics forbids. It changes nothing.
-    package func check(_ name: String, reading topics: [String], from region: String?, in cluster: ClusterEnvironment)
-        async throws
-    {
+    package func check(
+        _ name: String, reading topics: [String], from region: String?, in cluster: ClusterEnvironment,
+        remedy: String = "A platform administrator sets a worker's region"
+    ) async throws {
         let ids = try await store.read { rows in
             try topics.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(cluster.name, $0))?.topicID }
         }
@@ -23,7 +24,7 @@ package struct SinkService: SubjectService {
         request.validateOnly = true
         let response = try await cluster.ask { [request] in try await $0.call(Admin.copyAnnounce, request) }
         guard let problem = response.refused.map(\.residencyProblem).first(where: { !$0.isEmpty }) else { return }
-        throw TenancyRefusal.conflict(.protected, "\(problem). A platform administrator sets a worker's region")
+        throw TenancyRefusal.conflict(.protected, "\(problem). \(remedy)")
     }
 
     /// Tells the cluster of a connector that has just changed. After a failure `SinkWatch` does it, and logs the cause.

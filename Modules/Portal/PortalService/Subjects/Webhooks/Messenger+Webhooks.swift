@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Cryptography
-internal import HTTPCalls
+package import HTTPCalls
 internal import Primitives
 package import Tenancy
 internal import Text
@@ -11,7 +11,7 @@ internal import Transport
 extension Messenger {
     private static let secretPrefix = "whsec_"
 
-    static func makeWebhookSecret() -> String {
+    package static func makeWebhookSecret() -> String {
         secretPrefix + Base64.encode((0..<32).map { _ in UInt8.random(in: .min ... .max) })
     }
 
@@ -22,21 +22,34 @@ extension Messenger {
     package func post(
         _ message: WebhookMessage, about request: ApprovalRequest?, to webhook: Webhook
     ) async -> Webhook.Failure? {
+        if let end = webhook.pausedUntil, case let left = end.rawValue - clock.now.rawValue, left > 0 {
+            // The page shows this text later, beside the time of the attempt.
+            return Webhook.Failure(
+                "not sent: the server had asked for a pause, of which \((left + 999) / 1_000) s were left")
+        }
         do {
-            if let end = webhook.pausedUntil, case let left = end.rawValue - clock.now.rawValue, left > 0 {
-                // The page shows this text later, beside the time of the attempt.
-                return Webhook.Failure(
-                    "not sent: the server had asked for a pause, of which \((left + 999) / 1_000) s were left")
-            }
             let body = try WebhookBody(message, about: request, portal: portal, features: features)
                 .bytes(as: webhook.format ?? .standard)
-            let answer = try await post(body, id: message.id, to: webhook)
+            return await post(body, id: message.id, to: webhook.url, secret: webhook.secret, quotesAnswer: true)
+        } catch {
+            return Webhook.Failure("\(error)")
+        }
+    }
+
+    /// Makes one attempt at signed JSON. Nil if the receiver has taken it.
+    ///
+    /// - Parameter quotesAnswer: Whether a failure may have the start of the answer, which may repeat the request.
+    package func post(_ body: [UInt8], id: String, to url: String, secret: String, quotesAnswer: Bool) async
+        -> Webhook.Failure?
+    {
+        do {
+            let answer = try await deliver(body, id: id, to: url, secret: secret)
             guard !(200..<300).contains(answer.status) else { return nil }
             let now = clock.now
             let pause = TransientFault(answer, atSecondsSince1970: now.rawValue / 1_000)?.retryAfterMilliseconds
-            let reason = reason(in: answer, of: webhook).map { ": \($0)" } ?? ""
+            let reason = (quotesAnswer ? reason(in: answer, of: url) : nil).map { ": \($0)" } ?? ""
             return Webhook.Failure(
-                "the server answered with status \(answer.status)\(reason)",
+                "the server answered with status \(answer.status)\(reason)", status: answer.status,
                 pausedUntil: pause.map(now.advanced))
         } catch HTTPClientFault.forbiddenAddress {
             return Webhook.Failure(Undeliverable.privateAddress.description)
@@ -48,33 +61,43 @@ extension Messenger {
     /// The start of a body such as Slack's `channel_is_archived`, as one line of printable ASCII. Nil for a web page.
     ///
     /// A team can aim a webhook at any path of an allowed private host, so its body shows only if it is a code.
-    private func reason(in answer: HTTPResponse, of webhook: Webhook) -> String? {
+    private func reason(in answer: HTTPResponse, of url: String) -> String? {
         let words = answer.body.prefix(200).split { !(33..<127).contains($0) }
         guard !answer.contentType.contains("html"), let first = words.first?.first, first != UInt8(ascii: "<") else {
             return nil
         }
         let text = String(decoding: Array(words.joined(separator: [UInt8(ascii: " ")])), as: UTF8.self)
         let isCode = text.allSatisfy { $0.isLowercase || $0 == "_" }
-        return isCode || HTTPLocation(webhook.url).map(allowsPrivateAddress) == false ? text : nil
+        return isCode || HTTPLocation(url).map(allowsPrivateAddress) == false ? text : nil
     }
 
-    /// Whether it is certain, without a name lookup, that the portal will not connect to a location.
-    func refuses(_ location: HTTPLocation) -> Bool {
-        guard !allowsPrivateAddress(of: location) else { return false }
-        return NumericAddress.canonical(location.server.host).map { !NumericAddress.isPublic($0) }
+    /// - Throws: `TenancyRefusal.invalid` unless the text is the address of a web server.
+    package static func location(of url: String) throws -> HTTPLocation {
+        guard let location = HTTPLocation(url) else {
+            throw TenancyRefusal.invalid(
+                field: "url", "is not an address of a web server", validValue: "https://example.com/hooks")
+        }
+        return location
+    }
+
+    /// Why the portal will not connect to a location, if that is certain without a name lookup.
+    package func obstacle(to location: HTTPLocation) -> String? {
+        let isPrivate =
+            NumericAddress.canonical(location.server.host).map { !NumericAddress.isPublic($0) }
             ?? (location.server.host.lowercased() == "localhost")
+        return isPrivate && !allowsPrivateAddress(of: location) ? Undeliverable.privateAddress.description : nil
     }
 
-    private func allowsPrivateAddress(of location: HTTPLocation) -> Bool {
+    package func allowsPrivateAddress(of location: HTTPLocation) -> Bool {
         webhookHosts.contains { $0.lowercased() == location.server.host.lowercased() }
     }
 
-    private func post(_ body: [UInt8], id: String, to webhook: Webhook) async throws -> HTTPResponse {
-        guard let location = HTTPLocation(webhook.url) else { throw HTTPClientFault.forbiddenAddress }
+    private func deliver(_ body: [UInt8], id: String, to url: String, secret: String) async throws -> HTTPResponse {
+        guard let location = HTTPLocation(url) else { throw HTTPClientFault.forbiddenAddress }
         let time = String(clock.now.rawValue / 1_000)
         let headers = [
             "content-type": "application/json", "webhook-id": id, "webhook-timestamp": time,
-            "webhook-signature": Self.signature(of: body, id: id, time: time, secret: webhook.secret),
+            "webhook-signature": Self.signature(of: body, id: id, time: time, secret: secret),
         ]
         var client = HTTPClient()
         (client.bodyByteCountMax, client.milliseconds, client.retries) = (64 << 10, webhookMilliseconds, false)

@@ -21,13 +21,10 @@ package struct WebhookService: SubjectService {
     package func add(
         _ url: String, format: Webhook.Format? = nil, of tenant: String, by account: Account
     ) async throws -> Webhook {
-        guard let location = HTTPLocation(url) else {
-            throw TenancyRefusal.invalid(
-                field: "url", "is not an address of a web server", validValue: "https://example.com/hooks")
-        }
+        let location = try Messenger.location(of: url)
         let (id, secret) = (Secret.random(count: 12), Messenger.makeWebhookSecret())
         let format = format ?? Webhook.Format(host: location.server.host)
-        let trouble = messenger.refuses(location) ? Undeliverable.privateAddress.description : nil
+        let trouble = messenger.obstacle(to: location)
         return try await store.change { draft in
             var webhook = try draft.deliveries.addWebhook(
                 id: id, url: url, secret: secret, format: format, of: tenant, by: account)

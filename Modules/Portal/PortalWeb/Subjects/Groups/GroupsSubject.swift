@@ -11,10 +11,10 @@ enum GroupsSubject {
         indexedMembers: ["expiresAt", "tenant", "topic", "type"])
 }
 
-enum GroupPath {
+package enum GroupPath {
     static let list = PagePath("groups")
     /// - Parameter name: Any text, since clients choose the names of their groups; `":group"` for a route.
-    static func page(_ name: String) -> PagePath { PagePath("groups", step(name)) }
+    package static func page(_ name: String) -> PagePath { PagePath("groups", step(name)) }
     static func replay(of group: String) -> PagePath { PagePath("groups", step(group), "replay") }
     static func delete(_ name: String) -> PagePath { PagePath("groups", step(name), "delete") }
     static func consumers(of topic: String) -> PagePath { PagePath("topics", topic, "groups") }

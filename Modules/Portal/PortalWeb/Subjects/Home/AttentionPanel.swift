@@ -133,6 +133,7 @@ struct NoticeLook {
             case "table": (.table, "Open table")
             case "derived": (.derived, "Open derived topic")
             case "connector", "worker": (.connector, "Open connector")
+            case "subscription": (.sink, "Open subscription")
             case "product", "terms": (.product, "Open product")
             case "privacy", "erasure", "sink", "protection": (.lock, "Review")
             case "retirement", "owner", "copy", "import": (.topic, "Review")

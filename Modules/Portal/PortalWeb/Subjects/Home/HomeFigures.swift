@@ -122,7 +122,7 @@ struct HomeFigures: SubjectPages {
         guard !groups.isEmpty else { return [] }
         let known = groups.filter { !$0.isStale && $0.cause != .unknown }
         let path = GroupPath.list.inEnvironment(of: visit)
-        let isTroubled = known.contains { $0.cause.needsAttention && !$0.isOfDerivedTopic }
+        let isTroubled = known.contains { $0.cause.needsAttention && !$0.isManaged }
         var sums: [Timestamp: Double] = [:]
         for topic in groups.flatMap(\.topics) {
             let history = period == .hour ? topic.hour : period == .day ? topic.day : topic.hours

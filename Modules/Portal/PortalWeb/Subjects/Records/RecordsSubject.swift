@@ -12,11 +12,11 @@ enum RecordsSubject {
         indexedMembers: ["expiresAt"])
 }
 
-enum RecordPath {
+package enum RecordPath {
     static func list(of topic: String) -> PagePath { PagePath("topics", topic, "records") }
     static func new(in topic: String) -> PagePath { PagePath("topics", topic, "records", "new") }
     static func download(of topic: String) -> PagePath { PagePath("topics", topic, "records", "download") }
-    static func page(of topic: String, _ partition: String, _ offset: String) -> PagePath {
+    package static func page(of topic: String, _ partition: String, _ offset: String) -> PagePath {
         PagePath("topics", topic, "records", partition, offset)
     }
 }

@@ -44,13 +44,13 @@ struct SinkPages: SubjectPages {
         }
         let panel = Panel(
             title: "Systems with records",
-            text: rows.isEmpty ? "No sink connector of your teams has read a topic." : nil,
+            text: rows.isEmpty ? "No sink connector or subscription of your teams has read a topic." : nil,
             table: TableView(columns: [.text("Sink"), .text("State"), .figure("Erasures to confirm")], rows: rows),
             link: page.next.map {
                 PageLink("More", SinkPath.list.with("environment", visit.environment).with("from", $0))
             })
         let head = PageHead(
-            heading: "Sinks", intro: "Where sink connectors have taken records, including deleted connectors.")
+            heading: "Sinks", intro: "Where connectors and subscriptions have taken records, including deleted ones.")
         return .page(PageView(head, at: .topics, [panel]))
     }
 

@@ -6,7 +6,7 @@ import Text
 
 struct SinkCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sink", abstract: "Accounts for the records that sink connectors have taken to other systems.",
+        commandName: "sink", abstract: "Accounts for the records that connectors and subscriptions have taken away.",
         discussion: """
             EXAMPLES:
               myelin sink list
@@ -17,7 +17,7 @@ struct SinkCommand: ParsableCommand {
 
 struct SinkList: ListCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "Lists the sinks of your tenants, including those of deleted connectors.",
+        commandName: "list", abstract: "Lists the sinks of your tenants, including deleted ones.",
         discussion: """
             EXAMPLES:
               myelin sink list
@@ -44,7 +44,7 @@ struct SinkShow: DescribeCommand {
             """, aliases: ["describe"])
     static let endpoint = SinkEndpoints.sink
 
-    @Argument(help: "Name of the sink, as TENANT.CONNECTOR.")
+    @Argument(help: "Name of the sink, as TENANT.NAME.")
     var sink: String
 
     @OptionGroup var environment: EnvironmentOptions
@@ -62,7 +62,7 @@ struct SinkConfirm: ParsableCommand, PortalCommand {
               myelin sink confirm reports.archive fJ2bx7KqTzWa --note PRIVACY-128 --yes
             """)
 
-    @Argument(help: "Name of the sink, as TENANT.CONNECTOR.")
+    @Argument(help: "Name of the sink, as TENANT.NAME.")
     var sink: String
 
     @Argument(help: "Ids of the erasures.")
@@ -95,7 +95,7 @@ struct SinkForget: ParsableCommand, PortalCommand {
               myelin sink forget reports.archive --yes
             """)
 
-    @Argument(help: "Name of the sink, as TENANT.CONNECTOR.")
+    @Argument(help: "Name of the sink, as TENANT.NAME.")
     var sink: String
 
     @OptionGroup var confirmation: ConfirmationOptions

@@ -57,7 +57,7 @@ extension LineageBody: Tabular {
                     && systems.allSatisfy(\.isSink)
                 for (number, system) in systems.enumerated() {
                     let branch = leadsOn || number < systems.count - 1 ? "├─" : "└─"
-                    table.add(["\(deeper)\(branch) \(system.title), by connector \(system.connector)", "", "", "", ""])
+                    table.add(["\(deeper)\(branch) \(system.title), by \(system.connector)", "", "", "", ""])
                 }
                 if leadsOn { add(branchesOf: node.id, indentation: deeper) }
             }
