@@ -17,10 +17,6 @@ package final class ProxiedConnection {
         case full, masked, refused, unknownTopic
     }
 
-    /// Carries such a request to another broker. The request's attachment is a Fetch or a ListOffsets, and that of the
-    /// response is its answer. Both have their header, and no size prefix.
-    package static let method = UnaryMethod<Replicas.ForwardedProducer, NoItems>.declared(
-        0x0223, "ProxyRead", since: FeatureLevel(2))
     /// The client id under which quotas apply to HTTP clients.
     package static let clientID = "myelin-http"
     /// The first version that names topics by their ids.
@@ -101,9 +97,9 @@ package final class ProxiedConnection {
         reply(result)
     }
 
-    /// Registers the leader's end of `method`.
+    /// Registers the leader's end of `Replicas.proxyRead`.
     package static func register(in service: inout RPCService, shards: ShardSet) {
-        service.rawForBrokers(method) { call in
+        service.rawForBrokers(Replicas.proxyRead) { call in
             guard let sender: Replicas.ForwardedProducer = try? call.request.decoded() else {
                 return call.fail(RPCError(.invalidRequest, "the client of a proxied read does not decode"))
             }

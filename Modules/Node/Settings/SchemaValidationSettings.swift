@@ -5,7 +5,7 @@ internal import Text
 /// Settings of topics that say how records are read, and checked against the schema registry (docs/guides/schemas.md).
 let schemaValidationSettings: [TopicSetting] = [
     .keySchemaValidation, .valueSchemaValidation, .keySubjectStrategy, .valueSubjectStrategy, .schemaContext,
-    .schemaValidation, .deadLetterTopic, .keyFormat,
+    .schemaValidation, .deadLetterTopic, .keyFormat, .isAggregate,
 ]
 
 extension TopicSetting {
@@ -29,6 +29,10 @@ extension TopicSetting {
         meaning: "How pages, searches, tables and the tool read and write keys. int, long and uuid: in 4, 8 or 16 "
             + "bytes. schema: by their schema id. auto: the same, but a key of 8 or 16 bytes only by a subject of "
             + "this topic.")
+    public static let isAggregate = TopicKey<Bool>(
+        "myelin.aggregate", .boolean, default: "false", link: .behaviour, needs: [SettingGate(.derivedAggregates)],
+        meaning: "Whether the topic has the rows of a GROUP BY. Its keys are then percent-encoded groups, and in SQL "
+            + "its name means each group's latest row. The portal sets it on the output of such a derived topic.")
     public static let schemaContext = TopicKey<String>(
         "confluent.schema.validation.context.name", .string, default: "default", .topicName, link: .reference,
         meaning: "Context of the schema registry in which subjects and ids are looked up, such as .staging.")

@@ -223,7 +223,7 @@ final class Leaders: @unchecked Sendable {
             if stream?.isOpen == true { stream?.cancel() }
         }
         let payload = Payload(Replicas.ForwardedProducer(client), attachments: [frame])
-        stream = link.client.openRaw(ProxiedConnection.method, payload, deadlineMilliseconds: milliseconds) {
+        stream = link.client.openRaw(Replicas.proxyRead, payload, deadlineMilliseconds: milliseconds) {
             [loop] event in
             guard case .ended(let result) = event else { return }
             done(result.map(\.attachment))

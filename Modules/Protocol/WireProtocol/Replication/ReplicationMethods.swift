@@ -41,6 +41,10 @@ public enum Replicas {
     /// Passes on what a client has asked of the broker that stands in for a leader.
     public static let askLeader = UnaryMethod<AskLeaderRequest, AskLeaderResponse>(0x0222, "AskLeader")
 
+    /// Carries the read of an HTTP client to the leader. The request's attachment is a Fetch or a ListOffsets, and that
+    /// of the response is its answer. Both have their header, and no size prefix.
+    public static let proxyRead = UnaryMethod<ForwardedProducer, NoItems>(0x0223, "ProxyRead", since: FeatureLevel(2))
+
     /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
     /// partitions, and large enough to make header overhead negligible.
     public static let frameByteCountMax = 1 << 20
@@ -50,7 +54,7 @@ public enum Replicas {
         push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
         appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor, checkCommits.descriptor,
         heldMetadata.descriptor, probe.descriptor, appendEvents.descriptor, loadRelayObject.descriptor,
-        forward.descriptor, reportAppends.descriptor, askLeader.descriptor,
+        forward.descriptor, reportAppends.descriptor, askLeader.descriptor, proxyRead.descriptor,
     ]
 }
 
@@ -73,6 +77,7 @@ extension Catalogue {
         catalogue.add(Replicas.forward)
         catalogue.add(Replicas.reportAppends)
         catalogue.add(Replicas.askLeader)
+        catalogue.add(Replicas.proxyRead)
         return catalogue
     }
 }

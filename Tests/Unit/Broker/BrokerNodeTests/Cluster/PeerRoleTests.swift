@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
-import KafkaFrontEnd
 import Primitives
 import TestNode
 import Testing
@@ -35,8 +34,7 @@ struct PeerRoleTests {
     @Test("only brokers may", arguments: [NodeRole.broker, .controller, .portal, .client])
     func roles(role: NodeRole) async throws {
         // `HeldMetadata` is for controllers.
-        let methods = (Replicas.methods + TransactionPeers.methods + [ProxiedConnection.method.descriptor])
-            .filter { $0.id != Replicas.heldMetadata.id }
+        let methods = (Replicas.methods + TransactionPeers.methods).filter { $0.id != Replicas.heldMetadata.id }
         try await AdminNode.with { node in
             let hello: Hello =
                 role == .client ? .client() : .node(NodeID(9), role: role, clusterID: node.node.clusterID)
