@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// What the replicas of a partition say to each other: methods 0x0200 to 0x02ff and their messages.
 public enum Replicas {
     /// The replication stream, which a leader opens from each of its shards to each follower. Frames arrive in order.
