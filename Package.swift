@@ -422,7 +422,12 @@ let lake: [Target] = [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "DuckDBProcess",
             "LakeRows", "Derivation", "TestDuckDB",
         ]),
-    tests("DerivedProtection", ["Text", "Settings", "SchemaRegistry", "Tenancy", "Iceberg", "DerivedProtection"]),
+    tests(
+        "DerivedProtection",
+        [
+            "Primitives", "Text", "RecordBatch", "Settings", "SchemaRegistry", "RecordPrivacy", "Tenancy", "Iceberg",
+            "DerivedProtection",
+        ]),
     tests("DuckDBProcess", ["Primitives", "Text", "Iceberg", "ResultRows", "DuckDBProcess", "TestDuckDB"]),
     tests(
         "LakeTail",

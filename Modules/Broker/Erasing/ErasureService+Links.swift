@@ -75,7 +75,8 @@ extension ErasureService {
         guard !request.validateOnly else { return Admin.ErasureConfirmResponse() }
         if request.isLakeSearch, case .confirmed(let search, let places, let limits, var evidence) = fact {
             // The worker is asked again when the follow-up has its certificate.
-            guard let gaps = try await FollowUp(service: self, erasure: erasure).gaps(in: request.erasure.topics) else {
+            let followUp = FollowUp(service: self, erasure: erasure)
+            guard let gaps = try await followUp.gaps(in: request.erasure.topics, held: request.erasure.awaited) else {
                 return Admin.ErasureConfirmResponse()
             }
             let reported = Set(evidence?.gaps.map(\.name) ?? [])

@@ -126,6 +126,7 @@ extension Requests<Draft> {
             throw TenancyRefusal.notFound("topic", name: topic)
         }
         try draft.workers.requireNoStorage(owned)
+        try draft.derivedLineage.requireNoState(owned)
         let asker = try asker(application, to: operation, topic, of: owned.tenant, in: environment, account)
         guard application != nil || operation == .read else { throw TopicAccess.onlyMaskedReads }
         guard owned.state != .removing else { throw TenancyRefusal.conflict(.busy, "the topic is being deleted") }

@@ -19,6 +19,13 @@ extension IcebergSchema {
         }
     }
 
+    /// Whether a path leads into a list.
+    func hasList(along path: [String]) -> Bool {
+        guard let field = fields.first(where: { $0.name == path.first }) else { return false }
+        if case .list = field.type { return true }
+        return IcebergSchema(fields: field.type.children).hasList(along: Array(path.dropFirst()))
+    }
+
     /// The fields without named fields within them, at or below a path. A list adds no step, and a map is a leaf.
     func leaves(below path: [String]) -> [(path: [String], field: IcebergField)] {
         func leaves(of field: IcebergField, at place: [String]) -> [(path: [String], field: IcebergField)] {

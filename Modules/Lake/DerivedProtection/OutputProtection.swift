@@ -5,7 +5,7 @@ package import SchemaRegistry
 package import Settings
 package import Tenancy
 
-/// The settings that a derived topic's output and dead letters need. The portal adds them, and a worker writes nothing
+/// The settings that the topics of a derived topic need. The portal adds them, and a worker writes nothing
 /// while one is missing. The controller passes on the rest along the edges.
 ///
 /// - SeeAlso: docs/guides/derived-topics.md
@@ -14,8 +14,10 @@ package struct OutputProtection: Sendable {
     package private(set) var masks: [String] = []
     /// The protection of the sources that still count, by name.
     package let sources: [String: Protection]
-    /// The input's protection, with the masks that its schemas add.
-    package private(set) var input = Protection()
+    /// The protection of each input, with the masks that its schemas add.
+    package private(set) var inputs: [Protection] = []
+    /// The masked fields that the present query reads although it is an aggregate, as `TOPIC:FIELD`.
+    package private(set) var barredFields: [String] = []
     private let lineage: DerivedLineage
     private let topics: [String: ProtectedTopic]
     private let isRunning: Bool
@@ -40,13 +42,17 @@ package struct OutputProtection: Sendable {
             let hidden = try Self.sourceMasks(of: query, counted, registry)
             all.formUnion(Self.masks(of: query, hidden))
             if let bridged { all.formUnion(try Self.masks(of: query, given: bridged.topics, registry)) }
-            input = hidden[0]?.protection ?? Protection()
+            inputs = query.inputs.indices.map { hidden[$0]?.protection ?? Protection() }
+            guard query.grouping != nil else { continue }
+            barredFields = query.usedFields.filter { hidden[$0.source]?.bars($0) == true }.map {
+                "\($0.topic):\($0.name)"
+            }
         }
         masks = all.sorted()
     }
 
     package static func topicNames(of lineage: DerivedLineage) -> [String] {
-        [lineage.topic, lineage.deadLetterTopic] + lineage.sourceTopics
+        [lineage.topic, lineage.deadLetterTopic] + lineage.sourceTopics + [lineage.stateTopic].compactMap(\.self)
     }
 
     /// The subject that the output should have; nil if there is none, or its team has chosen one.
@@ -55,24 +61,36 @@ package struct OutputProtection: Sendable {
         return lineage.isChosenByTeam(own) ? nil : lineage.bestSubject(given: sources)
     }
 
-    /// The values to set, or to append where the setting is a list. Empty if both topics are protected.
+    /// The values to set, or to append where the setting is a list. Empty if all topics are protected.
     package var additions: [(topic: String, settings: [String: String])] {
         let query = lineage.current
-        let output = missing(
-            in: lineage.topic, origins: query.sources.map { CopyOrigin(.derived, of: $0.topic) }, masks: masks,
-            subject: subject)
+        let origins = query.sources.map { CopyOrigin(.derived, of: $0.topic) }
+        let output = missing(in: lineage.topic, origins: origins, masks: masks, subject: subject)
         // A letter is an input record, and has nothing of a lookup.
         let letters = missing(
-            in: lineage.deadLetterTopic, origins: [CopyOrigin(.deadLetters, of: query.input.topic)],
+            in: lineage.deadLetterTopic, origins: query.inputs.map { CopyOrigin(.deadLetters, of: $0.topic) },
             masks: masks.filter { $0 == QueryLineage.subjectHeader }, subject: letterSubject)
-        return [(lineage.topic, output), (lineage.deadLetterTopic, letters)].filter { !$0.1.isEmpty }
+        var all = [(lineage.topic, output), (lineage.deadLetterTopic, letters)]
+        if let name = lineage.stateTopic {
+            // A worker restores the output from the states, so an erasure in the output has to reach them too. No
+            // other mask would match the names of their members.
+            let state = missing(
+                in: name, origins: origins + [CopyOrigin(.derived, of: lineage.topic)], masks: ["*"],
+                subject: lineage.bestSubject(given: sources))
+            all.append((name, state))
+        }
+        return all.filter { !$0.1.isEmpty }
     }
 
     /// The header also tells an erasure when a mask has taken the subject out of a letter.
     private var letterSubject: ErasureSubject? {
-        guard input.subject != .unnamed else { return nil }
-        let hasHeaders = lineage.queries.allSatisfy { $0.input.trace?.subject == "\(input.subject)" }
-        return hasHeaders ? DerivedLineage.headerSubject : input.subject
+        let personal = zip(lineage.current.inputs, inputs).filter { $1.subject != .unnamed }
+        let hasHeaders = personal.allSatisfy { input, protection in
+            lineage.queries.flatMap(\.inputs).allSatisfy {
+                $0.topic != input.topic || $0.trace?.subject == "\(protection.subject)"
+            }
+        }
+        return personal.first.map { hasHeaders ? DerivedLineage.headerSubject : $1.subject }
     }
 
     private func missing(in name: String, origins: [CopyOrigin], masks: [String], subject: ErasureSubject?)
@@ -97,7 +115,10 @@ package struct OutputProtection: Sendable {
     private static func sourceMasks(
         of query: QueryLineage, _ topics: [String: ProtectedTopic], _ registry: RegistryImage
     ) throws -> [SourceMasks?] {
-        try query.sources.map { source in try topics[source.topic].map { try SourceMasks(of: source, $0, in: registry) }
+        try query.sources.enumerated().map { index, source in
+            try topics[source.topic].map {
+                try SourceMasks(of: source, isInput: query.isInput(index), $0, in: registry)
+            }
         }
     }
 
@@ -109,7 +130,7 @@ package struct OutputProtection: Sendable {
         let own = column.sources.flatMap { sources[$0.source]?.hiddenParts(of: $0, isCautious: true) ?? [] }
         // A lookup's table has already lost the keys and entries that its masks hide.
         let revealed = column.equated.flatMap {
-            sources[$0.source]?.hiddenParts(of: $0, isCautious: $0.source == 0) ?? []
+            sources[$0.source]?.hiddenParts(of: $0, isCautious: sources[$0.source]?.isInput == true) ?? []
         }
         // Only an unchanged struct still has its masked fields in their places.
         let isUnchanged = column.copyOf.map { column.sources == [$0] } ?? false
@@ -126,6 +147,8 @@ package struct OutputProtection: Sendable {
     }
 
     private static func headerMasks(of query: QueryLineage, _ sources: [SourceMasks?]) -> [String] {
+        // An aggregate copies no key, and has always had stamps.
+        guard query.grouping == nil else { return [] }
         let input = sources[0]
         let hidesKey = input.map { !$0.isEmpty && !$0.showsKeys } ?? false
         let hidesSubject = zip(query.sources, sources).contains { source, own in

@@ -44,9 +44,9 @@ package struct PlainJSONChange {
 
     /// - Parameter namesFields: False if the caller must not learn of the query's fields.
     package func losses(of query: QueryLineage, namesFields: Bool) throws -> [String] {
-        guard query.input.topic == topic else { return [] }
-        let schema = try IcebergSchema(text: query.input.schema)
-        let used = query.usedFields.filter { $0.source == 0 }.map(\.path)
+        guard let input = query.inputs.firstIndex(where: { $0.topic == topic }) else { return [] }
+        let schema = try IcebergSchema(text: query.sources[input].schema)
+        let used = query.usedFields.filter { $0.source == input }.map(\.path)
         let dataNames = schema.fields.filter { OwnColumn($0) == nil }.map(\.name)
         let paths = used.filter { dataNames.contains($0.first ?? "") }
         let isInferred = OwnColumn.infersColumns(schema)

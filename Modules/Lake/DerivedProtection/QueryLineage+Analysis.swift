@@ -12,10 +12,13 @@ extension QueryLineage {
     /// Marks a schema of CloudEvents, so the lineage keeps it even if the query does not use it.
     static let eventColumn = "specversion"
 
-    /// - Parameter protections: Those of the sources, by topic.
-    package init(_ analysis: DerivedAnalysis, of definition: DerivedDefinition, under protections: [String: Protection])
-        throws
-    {
+    /// - Parameters:
+    ///   - protections: Those of the sources, by topic.
+    ///   - valueSubjects: As in `Grouping`.
+    package init(
+        _ analysis: DerivedAnalysis, of definition: DerivedDefinition, under protections: [String: Protection],
+        valueSubjects: [String: String] = [:]
+    ) throws {
         let given = definition.sources
         func field(_ field: SourceField) -> LineageField {
             guard let index = given.firstIndex(where: { $0.table == "\(field.table)" }) else {
@@ -46,7 +49,9 @@ extension QueryLineage {
                 name: column.name, sources: column.sources.sorted().map(field), equated: equated + members,
                 copyOf: isChanged ? nil : column.copyOf.map(field))
         }
-        self.init(sources: sources, columns: columns, keepsKey: definition.key == nil)
+        self.init(sources: sources, columns: columns, keepsKey: definition.key == nil && analysis.aggregate == nil)
+        grouping = try Grouping(analysis, of: definition, field: field)
+        grouping?.valueSubjects = valueSubjects
         usedFields = used
         conditionFields = analysis.conditionFields.sorted().map(field)
         equalities = analysis.equalities.map { [field($0.left), field($0.right)] }
@@ -55,6 +60,14 @@ extension QueryLineage {
 
     /// Decides whom the headers of the output's records name.
     package mutating func traceSubjects(under protections: [String: Protection]) {
+        if let privacy = GroupPrivacy(of: self, under: protections) {
+            if grouping?.isAnonymous == false { grouping?.subjectPlaces = privacy.commonPlaces }
+            for index in inputs.indices {
+                let subject = "\(protections[sources[index].topic]?.subject ?? .unnamed)"
+                sources[index].trace = subject.isEmpty ? nil : SubjectTrace(subject: subject, inInput: [subject])
+            }
+            return
+        }
         let own = protections[input.topic] ?? Protection()
         let isLeftOut = own.subject != .unnamed && !SubjectSearch(for: 0, under: own, in: self).isKeyOrSubjectSelected
         dropsSubjectKeys = keepsKey && isLeftOut ? true : nil

@@ -18,6 +18,19 @@ package struct RecordStamper: Sendable {
         case masked
     }
 
+    package struct Input: Sendable {
+        let protection: Protection
+        let access: Access
+        let masking: TopicMasking
+
+        /// - Parameter masking: That of the topic, refreshed after the slice was fetched.
+        package init(_ protection: Protection, access: Access, masking: TopicMasking) {
+            self.protection = protection
+            self.access = access
+            self.masking = masking
+        }
+    }
+
     /// What an output record or a dead letter gets.
     package struct Stamp: Sendable {
         package var headers: [RecordHeader] = []
@@ -38,72 +51,72 @@ package struct RecordStamper: Sendable {
         let keys: SubjectReader
         let mayBeBlank: Bool
         let isLookups: Bool
+        let access: Access
     }
 
     private let query: QueryLineage
     private let topic: SharedBytes
     private let stamps: SubjectStamps
-    private let input: Protection
-    private let access: Access
-    private let masking: TopicMasking
+    private let inputs: [Input]
     private let columnReader: SubjectReader?
 
     /// - Parameters:
     ///   - output: Nil for plain JSON.
-    ///   - masking: That of the input, refreshed after the slice was fetched.
     ///   - stamps: If empty, the headers have the subjects themselves.
-    package init(
-        _ lineage: DerivedLineage, output: ParsedSchema?, input: Protection, access: Access, masking: TopicMasking,
-        stamps: SubjectStamps
-    ) {
+    package init(_ lineage: DerivedLineage, output: ParsedSchema?, inputs: [Input], stamps: SubjectStamps) {
         query = lineage.current
         topic = SharedBytes(lineage.topic)
         self.stamps = stamps
-        self.input = input
-        self.access = access
-        self.masking = masking
+        self.inputs = inputs
         let columns = Set(query.sources.flatMap { $0.trace?.inColumns ?? [] }).sorted().joined(separator: ",")
         columnReader = columns.isEmpty ? nil : SubjectReader(.field(columns)) { _, _ in output }
     }
 
-    /// - Parameter records: Each input record with the value that was made from it, which is nil for a dead letter
-    ///   and empty for a deletion.
+    /// - Parameter records: Each record with the index of its input, and the value that was made from it, which is nil
+    ///   for a dead letter and empty for a deletion.
     /// - Returns: The stamps of the first records, as far as their subjects fit into `byteCountMax`.
-    package func makeStamps(for records: [(input: Record, output: SharedBytes?)], byteCountMax: Int = .max) async throws
-        -> [Stamp]
-    {
+    package func makeStamps(
+        for records: [(input: Record, index: Int, output: SharedBytes?)], byteCountMax: Int = .max
+    ) async throws -> [Stamp] {
+        guard !records.isEmpty else { return [] }
         guard query.sources.contains(where: { $0.trace != nil }) else {
             return records.map { Stamp(headers: $0.output == nil ? [] : keyHeaders(of: $0.input)) }
         }
         // Each turn settles at least one of the schema ids that the records name.
         while true {
-            let places = inputPlaces()
+            let places = inputs.indices.map(places(inInput:))
             var all: [Stamp] = []
             var room = byteCountMax
             for record in records {
-                let own = stamp(from: record.input, to: record.output, places)
+                let own = stamp(from: record.input, to: record.output, places[record.index])
                 for header in own.headers { room -= MemoryLayout<RecordHeader>.stride + (header.value?.count ?? 0) }
                 guard room >= 0 else { break }
                 all.append(own)
             }
-            guard masking.hasQuestions else { return all }
+            guard let masking = inputs.map(\.masking).first(where: \.hasQuestions) else { return all }
             try await masking.resolve()
         }
     }
 
-    /// The headers of an aggregate's records with this key.
-    package func headers(ofGroup key: SharedBytes) -> [RecordHeader] { [] }
+    /// Nil if the records of the aggregate need no header.
+    ///
+    /// - Parameter time: That of the records, which keeps a group's stamps from repeating.
+    package func groupStamper(at time: Timestamp) -> GroupStamper? {
+        query.grouping.flatMap { GroupStamper($0, stamps: stamps, at: time) }
+    }
 
-    private func inputPlaces() -> [Place] {
-        let view = masking.view
-        let own = query.input.trace?.inInput ?? []
+    private func places(inInput index: Int) -> [Place] {
+        let (input, view) = (inputs[index], inputs[index].masking.view)
+        let own = query.sources[index].trace?.inInput ?? []
+        let joined = query.sources.dropFirst(query.inputs.count).flatMap { $0.trace?.inInput ?? [] }
         let keys = SubjectReader(.key, in: view.scope, registry: view.registry, isLatest: true)
-        return Set(query.sources.flatMap { $0.trace?.inInput ?? [] }).sorted().compactMap { text in
-            SubjectReader.Source(ErasureSubject.read(text) ?? .unnamed, of: query.input.topic).map {
+        return Set(own + joined).sorted().compactMap { text in
+            SubjectReader.Source(ErasureSubject.read(text) ?? .unnamed, of: query.sources[index].topic).map {
                 Place(
                     source: $0, reader: SubjectReader($0, in: view.scope, registry: view.registry, isLatest: true),
-                    keys: keys, mayBeBlank: access != .owned && own.contains(text) && input.mayMask(text),
-                    isLookups: !own.contains(text))
+                    keys: keys,
+                    mayBeBlank: input.access != .owned && own.contains(text) && input.protection.mayMask(text),
+                    isLookups: !own.contains(text), access: input.access)
             }
         }
     }
@@ -123,7 +136,7 @@ package struct RecordStamper: Sendable {
                 dropsKey = true
             }
             if reading.gap != nil || reading.lacksColumn { isInDoubt = true }
-            if place.mayBeBlank, mayBeBlanked(reading, at: place.source) { isInDoubt = true }
+            if place.mayBeBlank, mayBeBlanked(reading, at: place) { isInDoubt = true }
         }
         if let output, !output.isEmpty,
             let reading = columnReader?.read(Record(timestamp: record.timestamp, value: output))
@@ -170,14 +183,14 @@ package struct RecordStamper: Sendable {
     }
 
     /// A masked field can become a default that looks like data. A plain key or header stays whole or is emptied.
-    private func mayBeBlanked(_ reading: SubjectReader.Reading, at source: SubjectReader.Source) -> Bool {
+    private func mayBeBlanked(_ reading: SubjectReader.Reading, at place: Place) -> Bool {
         // A mask leaves no stamp that can be opened.
         guard reading.digests.isEmpty else { return false }
         guard let decoded = reading.subjects.last, !reading.subjects.contains(where: Self.blanks.contains) else {
             return true
         }
-        guard access == .masked else { return false }
-        if case .field = source { return true }
+        guard place.access == .masked else { return false }
+        if case .field = place.source { return true }
         return decoded[0] < 0x20 || decoded[0] == UInt8(ascii: "{")
     }
 }

@@ -34,7 +34,7 @@ package struct SchemaChange {
             for field in query.usedFields where field.source == index {
                 for leaf in schema.leaves(below: field.path) {
                     // The current state of a change stream has the fields of `after`.
-                    let isRow = index > 0 && oldPaths.contains(["after"] + leaf.path)
+                    let isRow = !query.isInput(index) && oldPaths.contains(["after"] + leaf.path)
                     if let loss = loss(at: (isRow ? ["after"] : []) + leaf.path) { losses.insert(loss) }
                 }
             }

@@ -24,13 +24,16 @@ struct SourceMasks {
     let showsKeys: Bool
     /// Whether a worker has met structured CloudEvents, or the schema declares them.
     let hasEvents: Bool
+    /// False for a lookup, whose table has lost all that a mask may hide.
+    let isInput: Bool
     private let schema: IcebergSchema
     private let visibleIDs: Set<Int>
     private let opaqueIDs: Set<Int>
     private let mask: FieldMask
     private let paths: [FieldPath]
 
-    init(of source: QueryLineage.Source, _ facts: ProtectedTopic, in registry: RegistryImage) throws {
+    init(of source: QueryLineage.Source, isInput: Bool, _ facts: ProtectedTopic, in registry: RegistryImage) throws {
+        self.isInput = isInput
         schema = try IcebergSchema(text: source.schema)
         let masker = RowMasker(
             topic: source.topic, maskedFields: facts.protection.maskedFields, learnedMasks: [], schema: schema,
@@ -57,8 +60,23 @@ struct SourceMasks {
             return hasSubjects ? [[]] : []
         }
         if field.jsonPath.last == LineageField.wildcard { return textPaths(in: field).isEmpty ? [] : [[]] }
-        guard let column = schema.fields.first(where: { $0.name == field.path.first }) else { return [[]] }
-        if isCautious, mayBeAttribute(field, in: column) || mayQuoteRow(field) { return [[]] }
+        if isCautious, let column = column(of: field), mayBeAttribute(field, in: column) || mayQuoteRow(field) {
+            return [[]]
+        }
+        return maskedParts(of: field, isCautious: isCautious)
+    }
+
+    /// Whether reading the field means reading a masked one. A field that may only repeat a masked value does not
+    /// count, because a single CloudEvent would then stop an aggregate.
+    func bars(_ field: LineageField) -> Bool {
+        guard !isEmpty, !showsKeys || field.steps != [OwnColumn.key.rawValue] else { return false }
+        return !maskedParts(of: field, isCautious: isInput).isEmpty
+    }
+
+    private func column(of field: LineageField) -> IcebergField? { schema.fields.first { $0.name == field.path.first } }
+
+    private func maskedParts(of field: LineageField, isCautious: Bool) -> [[String]] {
+        guard let column = column(of: field) else { return [[]] }
         if let own = OwnColumn(column) {
             guard !Self.harmless.contains(own) else { return [] }
             let isNamed = own == .value && !field.jsonPath.isEmpty
@@ -90,7 +108,7 @@ struct SourceMasks {
         let isMember = own == .value && !field.jsonPath.isEmpty
         guard own == nil || isMember else { return false }
         // Workers do not search lookups, so any JSON without a schema may be an event there.
-        guard hasEvents || isMember && field.source > 0 else { return false }
+        guard hasEvents || isMember && !isInput else { return false }
         guard field.steps.first == EventBinding.dataName else { return true }
         // A broker also blanks data that has no fields.
         return field.steps.count == 1 && schema.leaves(below: field.path).allSatisfy { $0.path.count == 1 }

@@ -13,52 +13,21 @@ import pytest
 from confluent_kafka import Message
 
 from harness import links
-from harness.erasure import awaited
 from harness.portal.api import Portal
 from harness.portal.regions import SitePortal
-from harness.portal.tenant_clients import Application, Team, answered
+from harness.portal.tenant_clients import Team, answered
 from harness.producer import Producer
 from harness.restoring import QUICK, TIERED, Platform
 from harness.waiting import PATIENCE, until
 from lake.derived import Derived, Row, Source, committed, read_all
+from lake.protection import SUBJECT, content, erase, gaps, masked_reader, start_erasure, status
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
-SUBJECT = "myelin.erasure.subject"
 
 
 @pytest.fixture
 def shop(portal: Portal) -> Team:
     return Team(portal, "shop")
-
-
-def masked_reader(portal: Portal, owner: Team, *topics: str) -> Application:
-    reader = Team(portal, "ads").application("reader")
-    for topic in topics:
-        wish = {"application": reader.name, "operation": "read", "masked": True, "purpose": "Reports"}
-        request = answered(reader.team.account.post(f"topics/{topic}/access", wish), 202)["request"]
-        answered(owner.account.post(f"requests/{request}/approve"))
-    return reader
-
-
-def content(reader: Application, topic: str) -> str:
-    return str([(record.key(), record.value(), record.headers()) for record in committed(reader, topic)])
-
-
-def start_erasure(portal: Portal, topic: str, subject: str) -> str:
-    return links.tool(portal.node, "erase", "start", "--topic", topic, "--subject", subject, "--yes")["id"]
-
-
-def status(portal: Portal, order: str) -> Row:
-    return links.tool(portal.node, "erase", "status", order)
-
-
-def gaps(portal: Portal, order: str) -> list[str]:
-    return [check["name"] for check in awaited(portal.node, "status", order)["verdict"]["checks"] if check["result"] != "passed"]
-
-
-def erase(portal: Portal, topic: str, subject: str) -> list[str]:
-    """Returns the gaps of the certificate."""
-    return gaps(portal, start_erasure(portal, topic, subject))
 
 
 def test_masks_follow_columns_into_output_and_letters_also_later(portal: Portal, shop: Team) -> None:

@@ -161,7 +161,7 @@ extension Erasure {
         for finding in evidence?.findings ?? [] where decodes { progress.add(finding, among: order.subjectCount) }
         progress.gaps += evidence?.gaps ?? []
         progress.limits += limits.filter { !Self.usualLimits.contains($0) }
-            .map { "In cluster \(confirmation.cluster): \($0)" }
+            .map { confirmation.isLakeSearch ? $0 : "In cluster \(confirmation.cluster): \($0)" }
     }
 
     /// Whether `ReportErasure` would move the order on without a new fact.

@@ -33,6 +33,12 @@ public struct DerivedAggregate: Codable, Hashable, Sendable {
         partialQuery = fingerprint(of: partialText.utf8)
         self.stateTypes = stateTypes
     }
+
+    /// Why an aggregate that reads these fields must not run.
+    public static func obstacle(ofMasked fields: [String]) -> String {
+        "The query reads what is masked now: \(fields.joined(separator: ", ")). An aggregate reads no masked field, so "
+            + "edit it."
+    }
 }
 
 /// One partition among those of all inputs of a derived topic.

@@ -111,6 +111,8 @@ public struct DerivedWorkers: Row, Hashable {
     public var id = "all"
     /// When each lease ends, by the worker's id.
     public var leases: [String: Timestamp] = [:]
+    /// See `personalGroups(of:)`.
+    var groupHolders: [String: [String]]?
 
     public init() {}
 
@@ -189,6 +191,7 @@ extension DerivedTopics<Draft> {
         var workers = try workers()
         workers.leases = workers.leases.filter { $0.value >= now }
         workers.leases[worker] = milliseconds.map { now.advanced(byMilliseconds: $0) }
+        workers.groupHolders = workers.groupHolders?.filter { workers.leases[$0.key] != nil }
         if workers.leases.isEmpty { delete(workers) } else { put(workers) }
     }
 

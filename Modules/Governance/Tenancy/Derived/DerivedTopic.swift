@@ -37,6 +37,10 @@ public struct DerivedTopic: Row, Hashable {
     public var run: Int64
     /// The time of the records with which the run begins; nil for the earliest.
     public var start: Timestamp?
+    /// The masked fields that an aggregate reads, as `TOPIC:FIELD`. It does not run until that is nil again.
+    public var maskedFields: [String]?
+    /// Rises before the certificate of each erasure that may have removed groups of an aggregate; nil before the first.
+    public var erasureCount: Int?
     public var createdBy, changedBy: String
     public var createdAt, changedAt: Timestamp
 

@@ -66,5 +66,6 @@ extension DerivedTopic {
         phase = .preparing
         trouble = nil
         schemaID = nil
+        maskedFields = nil
     }
 }

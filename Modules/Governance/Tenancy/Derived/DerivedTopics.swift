@@ -82,7 +82,7 @@ extension DerivedTopics {
                     + "Request access to write it for \(derived.user)."
             }
         }
-        return nil
+        return derived.maskedFields.map { DerivedAggregate.obstacle(ofMasked: $0) }
     }
 
     /// Nil if the topic is gone, or another one has its name.

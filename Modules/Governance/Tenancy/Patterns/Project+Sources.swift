@@ -98,6 +98,7 @@ extension Patterns<Draft> {
                 throw TenancyRefusal.notFound("topic", name: name)
             }
             try rows.workers.requireNoStorage(topic)
+            try rows.derivedLineage.requireNoState(topic)
             if topic.tenant != project.tenant { uses.append((topic, role.access)) }
         }
         return try draft.requests.requestMissing(uses, for: project.user, wish, by: account, id: id)

@@ -145,6 +145,7 @@ extension Products<Draft> {
                 throw refusal("has '\(name)', which is being retired")
             }
             if !product.topics.contains(topic.name) { try draft.workers.requireNoStorage(topic) }
+            try draft.derivedLineage.requireNoState(topic)
             topics[topic.name] = topic
         }
         return topics.values.sorted { $0.name < $1.name }

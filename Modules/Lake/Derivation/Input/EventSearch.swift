@@ -11,15 +11,19 @@ package enum EventSearch {
     /// The lengths of a schema id, a schema's GUID and a byte order mark, by their first byte.
     private static let prefixCounts: [UInt8: Int] = [0: 5, 1: 17, 0xEF: 3]
 
-    /// Whether a row, a group or a dead letter was made from an event.
-    package static func hasEvent(in slice: DerivedSlice) -> Bool {
+    /// The inputs in which a row, a group or a dead letter was made from an event.
+    ///
+    /// - Parameter input: Gives the input of an `InputRecord.index`; nil if that need not be searched.
+    package static func inputsWithEvents(in slice: DerivedSlice, input: (Int32) -> Int?) -> Set<Int> {
+        var found: Set<Int> = []
         var last: InputRecord?
         for origin in slice.records.map(\.origin) + slice.groupedRecords + slice.failures.map(\.origin) {
             if let last, last.index == origin.index, last.record.offset == origin.record.offset { continue }
             last = origin
-            if let value = origin.record.value, namesVersion(value), mayBeEvent(value) { return true }
+            guard let own = input(origin.index), !found.contains(own) else { continue }
+            if let value = origin.record.value, namesVersion(value), mayBeEvent(value) { found.insert(own) }
         }
-        return false
+        return found
     }
 
     /// Spares nearly all other records the parser.

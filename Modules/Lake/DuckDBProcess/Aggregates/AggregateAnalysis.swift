@@ -4,7 +4,7 @@ import Text
 
 /// What is known of the groups of a derived topic.
 public struct AggregateAnalysis: Sendable {
-    /// A value of one record that an aggregate such as `max` passes on.
+    /// A value of one record that an aggregate such as `max` keeps.
     public struct PickedValue: Sendable {
         public let function: String
         public let type: SQLType

@@ -57,7 +57,7 @@ struct AggregatePlan {
         columns[index]["column"]?.stringValue.flatMap { Int($0) }.map { expressions[$0] }
     }
 
-    /// What min, max and their kin return, with the fields that it is made from. Also refuses unknown aggregates.
+    /// What min, max and their kin keep, with the fields that it is made from. Also refuses unknown aggregates.
     static func pickedValues(in lineage: PlanLineage) throws(DerivedRefusal) -> [AggregateAnalysis.PickedValue] {
         let aggregation = try Self(node: lineage.steps.last?.node ?? .null).aggregation
         let input = lineage.steps.last { $0.node == aggregation }?.inputs.first ?? []
@@ -66,15 +66,16 @@ struct AggregatePlan {
         for call in aggregation.list("expressions") {
             let function = SyntaxTree.function(of: call)
             guard AggregateSplit.functions.contains(function) else { throw .needsState(.aggregate) }
-            guard AggregateSplit.pickingFunctions.contains(function), let value = call.list("children").first else {
-                continue
-            }
+            guard AggregateSplit.pickingFunctions.contains(function) else { continue }
             // With a further argument, they return a list.
             guard call.list("children").count == (["min", "max"].contains(function) ? 1 : 2) else {
                 throw .needsState(.aggregate)
             }
-            let sources = lineage.uses.revealed(by: try origins.origin(of: value))
-            picked.append(.init(function: function, type: SQLType(of: call), sources: sources))
+            // The state of arg_max also has the greatest value of its second argument.
+            for value in call.list("children") {
+                let sources = lineage.uses.revealed(by: try origins.origin(of: value))
+                picked.append(.init(function: function, type: SQLType(of: value), sources: sources))
+            }
         }
         return picked
     }

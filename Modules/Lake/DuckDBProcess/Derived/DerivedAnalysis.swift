@@ -23,7 +23,8 @@ public struct DerivedAnalysis: Sendable {
     public let conditionFields: Set<SourceField>
     public let equalities: [FieldEquality]
     /// The lookups of which one output row may combine several rows: by a second join, an aggregate or a window. The
-    /// `equalities` then do not tell which of their rows a value comes from.
+    /// `equalities` then do not tell which of their rows a value comes from. For an aggregate, these are the rows that
+    /// it groups.
     public let mixedLookups: Set<TableName>
     /// Whether it turns lists or the like into rows, of which one record can then give several.
     public let unnests: Bool

@@ -30,6 +30,8 @@ struct PlanLineage {
     private(set) var types: [SQLType] = []
     private(set) var uses = FieldUses()
     private(set) var mixedTables: Set<TableName> = []
+    /// The `mixedTables` of the rows that the last aggregation groups.
+    private(set) var mixedBeforeGrouping: Set<TableName> = []
     private(set) var unnests = false
     /// Whether a step other than WHERE keeps or drops rows by the columns of one of the `Rows.joinedLookups`.
     private(set) var dropsByJoinedLookup = false
@@ -199,6 +201,7 @@ struct PlanLineage {
         // `RecordTracer` has refused GROUP BY on the stream, so any groups here belong to a subquery for one record.
         if groups.isEmpty, readsStream(input), !allowsAggregates { throw .needsState(.aggregate) }
         uses.touch(groups)
+        mixedBeforeGrouping = mixedTables
         if focus == .numbers {
             uses.addCondition(on: Origin(from: groups.filter { !outerValues.contains($0) }).sources)
         }

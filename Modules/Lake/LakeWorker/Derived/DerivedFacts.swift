@@ -68,9 +68,6 @@ package struct DerivedEnds: Sendable {
     /// The only one, unless it is an aggregate.
     var input: Admin.TopicDescription { inputs[0] }
 
-    /// Whether erasures can remove groups of an aggregate.
-    var hasPersonalGroups: Bool { state?.setting(Protection.subjectName)?.isEmpty == false }
-
     var stableOffsets: [Int32: Offset] { partitions.mapValues(\.lastStableOffset) }
 
     func input(ofPartition index: Int32) -> Admin.TopicDescription { inputs[InputPartition(index: index).input] }

@@ -49,7 +49,7 @@ actor DerivedRounds {
 
     func close() async {
         precondition(!isRunning, "a query is closed during its round")
-        await runner.take()?.rest()
+        await runner.take()?.close()
     }
 
     func run(_ derived: DerivedTopic, among workers: [String], mayStayResident: Bool) async -> Summary {
@@ -86,7 +86,7 @@ actor DerivedRounds {
             await runner.unload()
             summary.dueAt = retries.backOff(at: tools.now, atMost: .seconds(1))
         } catch {
-            await runner.rest()
+            await runner.close()
             if !Task.isCancelled { summary.dueAt = await note(error, of: derived) }
         }
         summary.state = state
@@ -97,7 +97,7 @@ actor DerivedRounds {
 
     private func runner(of derived: DerivedTopic) async -> DerivedRunner {
         if let runner, runner.derived == derived { return runner }
-        await runner.take()?.rest()
+        await runner.take()?.close()
         let new = DerivedRunner(derived, in: context)
         runner = new
         retries = RetryTimer()

@@ -15,6 +15,7 @@ package struct DerivedContext: Sendable {
     let source: SourceCluster
     let rows: WorkerRows
     let tools: WorkerTools
+    let holdings: GroupHoldings
 }
 
 /// Runs one revision of a derived topic on this worker's partitions, a slice in each round. Calls must not overlap.
@@ -84,12 +85,7 @@ actor DerivedRunner {
         let isPrompt = exchange(&wasCaughtUp, with: false)
         if let outage = context.source.outage.withLock({ $0 }) { throw outage }
         _ = await partitions.takeFailure()
-        let rights: DerivedRights
-        do { rights = try await self.rights() } catch let obstacle as DerivedTrouble {
-            // No round reviews the erasures until it has passed, so the groups must not stay on the disk.
-            aggregate = nil
-            throw obstacle
-        }
+        let rights = try await rights()
         var ends = try await DerivedEnds(of: derived, in: context.source)
         var own = ends.partitions.filter {
             keeper(of: "\(derived.id) \(derived.claim(ofPartition: $0.key))", among: workers) == tools.id
@@ -140,7 +136,7 @@ actor DerivedRunner {
         if await aggregate?.isStale == false || !isAggregate || own.isEmpty { hasStarted = true }
         let needsMaintenance = await aggregate?.needsMaintenance() == true
         wasCaughtUp = await measureBacklog(of: own).isEmpty && retries.isEmpty && !needsMaintenance
-        return wasCaughtUp ? .caughtUp(ends, dueAt: await aggregate?.dueAt(ends)) : .behind
+        return wasCaughtUp ? .caughtUp(ends, dueAt: await aggregate?.dueAt) : .behind
     }
 
     /// What `unload` would free.
@@ -158,6 +154,14 @@ actor DerivedRunner {
         await session.take()?.login.close()
     }
 
+    /// Also drops groups that are about people, because the next round may be too late for an erasure.
+    func close() async {
+        await rest()
+        guard context.holdings.contains(derived) else { return }
+        aggregate = nil
+        context.holdings.remove(derived)
+    }
+
     private func claim(_ indices: [Int32], with rights: DerivedRights) async throws {
         if tools.now >= renewAt {
             renewAt = tools.now + Self.offsetRenewal
@@ -172,8 +176,9 @@ actor DerivedRunner {
     /// - Returns: Whether it has made a new claim.
     private func maybeClaimGroups(if isWanted: Bool, _ ends: DerivedEnds, _ rights: DerivedRights) async throws -> Bool
     {
-        let held = aggregate.take()
         guard isWanted else {
+            aggregate = nil
+            if context.holdings.contains(derived) { await close() }
             owesRows = false
             await partitions.release()
             return false
@@ -182,24 +187,22 @@ actor DerivedRunner {
             throw DerivedTrouble(
                 .obstacle, "Topic '\(compacted.name)' is compacted now, so a total would count each version of a row.")
         }
-        let edition: String
-        do { edition = try await protection.groupEdition(ends) } catch let error where !(error is DerivedHold) {
-            aggregate = held
-            throw error
-        }
-        if let held, held.edition == edition, await Set(partitions.offsets.keys).isSuperset(of: ends.partitions.keys),
+        let edition = try await protection.groupEdition()
+        if aggregate?.edition == edition, await Set(partitions.offsets.keys).isSuperset(of: ends.partitions.keys),
             tools.now < max(renewAt, (activeAt ?? renewAt) + Self.idleClaimRenewal)
         {
-            aggregate = held
             return false
         }
+        aggregate = nil
+        if try await protection.hasPersonalGroups() { try await context.holdings.add(derived) }
         do {
             aggregate = try await AggregateClaim(
                 of: derived, partitions, ends, edition: edition, through: calls(with: rights), in: context)
         } catch let trouble as DerivedTrouble where trouble.kind == .query {
             // An erasure that has begun during the load explains why groups are missing.
-            throw try await protection.groupEdition(ends) == edition ? trouble : RoundEnd.overtaken
+            throw try await protection.groupEdition() == edition ? trouble : RoundEnd.overtaken
         }
+        guard try await protection.groupEdition() == edition else { throw RoundEnd.overtaken }
         renewAt = tools.now + Self.idleClaimRenewal
         mark = nil
         return true
@@ -292,9 +295,10 @@ actor DerivedRunner {
         _ claim: AggregateClaim, _ stamper: RecordStamper, _ versions: [LookupVersion], _ mark: DerivedGuard.Mark,
         _ ends: DerivedEnds, _ rights: DerivedRights, by step: (AggregateClaim.Means) async throws -> Void
     ) async throws {
+        guard mark.groupEdition == claim.edition else { throw RoundEnd.overtaken }
         let means = AggregateClaim.Means(
             ends: ends, arithmetic: try await query.arithmetic(ends, rights), calls: try await calls(with: rights),
-            headers: stamper.headers(ofGroup:), confirm: { try await self.confirm(rights, versions, mark) })
+            stamper: stamper, confirm: { try await self.confirm(rights, versions, mark) })
         aggregate = nil
         try await pacing { try await step(means) }
         aggregate = claim

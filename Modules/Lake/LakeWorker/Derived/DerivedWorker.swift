@@ -42,6 +42,7 @@ package actor DerivedWorker {
 
     private let tools: WorkerTools
     private let rows: WorkerRows
+    private let holdings: GroupHoldings
     private let environments: [String]
     private let connect: @Sendable (String) throws -> (any SourceBrokers)?
     private var contexts: [String: DerivedContext] = [:]
@@ -71,6 +72,7 @@ package actor DerivedWorker {
     ) {
         self.tools = tools
         self.rows = WorkerRows(port: rows, runtime: tools.runtime)
+        holdings = GroupHoldings(of: tools.id, rows: self.rows)
         self.environments = environments
         self.connect = connect
         let tableByteCount = Int64(tools.settings[.lakeMemoryBytes]).clampedTimes(
@@ -130,6 +132,8 @@ package actor DerivedWorker {
             hasHadTopics = true
             serving = tools.runtime.spawn { await self.serve() }
         }
+        // The next turn tries again, and the renewal of the lease logs why the rows cannot be changed.
+        if hasLease { try? await holdings.repair(view.workers) }
         return true
     }
 
@@ -176,7 +180,7 @@ package actor DerivedWorker {
                 throw DerivedTrouble(.obstacle, "myelin.portal.environments lacks it")
             }
             let source = SourceCluster(brokers, of: environment, runtime: tools.runtime)
-            contexts[environment] = DerivedContext(source: source, rows: rows, tools: tools)
+            contexts[environment] = DerivedContext(source: source, rows: rows, tools: tools, holdings: holdings)
         } catch {
             tools.log.warning("environment \(environment) runs no derived topics: \(error)", limitedBy: "derived")
         }

@@ -8,6 +8,7 @@ internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import Settings
+internal import Tenancy
 
 /// Puts the results of a slice into batches for the partitions of the output and of the dead letters.
 struct SliceRouting {
@@ -58,7 +59,7 @@ struct SliceRouting {
         async throws -> [Int32: PartitionOutput]
     {
         let stamps = try await stamper.makeStamps(
-            for: result.records.map { ($0.origin.record, $0.value) }, byteCountMax: Self.headerByteCountMax)
+            for: result.records.map { ($0.origin.record, 0, $0.value) }, byteCountMax: Self.headerByteCountMax)
         var result = result
         result.cut(
             toRowCount: stamps.count,
@@ -87,9 +88,9 @@ struct SliceRouting {
         }
         let failures = (result.failures + unfit.values.flatMap(\.values))
             .sorted { $0.origin.record.offset < $1.origin.record.offset }
-        for (failure, stamp) in zip(
-            failures, try await stamper.makeStamps(for: failures.map { ($0.origin.record, nil) }))
-        {
+        let letterStamps = try await stamper.makeStamps(
+            for: failures.map { ($0.origin.record, InputPartition(index: $0.origin.index).input, nil) })
+        for (failure, stamp) in zip(failures, letterStamps) {
             let index = failure.origin.index
             outputs[index]?.append(
                 letter(for: failure, adding: stamp.headers), to: deadLetters.partition(index),

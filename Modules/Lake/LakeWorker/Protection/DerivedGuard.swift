@@ -27,8 +27,12 @@ struct DerivedHold: Error, CustomStringConvertible {
 /// an order is in the output before that order passes the `ErasureBarrier`, and the brokers' follow-up reaches it.
 /// - SeeAlso: docs/guides/derived-topics.md
 actor DerivedGuard {
-    /// For each source, its orders and whether the brokers still work on them.
-    typealias Mark = [TopicID: OrderWatch.Orders]
+    struct Mark: Equatable {
+        /// For each source, its orders and whether the brokers still work on them.
+        fileprivate var orders: [TopicID: OrderWatch.Orders] = [:]
+        /// Changes whenever an erasure may have removed groups from an aggregate's topics.
+        fileprivate(set) var groupEdition = ""
+    }
 
     /// All that `OutputProtection` depends on.
     private struct Inputs: Equatable {
@@ -40,7 +44,10 @@ actor DerivedGuard {
     private let derived: DerivedTopic
     private let source: SourceCluster
     private let rows: WorkerRows
-    private let masking: TopicMasking
+    /// One for each input.
+    private let maskings: [TopicMasking]
+    /// Only an edit changes it, and that ends this guard.
+    private var knownPersonalGroups: Bool?
     private var reviewed: (inputs: Inputs, protection: OutputProtection)?
     /// By lookup, the orders that its table is known to have applied.
     private var applied: [TopicID: Set<String>] = [:]
@@ -49,28 +56,42 @@ actor DerivedGuard {
         self.derived = derived
         self.source = source
         self.rows = rows
-        masking = TopicMasking(of: derived.definition.input.topic, source.brokers.registry)
+        maskings = derived.definition.inputs.map { TopicMasking(of: $0.topic, source.brokers.registry) }
     }
 
+    /// - Throws: `DerivedHold` while an erasure may still remove groups. That lasts until its follow-up has ended, so a
+    ///   record that comes later starts a group which neither order reaches.
     func mark() async throws -> Mark {
         let ids = derived.definition.sources.map(\.topicID)
+        let answer = try await source.brokers.erasureOrders(.lakeSearch)
         var mark = Mark()
-        for trace in try await source.brokers.erasureOrders(.lakeSearch).history where ids.contains(trace.topicID) {
-            mark[trace.topicID, default: [:]][trace.id] = trace.isRunning
+        for trace in answer.history where ids.contains(trace.topicID) {
+            mark.orders[trace.topicID, default: [:]][trace.id] = trace.isRunning
         }
+        guard try await hasPersonalGroups() else { return mark }
+        let own = derived.restoredTopics.compactMap { derived.writtenIDs[$0] }
+        let traces = answer.history.filter { own.contains($0.topicID) }
+        guard !traces.contains(where: { $0.isRunning || answer.awaitingIDs.contains($0.id) }) else {
+            throw DerivedHold(reason: "It waits for an erasure.")
+        }
+        // The brokers forget old orders, and the rows may not have the latest ones yet.
+        guard !traces.isEmpty || derived.erasureCount != nil else { return mark }
+        let orders = fingerprint(of: Set(traces.map(\.id)).sorted().joined(separator: ",").utf8)
+        mark.groupEdition = "\(derived.erasureCount ?? 0).\(orders)"
         return mark
     }
 
-    /// A text that changes whenever an erasure may have removed groups from an aggregate's topics.
-    ///
-    /// - Throws: `DerivedHold` while an erasure works on them.
-    func groupEdition(_ ends: DerivedEnds) async throws -> String {
-        guard ends.hasPersonalGroups else { return "" }
-        let ids = derived.restoredTopics.compactMap { derived.writtenIDs[$0] }
-        let traces = try await source.brokers.erasureOrders(.lakeSearch).history.filter { ids.contains($0.topicID) }
-        guard !traces.contains(where: \.isRunning) else { throw DerivedHold(reason: "It waits for an erasure.") }
-        return traces.isEmpty ? "" : fingerprint(of: Set(traces.map(\.id)).sorted().joined(separator: ",").utf8)
+    /// Whether erasures remove groups of an aggregate.
+    func hasPersonalGroups() async throws -> Bool {
+        guard derived.definition.aggregate != nil else { return false }
+        if let knownPersonalGroups { return knownPersonalGroups }
+        let isPersonal = try await lineageAndAccess().0.hasPersonalGroups
+        knownPersonalGroups = isPersonal
+        return isPersonal
     }
+
+    /// The `Mark.groupEdition`, for which an aggregate without people needs no call.
+    func groupEdition() async throws -> String { try await hasPersonalGroups() ? mark().groupEdition : "" }
 
     /// Call it after a fetch, and before the lookups' heads are read.
     ///
@@ -88,20 +109,24 @@ actor DerivedGuard {
             let names = settings.keys.sorted().joined(separator: " and ")
             throw DerivedHold(reason: "It waits until the portal has updated \(names) of \(topic).")
         }
+        guard protection.barredFields.isEmpty else {
+            throw DerivedTrouble(.obstacle, DerivedAggregate.obstacle(ofMasked: protection.barredFields))
+        }
         for lookup in derived.definition.lookups {
-            try await requireProtection(of: lookup, protection.sources[lookup.topic], before[lookup.topicID] ?? [:])
+            let orders = before.orders[lookup.topicID] ?? [:]
+            try await requireProtection(of: lookup, protection.sources[lookup.topic], orders)
         }
         let output = try derived.definition.format.map { try ParsedSchema($0, SchemaSource(derived.definition.schema)) }
-        return RecordStamper(
-            lineage, output: output, input: protection.input, access: access, masking: masking,
-            stamps: try await stamps(for: lineage.current, in: info))
+        let inputs = protection.inputs.enumerated().map {
+            RecordStamper.Input($1, access: access[$0], masking: maskings[$0])
+        }
+        return RecordStamper(lineage, output: output, inputs: inputs, stamps: try await stamps(for: lineage, in: info))
     }
 
     /// Empty during an upgrade, while some brokers could not erase a record with a stamp.
-    private func stamps(for query: QueryLineage, in info: Admin.ClusterInfoResponse) async throws -> SubjectStamps {
-        guard info.supports(.subjectStamps), query.sources.contains(where: { $0.trace != nil }) else {
-            return SubjectStamps()
-        }
+    private func stamps(for lineage: DerivedLineage, in info: Admin.ClusterInfoResponse) async throws -> SubjectStamps {
+        let namesPeople = lineage.hasPersonalGroups || lineage.current.sources.contains { $0.trace != nil }
+        guard info.supports(.subjectStamps), namesPeople else { return SubjectStamps() }
         guard let secret = try await rows.read({ try $0.derivedLineage.stampSecret() }) else {
             throw DerivedHold(reason: "It waits until the portal has made the secret that hides people in its headers.")
         }
@@ -112,29 +137,41 @@ actor DerivedGuard {
     ///
     /// - Returns: False if the last `clear` did not know of these events, so the output may lack masks.
     func maybeAdmit(_ slice: DerivedSlice) async throws -> Bool {
-        let isKnown = reviewed?.inputs.lineage.current.input.hasEvents == true
-        guard !isKnown, EventSearch.hasEvent(in: slice) else { return true }
-        try await rows.change { [derived] in try $0.derivedLineage.noteEvents(of: derived) }
+        let sources = reviewed?.inputs.lineage.current.sources ?? []
+        let known = Set(sources.indices.filter { sources[$0].hasEvents == true })
+        let found = EventSearch.inputsWithEvents(in: slice) { index in
+            let input = InputPartition(index: index).input
+            return known.contains(input) ? nil : input
+        }
+        guard !found.isEmpty else { return true }
+        try await rows.change { [derived] in try $0.derivedLineage.noteEvents(in: found, of: derived) }
         return false
     }
 
-    private func lineageAndAccess() async throws -> (DerivedLineage, RecordStamper.Access) {
+    /// - Returns: Also the right to each input.
+    private func lineageAndAccess() async throws -> (DerivedLineage, [RecordStamper.Access]) {
         try await rows.read { [derived, now = source.runtime.wallClock] rows in
-            let inputID = OwnedTopic.id(derived.environment, derived.definition.input.topic)
+            let changed = DerivedHold(reason: "It was changed a moment ago.")
             // The lineage of a later query would name other columns.
             guard try rows.find(DerivedTopic.self, derived.id)?.revision == derived.revision,
-                let lineage = try rows.find(DerivedLineage.self, derived.id),
-                let input = try rows.find(OwnedTopic.self, inputID)
-            else { throw DerivedHold(reason: "It was changed a moment ago.") }
-            guard input.tenant != derived.tenant else { return (lineage, .owned) }
-            let right = try rows.derived.right(of: derived.tenant, to: input, at: now)
-            return (lineage, right == .read ? .granted : .masked)
+                let lineage = try rows.find(DerivedLineage.self, derived.id)
+            else { throw changed }
+            let access = try derived.definition.inputs.map { source -> RecordStamper.Access in
+                let id = OwnedTopic.id(derived.environment, source.topic)
+                guard let input = try rows.find(OwnedTopic.self, id) else { throw changed }
+                guard input.tenant != derived.tenant else { return .owned }
+                return try rows.derived.right(of: derived.tenant, to: input, at: now) == .read ? .granted : .masked
+            }
+            return (lineage, access)
         }
     }
 
     private func review(_ lineage: DerivedLineage) async throws -> OutputProtection {
-        try await masking.refresh()
-        let registry = masking.registry ?? RegistryImage()
+        // Only the dead letters of personal inputs need the schemas of the further ones.
+        for (index, input) in lineage.current.inputs.enumerated() where index == 0 || input.trace != nil {
+            try await maskings[index].refresh()
+        }
+        let registry = maskings[0].registry ?? RegistryImage()
         let topics = ProtectedTopic.of(try await source.existingTopics(OutputProtection.topicNames(of: lineage)))
         let needed = derived.writtenTopics + derived.definition.sources.map(\.topic)
         if let missing = needed.first(where: { topics[$0] == nil }) {

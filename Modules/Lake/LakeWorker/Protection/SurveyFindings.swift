@@ -32,6 +32,8 @@ struct SurveyFindings {
         request.id = order.id
         request.readsUntaggedRecords = true
         request.erasure.topics = derived.writtenTopics
+        request.erasure.awaited = derived.heldTopics
+        request.erasure.limits = derived.remarks
         request.erasure.stage = .certified
         request.erasure.verdict = Admin.Verdict(checks + [Admin.Check("search", compared: 1, of: 1, "lakes")])
         return request

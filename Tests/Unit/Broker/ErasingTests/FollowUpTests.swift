@@ -50,21 +50,33 @@ struct FollowUpTests {
         try await store.cluster.until { $0.erasure(id)?.progress.stage == stage }
     }
 
-    private func confirm(_ id: String) async throws {
+    private func confirm(_ id: String, held: [String] = [], remarks: [String] = []) async throws {
         var request = Admin.ErasureConfirmRequest.lakeSearch
         request.id = id
         request.readsUntaggedRecords = true
         request.erasure.stage = .certified
         request.erasure.topics = ["sales"]
+        request.erasure.awaited = held
+        request.erasure.limits = remarks
         request.erasure.verdict = Admin.Verdict([Admin.Check("search", compared: 1, of: 1, "lakes")])
         _ = try await service.confirm(request, worker)
     }
 
     @Test("an output that has not grown needs none")
     func quiet() async throws {
-        try await confirm("e")
+        try await confirm("e", remarks: ["The totals."])
         try await reach(.certified, "e")
         #expect(store.currentImage().erasures().count == 1)
+        #expect(store.currentImage().erasure("e")?.progress.certificate.contains("\n  The totals.\n") == true)
+        await eraser.stop()
+    }
+
+    @Test("an output whose worker waits is erased up to its new end, whatever the timestamps are")
+    func held() async throws {
+        store.cluster.state.withLock { $0.end = Offset(12) }
+        try await confirm("e", held: ["sales"])
+        let scopes = try #require(store.currentImage().erasure("e.d")).order.scopes
+        #expect(scopes.map(\.knownEnds) == [nil] && scopes[0].ends == [Offset(12)])
         await eraser.stop()
     }
 

@@ -63,6 +63,47 @@ struct DerivedTopicTests {
             ])
     }
 
+    private func lineage(stamping places: [Int]) -> QueryLineage {
+        var query = QueryLineage(sources: [.init(topic: "pay.refunds", schema: "")], columns: [], keepsKey: false)
+        query.grouping = Grouping(inputCount: 1, keys: [.init(name: "who", sources: [], copies: [])], picks: [])
+        query.grouping?.subjectPlaces = places
+        return query
+    }
+
+    @Test("an aggregate's masked fields stop it until an edit, which cannot take the subject out of its key")
+    mutating func aggregateLineage() throws {
+        let (derived, plain, stamped) = (try big(), lineage(stamping: []), lineage(stamping: [0]))
+        try world.rows.decide { try $0.derivedLineage.record(stamped, of: derived) }
+        #expect(throws: TenancyRefusal.self) {
+            try world.rows.decide { try $0.derivedLineage.record(plain, of: derived) }
+        }
+        for query in [plain, stamped] {
+            try world.rows.decide {
+                try $0.derivedLineage.note(maskedFields: ["pay.refunds:who"], in: query, of: derived.id)
+            }
+            #expect((try obstacle()?.contains("pay.refunds:who") == true) == (query == stamped))
+        }
+        try edit(toRead: "pay.refunds")
+        #expect(try obstacle() == nil)
+    }
+
+    @Test("an erasure wakes the workers of an aggregate until no live one has its groups")
+    mutating func groupHolders() throws {
+        let id = try big().id
+        func dismiss(at now: Int64, isRepeated: Bool, in world: inout TenancyWorld) throws -> Bool {
+            try world.rows.decide(at: now) { try $0.derived.dismissGroups(of: id, isRepeated: isRepeated) }
+        }
+        #expect(try dismiss(at: 0, isRepeated: false, in: &world) && big().erasureCount == 1)
+        try world.rows.decide(at: 0) { draft in
+            try draft.derived.setLease(of: "worker", milliseconds: 10)
+            try draft.derived.noteGroups(of: [id], heldBy: "worker")
+        }
+        #expect(try !dismiss(at: 5, isRepeated: true, in: &world) && big().erasureCount == 2)
+        #expect(try dismiss(at: 11, isRepeated: true, in: &world) && big().erasureCount == 2)
+        try world.rows.decide(at: 5) { try $0.derived.noteGroups(of: [], heldBy: "worker") }
+        #expect(try dismiss(at: 5, isRepeated: true, in: &world))
+    }
+
     @Test("deleted input is passed only once the team has accepted all of it by name")
     mutating func loss() throws {
         func meet(_ end: Int64, in world: inout TenancyWorld, as derived: DerivedTopic) throws -> Bool {

@@ -30,6 +30,8 @@ public struct DerivedLineage: Row, Hashable {
 
     public var id: String { OwnedTopic.id(environment, topic) }
     public var deadLetterTopic: String { topic + DerivedTopic.deadLetterSuffix }
+    /// Nil unless it is an aggregate's.
+    public var stateTopic: String? { current.grouping == nil ? nil : topic + DerivedTopic.stateSuffix }
     public var current: QueryLineage { queries[queries.count - 1] }
     public var sourceTopics: [String] { Set(queries.flatMap(\.sources).map(\.topic)).sorted() }
 
@@ -37,6 +39,10 @@ public struct DerivedLineage: Row, Hashable {
     ///
     /// - Parameter sources: The protection of those that exist, by name.
     public func bestSubject(given sources: [String: Protection]) -> ErasureSubject? {
+        guard current.grouping == nil else {
+            // Without a subject, the brokers would count each record of an anonymous aggregate as not looked at.
+            return hasPersonalGroups || sources.values.contains { $0.subject != .unnamed } ? Self.headerSubject : nil
+        }
         let hasHeaders = queries.contains { $0.sources.contains { $0.trace != nil } }
         if hasHeaders, sourcesWithoutHeader(among: sources).isEmpty { return Self.headerSubject }
         return subjectInValues(of: sources) ?? (hasHeaders ? Self.headerSubject : nil)
@@ -44,6 +50,7 @@ public struct DerivedLineage: Row, Hashable {
 
     /// The sources whose people an erasure may miss in an output with this subject, sorted.
     public func untracedSources(among sources: [String: Protection], by own: ErasureSubject) -> [String] {
+        guard current.grouping == nil else { return untracedSources(ofGroupsAmong: sources) }
         guard own != Self.headerSubject else { return sourcesWithoutHeader(among: sources) }
         guard !isChosenByTeam(own), own != subjectInValues(of: sources) else { return [] }
         return sourceTopics.filter { sources[$0]?.subject ?? .unnamed != .unnamed }
@@ -56,14 +63,20 @@ public struct DerivedLineage: Row, Hashable {
     /// What the team has to know about the reach of masks and erasures, as sentences.
     public func warnings(given sources: [String: Protection], subject own: ErasureSubject) -> [String] {
         let gaps = untracedSources(among: sources, by: own).map { source in
-            let remedy =
-                sources[source]?.subject == .key
-                ? "Give \(source) a subject such as field:id, and create the derived topic with a join on that field."
-                : "Create the derived topic with the subject of \(source) as an unchanged column, or join on it."
-            return "Erasures in \(source) cannot tell whom each record of \(topic) is about, "
-                + "so their certificates have a gap. \(remedy)"
+            "Erasures in \(source) cannot tell whom each record of \(topic) is about, so their certificates have a "
+                + "gap. \(remedy(for: source, given: sources))"
         }
         return gaps + current.warnings(given: sources)
+    }
+
+    private func remedy(for source: String, given sources: [String: Protection]) -> String {
+        guard current.grouping == nil else {
+            return "If no group identifies a person, save the query again with --anonymous. Otherwise delete it with "
+                + "its topics, and create it again with the subject of \(source) in GROUP BY."
+        }
+        return sources[source]?.subject == .key
+            ? "Give \(source) a subject such as field:id, and create the derived topic with a join on that field."
+            : "Create the derived topic with the subject of \(source) as an unchanged column, or join on it."
     }
 
     private func sourcesWithoutHeader(among sources: [String: Protection]) -> [String] {
@@ -75,7 +88,7 @@ public struct DerivedLineage: Row, Hashable {
     }
 
     /// Unlike a header, a key or a column also serves a subject that a source has got after the records were written.
-    private func subjectInValues(of sources: [String: Protection]) -> ErasureSubject? {
+    func subjectInValues(of sources: [String: Protection]) -> ErasureSubject? {
         var choices: Set<Set<ErasureSubject>> = []
         for query in queries {
             var places: Set<ErasureSubject> = []

@@ -30,9 +30,10 @@ public struct QueryLineage: Codable, Hashable, Sendable {
         public var schema: String
         /// Whether one output row can combine several of its rows.
         public var isMixed: Bool
-        /// Nil unless the output's records name this source's people in `subjectHeader`.
+        /// Nil unless the output's records name this source's people in `subjectHeader`. In an aggregate, it is
+        /// about the dead letters alone.
         public var trace: SubjectTrace?
-        /// Nil until a worker meets a structured CloudEvent. Workers look only at the input.
+        /// Nil until a worker meets a structured CloudEvent. Workers look only at inputs.
         public var hasEvents: Bool?
 
         public init(topic: String, schema: String, isMixed: Bool = false) {
@@ -64,7 +65,7 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     /// dropped the field that told it so. Masking this header has the same effect.
     public static let keyHeader = "myelin.key"
 
-    /// The input, and then the lookups.
+    /// The inputs, and then the lookups.
     public var sources: [Source]
     public var columns: [Column]
     /// All that the result depends on, with the fields of conditions.
@@ -81,6 +82,8 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     public var isStamped: Bool?
     /// The name of the cluster's life in which the query was saved.
     public var life = ""
+    /// Nil unless it is an aggregate.
+    public var grouping: Grouping?
 
     public init(sources: [Source], columns: [Column], keepsKey: Bool) {
         precondition(!sources.isEmpty, "a query without an input")
@@ -89,11 +92,16 @@ public struct QueryLineage: Codable, Hashable, Sendable {
         self.keepsKey = keepsKey
     }
 
+    /// The only one, unless it is an aggregate.
     public var input: Source { sources[0] }
+    public var inputs: ArraySlice<Source> { sources.prefix(grouping?.inputCount ?? 1) }
+
+    /// - Parameter source: An index in `sources`.
+    public func isInput(_ source: Int) -> Bool { inputs.indices.contains(source) }
 
     /// Whether a header may name a person in clear text whom the record's key and columns do not name.
     public var revealsSubjects: Bool {
-        isStamped != true
+        isStamped != true && grouping == nil
             && sources.enumerated().contains { index, source in
                 guard let subject = source.trace.flatMap({ ErasureSubject.read($0.subject) }) else { return false }
                 return SubjectSearch(for: index, under: Protection(subject: subject), in: self).places == nil
@@ -104,7 +112,7 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     var byteCount: Int {
         let fields = columns.flatMap { $0.sources + $0.equated + [$0.copyOf].compactMap(\.self) } + usedFields
         return sources.reduce(0) { $0 + $1.schema.utf8.count }
-            + (fields + conditionFields + equalities.joined()).reduce(0) {
+            + (fields + conditionFields + (grouping?.fields ?? []) + equalities.joined()).reduce(0) {
                 $0 + 64 + $1.topic.utf8.count + $1.name.utf8.count
             }
     }

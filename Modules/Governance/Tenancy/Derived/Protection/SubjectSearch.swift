@@ -130,7 +130,7 @@ extension Protection {
         return subjectPaths.contains(where: FieldMask(maskedFields).hides(wrappedField:))
     }
 
-    fileprivate var subjectPaths: [[String]] {
+    var subjectPaths: [[String]] {
         guard case .field(let entry) = subject else { return [] }
         return FieldPath.list(entry.filter { !$0.isWhitespace }).map { path in
             path.split(whereSeparator: "./".contains).filter { $0 != "$" }.map(String.init)

@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import Derivation
+internal import DerivedProtection
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
@@ -23,15 +24,12 @@ actor AggregateClaim {
         let ends: DerivedEnds
         let arithmetic: any GroupArithmetic
         let calls: ApplicationCalls
-        /// For the records with a group's key.
-        let headers: @Sendable (SharedBytes) -> [RecordHeader]
+        let stamper: RecordStamper
         let confirm: @Sendable () async throws -> Void
     }
 
     /// A lookup by key fetches one batch of the output.
     private static let rowBatchByteCount = 64 << 10
-    /// An erased group stays on the worker's disk until the next round.
-    private static let erasureReview = Duration.seconds(5)
     private static let expiryIntervals = Duration.seconds(1)...Duration.seconds(3_600)
 
     let edition: String
@@ -91,9 +89,7 @@ actor AggregateClaim {
     var isStale: Bool { get async { await table.isStale } }
 
     /// When it needs a round although no record comes.
-    func dueAt(_ ends: DerivedEnds) -> Instant? {
-        [expireAt, ends.hasPersonalGroups ? tools.now + Self.erasureReview : nil].compactMap(\.self).min()
-    }
+    var dueAt: Instant? { expireAt }
 
     // MARK: The goal
 
@@ -204,12 +200,17 @@ actor AggregateClaim {
             let state = means.ends.state
         else { return }
         let (output, now) = (means.ends.output, tools.wallClock)
+        let stamper = means.stamper.groupStamper(at: now)
+        func headers(of key: SharedBytes) -> [RecordHeader] {
+            guard let stamper, key != GroupTable.checkpointKey else { return [] }
+            return stamper.headers(ofGroup: key) { GroupKey.part($0, of: key) }
+        }
         let states = GroupChanges.batches(
             of: changes.states + [try checkpoint.change], at: now, byteCountMax: SliceRouting.byteCountMax(in: state),
-            headers: means.headers)
+            headers: headers)
         let rows = GroupChanges.batches(
             of: changes.rows, at: now, byteCountMax: min(Self.rowBatchByteCount, SliceRouting.byteCountMax(in: output)),
-            headers: means.headers)
+            headers: headers)
         try await partitions.commitAll(
             outputs, with: [Self.partition(of: state): states, Self.partition(of: output): rows], through: means.calls,
             if: means.confirm)

@@ -26,7 +26,7 @@ struct GroupCheckpoint: Codable, Equatable, Sendable {
     /// By `InputPartition.index`.
     private var offsets: [Int: Position] = [:]
     var groups = GroupTable.Summary()
-    /// The `DerivedGuard.groupEdition` under which `groups` was counted.
+    /// The `DerivedGuard.Mark.groupEdition` under which `groups` was counted.
     var edition = ""
     /// Groups before this time have expired. It never moves back, because a deleted group cannot continue.
     var horizon: Timestamp?

@@ -108,6 +108,7 @@ extension DerivedService {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
         try bound.requireUnmatchedFound()
+        try bound.protection.requireErasableOrAnonymous()
         try bound.requireOwnOrKeptLookups(of: request.tenant)
         let cluster = request.cluster
         try await cluster.identities.requirePasswords("the worker of a derived topic can log in only with a key")
@@ -142,6 +143,7 @@ extension DerivedService {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
         try bound.requireUnmatchedFound()
+        try bound.protection.requireErasableOrAnonymous()
         try bound.requireOwnOrKeptLookups(of: request.tenant)
         let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
             let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)

@@ -12,7 +12,7 @@ internal import Settings
 internal import Tenancy
 internal import WireProtocol
 
-/// Gives the output and the dead letters of derived topics the protection of their sources.
+/// Gives the topics that derived topics write the protection of their sources.
 ///
 /// - SeeAlso: docs/guides/derived-topics.md
 package struct DerivedProtectionService: SubjectService {
@@ -22,6 +22,12 @@ package struct DerivedProtectionService: SubjectService {
         /// The columns that are masked, as a whole or in part.
         let maskedColumns: Set<String>
         let warnings: [String]
+        /// Why erasures could not deal with the people of an aggregate, which a preview may still show.
+        fileprivate let refusal: String?
+
+        func requireErasableOrAnonymous() throws(TenancyRefusal) {
+            if let refusal { throw .invalid(field: "query", refusal, validValue: "") }
+        }
     }
 
     package let context: ServiceContext
@@ -38,20 +44,34 @@ package struct DerivedProtectionService: SubjectService {
                 .notConfigured, "saving a query needs metadata level \(level): run 'myelin cluster upgrade --finalize'")
         }
         let topics = try await facts(of: definition.sources.map(\.topic), in: environment)
-        var query = try QueryLineage(analysis, of: definition, under: topics.mapValues(\.protection))
+        let protections = topics.mapValues(\.protection)
+        let stamped = definition.aggregate == nil ? [:] : protections.filter { $1.subject == .stampHeader }
+        let valueSubjects = try await store.read { [name = environment.name] rows in
+            try stamped.keys.reduce(into: [String: String]()) {
+                $0[$1] = try rows.derivedLineage.valueSubject(of: $1, in: name)?.description
+            }
+        }
+        var query = try QueryLineage(analysis, of: definition, under: protections, valueSubjects: valueSubjects)
         query.life = info.lifeName
         query.isStamped = info.supports(.subjectStamps)
         let lineage = DerivedLineage(of: topic, in: environment.name, query)
         let protection = try OutputProtection(
             of: lineage, given: topics, await environment.registryCopy.latest(), isRunning: true)
+        guard protection.barredFields.isEmpty else {
+            throw DerivedRefusal.invalid(
+                "an aggregate reads no masked field, and nothing that can hold one, such as a key, a map or a whole "
+                    + "JSON text. Leave out \(protection.barredFields.joined(separator: ", "))")
+        }
         let inherited = FieldMask(protection.sources.values.flatMap(\.maskedFields))
         let masked = query.columns.map(\.name).filter { name in
             inherited.hides(field: [name]) || protection.masks.contains { $0 == name || $0.hasPrefix("\(name).") }
         }
         let subject = lineage.bestSubject(given: protection.sources) ?? .unnamed
+        let refusal = GroupPrivacy(of: query, under: protections)?.refusal
         return Plan(
             lineage: query, maskedColumns: Set(masked),
-            warnings: lineage.warnings(given: protection.sources, subject: subject))
+            warnings: refusal.map { ["It cannot be saved, because it \($0)."] }
+                ?? lineage.warnings(given: protection.sources, subject: subject), refusal: refusal)
     }
 
     /// Throws if the cluster refuses, for example because the output cannot obey a source's residency.
@@ -93,6 +113,11 @@ package struct DerivedProtectionService: SubjectService {
             of: lineage, origins: origins, existing: topics.merging(others) { $1 }, ancestors: ancestors, registry)
         let protection = try OutputProtection(
             of: lineage, given: topics, bridged: bridged, registry, isRunning: isRunning)
+        if lineage.stateTopic != nil {
+            try await store.changeIfNeeded {
+                try $0.derivedLineage.note(maskedFields: protection.barredFields, in: lineage.current, of: id)
+            }
+        }
         // The row goes first, or the new subject would pass for the team's own choice.
         if let subject = protection.subject, "\(subject)" != lineage.subjects.last {
             try await provisioner.store.change { try $0.derivedLineage.note(subject, of: id) }
