@@ -165,7 +165,7 @@ extension Topics<Draft> {
     func checkNew(_ topic: OwnedTopic) throws {
         // A team may create a worker's topics itself. Connect takes only compacted ones.
         if let storage = try draft.workers.storage(topic.name, in: topic.environment),
-            topic.settings["cleanup.policy"] != "compact"
+            !storage.isOfConnect || topic.settings["cleanup.policy"] != "compact"
         {
             throw TenancyRefusal.conflict(.nameTaken, "\(storage.reason): choose another name")
         }
@@ -252,6 +252,7 @@ extension Topics<Draft> {
             try draft.regions.requireNoMirror(topic, so: "it has the same owner")
         }
         if former != tenant {
+            try draft.derived.requireNoAggregate(reading: topic)
             try draft.terms.requireNoRestriction(on: topic)
             try draft.retirements.end(of: topic, because: "its owner has changed")
             try draft.protections.endRequests(toWeaken: topic, because: "the topic's owner has changed", by: account)
@@ -306,6 +307,7 @@ extension Topics<Draft> {
             topic.maskedFields = try Self.checked(masks: fields, over: old.maskedFields)
         }
         try Self.check(settings: edit.settings, of: topic.tenant)
+        try draft.derived.check(edit, ofGroupsIn: topic)
         try draft.protections.check(edit.settings, of: topic.tenant, in: environment, known: old.origins)
         if let setting = KeepForEver.settingThatEndsHistory(in: edit.settings, over: live ?? topic.settings),
             try draft.role(of: account, in: topic.tenant) != .admin

@@ -54,6 +54,14 @@ enum PortalCheck {
     static func checkTopics(at found: SourceTopics, in round: inout LinkRound) {
         let mirrored = Set(round.image.mirrors(of: round.link.name).map(\.sourceTopic))
         let others = found.topics.keys.filter { !TopicNamespace.isPlatform($0) && !mirrored.contains($0) }.sorted()
+        for state in others where state.hasSuffix("-state") {
+            // Only the portal knows its derived topics, and each has dead letters.
+            let output = String(state.dropLast("-state".count))
+            guard mirrored.contains(output), found.topics["\(output)-dead-letters"] != nil else { continue }
+            round.lacks(
+                "topic:\(state)", "the link mirrors the aggregate '\(output)' without the states of its groups",
+                remedy: "Add '\(state)' to the link's topics, with the aggregate's inputs and dead letters.")
+        }
         guard let example = others.first else { return }
         round.notes(
             "",

@@ -91,7 +91,9 @@ extension AccessControl {
 
     /// The applications whose worker groups no other application of the team may join.
     private func workers(of tenant: String, in environment: String, among topics: ScopeTopics) throws -> Set<String> {
-        let reserved = (topics.reserved[tenant] ?? []).filter { !$0.isWithheld && $0.state != .removing }
+        let reserved = (topics.reserved[tenant] ?? []).filter {
+            $0.isOfConnect && !$0.isWithheld && $0.state != .removing
+        }
         let candidates = Set(reserved.map(\.worker))
         return try Set(
             rows.features.flatMap {

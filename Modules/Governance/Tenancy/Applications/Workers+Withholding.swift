@@ -20,7 +20,7 @@ public struct StorageUsers: Sendable {
 extension Workers {
     /// The users of all workers that have storage topics.
     public func users(in environment: String) throws -> Set<String> {
-        Set(try all(WorkerTopic.self, where: "environment", is: environment).flatMap(\.users))
+        Set(try all(WorkerTopic.self, where: "environment", is: environment).filter(\.isOfConnect).flatMap(\.users))
     }
 
     /// The topic's row, unless it is settled whether the topic is storage.

@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// The storage topics of Kafka Connect's workers. Whatever hands out a topic's records asks here first.
+/// The storage topics of Connect workers and aggregates. Whatever hands out a topic's records asks here first.
 public struct Workers<Base: Rows>: TenancySubject {
     package var rows: Base
     package init(rows: Base) { self.rows = rows }
@@ -19,9 +19,8 @@ extension Workers {
     /// Reads no row for most names.
     private func storageByName(_ name: String, in environment: String) throws -> WorkerTopic? {
         let original = UnmirroredTopic.origin(of: name) ?? name
-        guard original != name || WorkerTopic.Store.allCases.contains(where: { name.hasSuffix($0.suffix) }) else {
-            return nil
-        }
+        let suffixes = WorkerTopic.Store.allCases.map(\.suffix) + [DerivedTopic.stateSuffix]
+        guard original != name || suffixes.contains(where: name.hasSuffix) else { return nil }
         if let own = try stored(name, in: environment) { return own }
         var origin = original == name ? nil : try stored(original, in: environment)
         if let mirror = try find(TopicMirror.self, OwnedTopic.id(environment, name)),
@@ -32,6 +31,7 @@ extension Workers {
         guard let origin else { return nil }
         var copy = WorkerTopic(name, in: environment, of: origin.worker, converter: origin.converter)
         copy.withheldFor = origin.withheldFor
+        copy.isOfAggregate = origin.isOfAggregate
         return copy
     }
 

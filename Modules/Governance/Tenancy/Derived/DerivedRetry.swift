@@ -42,7 +42,8 @@ extension DerivedTopics {
         guard derived.definition.aggregate == nil else {
             throw TenancyRefusal.conflict(
                 .wrongState,
-                "the query is an aggregate, which would count a record again for each retry. Replay '\(output)'")
+                "the query is an aggregate, which would count a record again for each retry. To count the dead "
+                    + "letters' records, replay '\(output)'")
         }
         let input = try topic(derived.definition.input.topic, withID: nil, in: derived.environment)
         guard input?.settings["cleanup.policy"]?.contains("compact") != true else {

@@ -41,6 +41,8 @@ public struct DerivedTopic: Row, Hashable {
     public var maskedFields: [String]?
     /// Rises before the certificate of each erasure that may have removed groups of an aggregate; nil before the first.
     public var erasureCount: Int?
+    /// Where the inputs of an aggregate began for this run, by `InputPartition.index`. The others began at zero.
+    public var firstOffsets: [Int: Int64]?
     public var createdBy, changedBy: String
     public var createdAt, changedAt: Timestamp
 

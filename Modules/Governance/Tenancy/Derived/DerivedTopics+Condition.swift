@@ -52,7 +52,9 @@ extension DerivedTopics {
                     "That is normal while it reads its input's history. Otherwise ask an operator for more lake workers.",
                 failures:
                     "The dead letters in \(derived.deadLetterTopic) have the errors. Change the query or its input, "
-                    + "and replay the input from the first failure.")
+                    + (derived.definition.aggregate == nil
+                        ? "and replay the input from the first failure."
+                        : "and replay the whole input, so that the totals count those records."))
             return FlowHealth(status.progress ?? .steady, status.outcomes, remedies)
         }
     }

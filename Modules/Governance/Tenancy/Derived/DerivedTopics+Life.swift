@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Primitives
+internal import Primitives
 
 extension DerivedTopics<Draft> {
     /// Of one tenant in one environment.
@@ -12,7 +12,7 @@ extension DerivedTopics<Draft> {
 
     /// Stores a derived topic with its application, key and topics, so that any portal can finish preparing it.
     ///
-    /// - Parameter topics: Its output and its dead letter topic.
+    /// - Parameter topics: Its `writtenTopics`.
     public mutating func create(_ derived: DerivedTopic, topics: [TopicPlan], password: String, by account: Account)
         throws -> DerivedTopic
     {
@@ -26,7 +26,11 @@ extension DerivedTopics<Draft> {
         application.declaredProgram = .derived
         put(application)
         for plan in topics {
-            _ = try draft.topics.create(plan, of: derived.tenant, in: derived.environment, by: account)
+            if plan.name == derived.stateTopic {
+                try createState(plan, of: derived, by: account)
+            } else {
+                _ = try draft.topics.create(plan, of: derived.tenant, in: derived.environment, by: account)
+            }
         }
         put(DerivedKey(id: derived.id, password: password))
         try noteSources(of: derived)
@@ -35,16 +39,20 @@ extension DerivedTopics<Draft> {
     }
 
     /// Replaces the query from the next record on. A new topic under the input's name is read from its start.
-    public mutating func edit(_ seen: DerivedTopic, to definition: DerivedDefinition, by account: Account) throws
-        -> DerivedTopic
-    {
+    ///
+    /// - Parameters:
+    ///   - restart: Set if an aggregate cannot continue with its states, and has to read its inputs again.
+    ///   - accepted: The name of the `RestartLoss` by that.
+    public mutating func edit(
+        _ seen: DerivedTopic, to definition: DerivedDefinition, startingAt restart: RunStart? = nil,
+        accepting accepted: String? = nil, by account: Account
+    ) throws -> DerivedTopic {
         var derived = try named(seen.name, of: seen.tenant, in: seen.environment, for: account, as: .developer)
         guard derived.createdAt == seen.createdAt, derived.definition == seen.definition else {
             throw TenancyRefusal.conflict(.outdated, "derived topic '\(seen.name)' was edited meanwhile: save it again")
         }
-        let input = derived.definition.input
-        guard definition.input.topic == input.topic else {
-            throw Self.refusal("has to keep its input '\(input.topic)': create another derived topic")
+        if let change = definition.forbiddenChange(from: derived.definition) {
+            throw Self.refusal("\(change): create another derived topic")
         }
         for name in derived.writtenTopics
         where try topic(name, withID: derived.writtenIDs[name], in: derived.environment)?.tenant != derived.tenant {
@@ -52,7 +60,12 @@ extension DerivedTopics<Draft> {
                 .wrongState, "topic '\(name)' was deleted or handed over, so the query cannot be edited")
         }
         _ = try changeStatus(of: derived) { $0.outcomes = nil }
-        if definition.input.topicID != input.topicID { derived.beginRun(from: nil, at: now) }
+        let hasNewInput = definition.inputs.map(\.topicID) != seen.definition.inputs.map(\.topicID)
+        if let start = restart ?? (hasNewInput ? RunStart() : nil) {
+            let loss = derived.loss(byStartingAt: start, reading: definition.inputs)
+            try requireAcceptance(accepted, of: loss, from: nil, in: derived, by: account)
+            derived.beginRun(at: start, now)
+        }
         for reading in derived.readings { delete(reading) }
         derived.definition = definition
         derived.prepareAgain()
@@ -84,21 +97,25 @@ extension DerivedTopics<Draft> {
         return revise(derived, by: account)
     }
 
-    /// Has the input processed again. The output keeps what it has.
+    /// Has the input processed again. The output keeps what it has, unless an aggregate replaces its rows.
     ///
-    /// - Parameter start: Nil for the earliest record.
+    /// - Parameter accepted: The name of an aggregate's `RestartLoss`.
     public mutating func replay(
-        _ name: String, from start: Timestamp?, of tenant: String, in environment: String, by account: Account
+        _ name: String, from start: RunStart, accepting accepted: String? = nil, of tenant: String,
+        in environment: String, by account: Account
     ) throws -> DerivedTopic {
         var derived = try named(name, of: tenant, in: environment, for: account, as: .developer)
-        if let start, start > now {
+        if let time = start.time, time > now {
             throw TenancyRefusal.invalid(field: "from", "is in the future", validValue: "earliest")
         }
-        derived.beginRun(from: start, at: now)
+        let loss = derived.loss(byStartingAt: start, reading: derived.definition.inputs)
+        try requireAcceptance(accepted, of: loss, from: start.time, in: derived, by: account)
+        derived.beginRun(at: start, now)
         return revise(derived, by: account)
     }
 
-    /// Deletes a derived topic, and starts deleting its application. Its topics stay, because others may read them.
+    /// Deletes a derived topic, and starts deleting its application and its state. Its other topics stay, because others
+    /// may read them.
     public mutating func delete(_ name: String, of tenant: String, in environment: String, by account: Account) throws
         -> ClientApplication?
     {
@@ -108,6 +125,7 @@ extension DerivedTopics<Draft> {
         if let key = try find(DerivedKey.self, derived.id) { delete(key) }
         for key in [derived.noticeKey, derived.healthNoticeKey] { try draft.notices.end(key) }
         try forgetStatuses(of: derived)
+        try removeState(of: derived, by: account)
         for retry in try retries(of: derived) { delete(retry) }
         guard var application = try find(ClientApplication.self, derived.id) else { return nil }
         application.ask(for: .removing)
@@ -119,11 +137,11 @@ extension DerivedTopics<Draft> {
     private func checkName(of derived: DerivedTopic, by account: Account) throws {
         try draft.tenant(derived.tenant, for: account, as: .developer)
         try Draft.check(name: derived.name, "name", example: "large-orders")
-        guard derived.name.utf8.count <= Self.nameLengthMax, !derived.name.hasSuffix(DerivedTopic.deadLetterSuffix)
-        else {
+        let suffixes = [DerivedTopic.deadLetterSuffix, DerivedTopic.stateSuffix]
+        guard derived.name.utf8.count <= Self.nameLengthMax, !suffixes.contains(where: derived.name.hasSuffix) else {
             throw TenancyRefusal.invalid(
                 field: "name",
-                "has to have at most \(Self.nameLengthMax) characters, and not to end in \(DerivedTopic.deadLetterSuffix)",
+                "has to have at most \(Self.nameLengthMax) characters, and not to end in \(suffixes.joined(separator: " or "))",
                 validValue: "large-orders")
         }
         guard try find(DerivedTopic.self, derived.id) == nil else {
@@ -179,9 +197,20 @@ extension DerivedTopic {
     fileprivate var readings: [DerivedReading] {
         definition.sources.map { DerivedReading(environment: environment, topic: $0.topic, application: user) }
     }
+}
 
-    fileprivate mutating func beginRun(from start: Timestamp?, at now: Timestamp) {
-        run = max(run + 1, now.rawValue)
-        self.start = start
+extension DerivedDefinition {
+    /// What an edit cannot do, because the output's records or the stored positions would lose their meaning.
+    fileprivate func forbiddenChange(from present: DerivedDefinition) -> String? {
+        guard (aggregate == nil) == (present.aggregate == nil) else {
+            return aggregate == nil ? "has to stay an aggregate" : "cannot become an aggregate"
+        }
+        let topics = present.inputs.map(\.topic)
+        guard inputs.map(\.topic) == topics else {
+            return "has to keep its input\(topics.count > 1 ? "s" : "") \(listing(topics.map { "'\($0)'" }))"
+        }
+        guard let keys = present.aggregate?.keyColumns, keys != aggregate?.keyColumns else { return nil }
+        return keys.isEmpty
+            ? "has to stay without GROUP BY" : "has to keep the columns of its key, \(keys.joined(separator: "/"))"
     }
 }

@@ -72,6 +72,12 @@ extension DerivedTopics {
                 return "Team \(derived.tenant) has no grant to read '\(topic.name)' any more. "
                     + "Request access for \(derived.user) or another of the team's applications."
             }
+            if derived.definition.aggregate != nil, derived.definition.inputs.contains(source),
+                topic.settings["cleanup.policy"]?.contains("compact") == true
+            {
+                return "Topic '\(topic.name)' is compacted now, so the totals could miss records, or count each "
+                    + "version of a row. Set its cleanup.policy back to delete."
+            }
         }
         for name in derived.writtenTopics {
             guard let topic = try topic(name, withID: derived.writtenIDs[name], in: derived.environment) else {

@@ -77,7 +77,7 @@ extension Lake<Draft> {
         put(table)
     }
 
-    private mutating func changeRetention(of table: inout LakeTable, toDays days: Int) throws {
+    mutating func changeRetention(of table: inout LakeTable, toDays days: Int) throws {
         // The head's new version ends a commit that a worker has begun under the former retention.
         if table.retentionDays != nil, let head = try find(LakeHead.self, table.uuid) { try store(head) }
         table.retentionDays = days == 0 ? nil : days

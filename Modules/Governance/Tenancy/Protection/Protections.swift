@@ -220,6 +220,7 @@ extension Protections<Draft> {
     /// The notice names no field, because not every user of a topic may see its schemas.
     mutating func put(_ topic: OwnedTopic, after old: OwnedTopic) throws {
         put(topic)
+        try draft.derived.passTiering(of: topic, after: old)
         let added = FieldMask.additions(in: topic.maskedFields, to: old.maskedFields)
         guard !added.isEmpty else { return }
         try draft.grants.mask(readGrants(of: topic.name, in: topic.environment), forNew: added, of: topic)

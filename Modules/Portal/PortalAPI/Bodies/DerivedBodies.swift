@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import FoundationEssentials
+internal import Primitives
 package import Tenancy
 package import Text
 
@@ -22,8 +23,6 @@ package struct NewDerivedTopic: APIBody {
     package var keep: String?
     /// Declares that an aggregate's totals of personal data are about no person, so that erasures leave them.
     package var anonymous: Bool?
-    /// Only for the check of an edit, which has the same field.
-    package var acceptLoss: String?
 
     package init(name: String, query: String, key: String? = nil) {
         self.name = name
@@ -35,7 +34,6 @@ package struct NewDerivedTopic: APIBody {
         self.init(name: name, query: edit.query, key: edit.key)
         keep = edit.keep
         anonymous = edit.anonymous
-        acceptLoss = edit.acceptLoss
     }
 
     package static let example = NewDerivedTopic(name: "large-orders", .example)
@@ -143,6 +141,16 @@ package struct DerivedAggregateView: Codable, Hashable, Sendable {
     /// The rows of the input that came after their group had expired.
     package var skippedRows: Int64?
 
+    /// `keepMilliseconds` as a request spells it.
+    package var keep: String? {
+        guard let milliseconds = keepMilliseconds else { return nil }
+        let units = [
+            (Milliseconds.day, "d"), (Milliseconds.hour, "h"), (Milliseconds.minute, "min"), (Milliseconds.second, "s"),
+        ]
+        let (length, unit) = units.first { milliseconds.isMultiple(of: $0.0) } ?? (1, "ms")
+        return "\(milliseconds / length)\(unit)"
+    }
+
     /// Nil for a query that treats each record by itself.
     package init?(_ definition: DerivedDefinition) {
         guard let aggregate = definition.aggregate else { return nil }
@@ -181,6 +189,8 @@ package struct DerivedCheck: APIBody {
     package var schema: String
     /// What its author has to know before saving it; absent if there is nothing to tell.
     package var warnings: [String]?
+    /// What an aggregate would lose by starting over. The edit has to accept it by its name.
+    package var loss: RecordLossView?
 
     package init(input: String, lookups: [String], columns: [DerivedColumnView], schema: String) {
         self.input = input
@@ -194,6 +204,7 @@ package struct DerivedCheck: APIBody {
             input: "shop.orders", lookups: ["crm.customers_current"], columns: [.example],
             schema: #"{"type":"record",…}"#)
         check.aggregate = .example
+        check.loss = DerivedTopicView.example.loss
         check.warnings = ["The query computes on encrypted fields, and sees only their ciphertext: shop.orders.card."]
         return check
     }
@@ -214,6 +225,9 @@ package struct DerivedPreview: APIBody {
             self.offset = offset
             self.error = error
         }
+
+        /// `partition 0, offset 17`, for a sentence.
+        package var place: String { (topic.map { "\($0), " } ?? "") + "partition \(partition), offset \(offset)" }
     }
 
     /// Without the rows, whose long integers and decimals a coder would round.
@@ -248,6 +262,9 @@ package struct DerivedPreview: APIBody {
         self.failures = failures
         self.warnings = warnings
     }
+
+    /// The topics that were tried, for a sentence.
+    package var inputNames: String { (aggregate?.inputs ?? [input]).joined(separator: ", ") }
 
     package func json() throws -> Data {
         let rest = try JSONValue(parsing: JSONEncoder().encode(self)).withSortedMembers

@@ -24,11 +24,13 @@ package enum DerivedEndpoints {
     package static let resume = Endpoint<NoContent, DerivedTopicView>(
         .post(retry: .resumed), "\(path)/resume", "Resume a derived topic", .developer, query: [.environment])
     package static let replay = Endpoint<DerivedReplay, DerivedTopicView>(
-        .post(retry: .resumed), "\(path)/replay", "Process the input again, and append the rows to the output",
+        .post(retry: .resumed), "\(path)/replay",
+        "Process the input again. An aggregate replaces its rows, and any other query appends",
         .developer, query: [.environment])
     package static let acceptLoss = Endpoint<LossAcceptance, DerivedTopicView>(
         .post(retry: .resumed), "\(path)/accept-loss", "Let a query continue without the input that was deleted unread",
         .admin, query: [.environment])
     package static let delete = Endpoint<NoContent, NoContent>(
-        .delete, path, "Delete a derived topic's query and application. Its topics stay", .admin, query: [.environment])
+        .delete, path, "Delete a derived topic's query, application and state. Its output and dead letters stay",
+        .admin, query: [.environment])
 }

@@ -99,7 +99,7 @@ final class Teams {
         case 0: try delete(derived)
         case 1...2:
             note("replays", of: derived)
-            try site.decide { try $0.derived.replay(name, from: nil, of: tenant, in: environment, by: admin) }
+            try site.decide { try $0.derived.replay(name, from: RunStart(), of: tenant, in: environment, by: admin) }
         case 3...4:
             note(derived.isPaused ? "resumptions" : "pauses", of: derived)
             try site.decide {

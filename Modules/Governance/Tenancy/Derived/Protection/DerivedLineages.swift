@@ -217,17 +217,20 @@ extension DerivedLineages<Draft> {
 
     /// Pauses a derived topic whose cluster has another life. Links and snapshots copy the offsets and the output at
     /// different moments, so only its team can choose between missing records and repeated ones.
+    ///
+    /// An aggregate goes on. Its offsets are in its state, and its worker compares all rows with the output.
     public mutating func pause(_ id: String, unlessIn life: String) throws {
         guard var lineage = try find(DerivedLineage.self, id), lineage.life != life,
             var derived = try find(DerivedTopic.self, id)
         else { return }
         lineage.life = life
         put(lineage)
-        derived.isPaused = true
+        if derived.definition.aggregate == nil { derived.isPaused = true }
         derived.revision += 1
         // The new cluster may lack its key and its schema.
         derived.prepareAgain()
         put(derived)
+        guard derived.definition.aggregate == nil else { return }
         try draft.notices.announce(
             Notice(
                 .derivedStopped, key: "derived/recovered/\(id)", to: .admins(of: derived.tenant), about: derived.topic,

@@ -91,7 +91,7 @@ extension Connectors {
         if wasAtHand, application.program.isWorker, try connector(of: application) == nil { return true }
         // A source connector stores only offsets.
         return try all(WorkerTopic.self, where: "tenant", is: worker.tenant).contains {
-            try $0.environment == worker.environment && $0.users.contains(user)
+            try $0.isOfConnect && $0.environment == worker.environment && $0.users.contains(user)
                 && $0.name != WorkerTopic.Store.offset.topic(of: user) && find(OwnedTopic.self, $0.id) != nil
         }
     }

@@ -19,7 +19,7 @@ extension Connectors {
     public func storageTopics(in environment: String) throws -> [WorkerStorage: [String]] {
         var topics: [WorkerStorage: [String]] = [:]
         for row in try all(WorkerTopic.self, where: "environment", is: environment) where row.state != .removing {
-            guard let user = row.users.first, row.name != WorkerTopic.Store.offset.topic(of: user),
+            guard row.isOfConnect, let user = row.users.first, row.name != WorkerTopic.Store.offset.topic(of: user),
                 let topic = try find(OwnedTopic.self, row.id), !topic.tenant.isEmpty,
                 // A copy has the connectors of another cluster, or of another time.
                 try find(TopicMirror.self, row.id) == nil, UnmirroredTopic.origin(of: row.name) == nil,

@@ -30,6 +30,7 @@ extension BoundQuery {
         }
         output.partitionCount = 1
         output.settings = Self.groupSettings
+        output.settings[KeepForEver.tierSetting] = inherited[KeepForEver.tierSetting]
         var state = output
         state.name = stateTopic
         state.description = "The groups of \(derived.topic), as its query keeps them."

@@ -6,8 +6,6 @@ internal import Primitives
 internal import Tenancy
 
 extension DerivedAggregate {
-    private static let keepMillisecondsMin: Int64 = 1_000
-
     /// Nil for a query that treats each record by itself. An edit keeps the choices that it does not name.
     init?(_ analysis: DerivedAnalysis, for request: DerivedPlanner.Request) throws(TenancyRefusal) {
         let present = request.present?.definition.aggregate
@@ -29,14 +27,32 @@ extension DerivedAggregate {
         self.init(keyColumns: keys.map(\.name), partialText: analysis.tracedText, stateTypes: aggregate.stateTypes)
         isAnonymous = request.anonymous ?? present?.isAnonymous ?? false
         guard let keep else { return }
-        guard let time = keys.first(where: { $0.typeName == "DATE" || $0.typeName.hasPrefix("TIMESTAMP") }) else {
+        expiry = Expiry(column: try Self.time(among: keys, keptFor: keep).name, milliseconds: keep)
+    }
+
+    /// The column that tells when a group expires.
+    private static func time(among keys: [DerivedColumn], keptFor milliseconds: Int64) throws(TenancyRefusal)
+        -> DerivedColumn
+    {
+        let times = keys.filter { $0.typeName == "DATE" || $0.typeName.hasPrefix("TIMESTAMP") }
+        guard let time = times.first else {
             throw .invalid(
                 field: "keep",
                 "needs a DATE or a TIMESTAMP among the groups, which tells when a group expires. Group by a time too, "
                     + "such as time_bucket(INTERVAL 1 DAY, _timestamp), or keep the groups forever",
                 validValue: DerivedAggregateView.forever)
         }
-        expiry = Expiry(column: time.name, milliseconds: keep)
+        guard times.count == 1 else {
+            throw .invalid(
+                field: "keep",
+                "could go by \(times.map { "'\($0.name)'" }.joined(separator: " or ")). Cast all but one of these to "
+                    + "VARCHAR", validValue: "")
+        }
+        guard time.typeName != "DATE" || milliseconds >= Milliseconds.day else {
+            throw .invalid(
+                field: "keep", "has to be at least a day, or today's '\(time.name)' would expire", validValue: "30d")
+        }
+        return time
     }
 
     /// - Returns: Nil if groups never expire.
@@ -46,7 +62,7 @@ extension DerivedAggregate {
         do { milliseconds = try DurationText.read(text) } catch {
             throw .invalid(field: "keep", "\(error)", validValue: "30d")
         }
-        guard milliseconds >= keepMillisecondsMin else {
+        guard milliseconds >= Milliseconds.second else {
             throw .invalid(field: "keep", "has to be at least a second, or forever", validValue: "30d")
         }
         return milliseconds

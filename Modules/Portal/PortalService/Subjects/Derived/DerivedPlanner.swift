@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
+internal import AdminProtocol
 internal import Derivation
 internal import DerivedProtection
 internal import DuckDBProcess
@@ -26,18 +28,6 @@ struct BoundQuery: Sendable {
     let unspelledNames: UnspelledNames
 
     var input: BoundInput { inputs[0] }
-}
-
-struct BoundInput: Sendable {
-    let named: NamedSource
-    let live: LiveTopic
-    let sample: InputSample
-    let source: StreamSource
-    /// The types that its table declares.
-    let columnTypes: [String: String]?
-
-    /// The records that its columns have to hold.
-    var evidence: [InputBatches] { sample.outgrown + sample.parts }
 }
 
 /// Finds out what a query reads and gives, for a preview, a new derived topic or an edit.
@@ -123,13 +113,17 @@ struct DerivedPlanner: SubjectService {
         let (named, states) = try await sources(query.tables, for: request)
         let streams = try Self.ordered(query.streams(isLookup: states.contains), named, for: request)
         guard streams.count <= inputCountMax, states.count <= Self.lookupCountMax else { throw tooMany }
+        if query.isAggregate { try await Self.requireAggregates(in: request.cluster) }
         var inputs: [BoundInput] = []
         var schemas: [TableName: IcebergSchema] = [:]
         for (place, stream) in streams.enumerated() {
             guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
             let input = try await input(streamed, at: place, isAggregated: query.isAggregate, for: request)
             inputs.append(input)
-            schemas[stream] = try await input.source.columns(sampling: input.evidence)
+            let saved = request.present?.definition.aggregatedInput(withID: streamed.topic.topicID)
+            let columns = try await input.columns(holding: saved.map { try IcebergSchema(text: $0.schema) })
+            if query.isAggregate { try input.requireEvents(with: columns, namedInSQL: stream.description) }
+            schemas[stream] = columns
         }
         let lookups = try await sqlService.states(
             query.tables.filter(states.contains), during: slot, in: request.cluster, for: request.account)
@@ -157,6 +151,7 @@ struct DerivedPlanner: SubjectService {
             try budget.require()
             return found
         }
+        if query.isAggregate { try ciphertext.requireNoneUsed() }
         let present = request.present?.definition
         let format = try format(after: present, reading: inputs, passing: ciphertext)
         let plan = try DerivationPlan(analysis, schemas: schemas, key: key, format: format, present: present?.schema)
@@ -188,6 +183,13 @@ struct DerivedPlanner: SubjectService {
         return BoundQuery(
             definition: definition, analysis: analysis, protection: protection, plan: plan, inputs: inputs,
             lookups: lookups, unspelledNames: UnspelledNames(in: definition, reading: schemas.values))
+    }
+
+    private static func requireAggregates(in cluster: ClusterEnvironment) async throws {
+        guard try await !cluster.admin.clusterInfo().supports(.derivedAggregates) else { return }
+        let level = MetadataFeature.derivedAggregates.level
+        throw TenancyRefusal.conflict(
+            .notConfigured, "an aggregate needs metadata level \(level): run 'myelin cluster upgrade --finalize'")
     }
 
     /// An edit keeps the order of the inputs under any of their names, because positions are stored by that order.
@@ -315,5 +317,11 @@ struct DerivedPlanner: SubjectService {
             TenancyRefusal.invalid(field: "query", "cannot be run: \(error)", validValue: "")
         default: error
         }
+    }
+}
+
+extension DerivedDefinition {
+    fileprivate func aggregatedInput(withID id: TopicID?) -> DerivedSource? {
+        aggregate == nil ? nil : inputs.first { $0.topicID == id }
     }
 }

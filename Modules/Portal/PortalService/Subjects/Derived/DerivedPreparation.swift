@@ -9,6 +9,7 @@ internal import Tenancy
 struct DerivedPreparation {
     let provisioner: Provisioner
     let protection: DerivedProtectionService
+    let lakeService: LakeService
     let cluster: ClusterEnvironment
 
     private var store: TenancyStore { provisioner.store }
@@ -23,6 +24,9 @@ struct DerivedPreparation {
             let schemaID = try await registerSchema(of: derived)
             try await InheritedKeySchemas(cluster: cluster).give(to: derived)
             try await admit(derived)
+            if derived.definition.aggregate != nil, let lake = lakeService.access {
+                try await store.changeIfNeeded { try $0.derived.offerTable(for: derived, inRegion: lake.region) }
+            }
             try await store.change { try $0.derived.confirm(derived, schemaID: schemaID) }
         } catch {
             try Task.checkCancellation()
@@ -33,6 +37,12 @@ struct DerivedPreparation {
     }
 
     private func createTopics(of derived: DerivedTopic) async throws {
+        // The team's other applications are shut out before the topic exists.
+        if let name = derived.stateTopic,
+            let reservation = try await store.read({ try $0.workers.storage(name, in: cluster.name) })
+        {
+            try await provisioner.settle(reservation)
+        }
         for name in derived.writtenTopics {
             let topic = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(cluster.name, name)) }
             guard let topic else { throw TenancyRefusal.notFound("topic", name: name) }

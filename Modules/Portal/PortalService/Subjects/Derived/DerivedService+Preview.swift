@@ -29,18 +29,14 @@ extension DerivedService {
             cluster: try self.environment(environment), account: account, anonymous: trial.anonymous)
         return try await planner.binding(request) { bound, slot in
             await audit(bound.definition, request, from: host)
-            let slice = try await run(bound, for: request, during: slot)
+            let outcome = try await run(bound, for: request, during: slot)
             // The bill for the lookups is no change that the audit log has to name.
             RequestTrail.note { $0.rows = [] }
             try await requireUnchanged(bound, for: request)
-            let records = slice.records.suffix(limit)
             return DerivedPreview(
-                DerivedCheck(bound), records: slice.inputCount,
-                rows: records.map(bound.cells),
-                isCut: records.count < slice.records.count,
-                failures: slice.failures.prefix(Self.failureCountMax).map {
-                    .init(partition: $0.origin.partition, offset: $0.origin.record.offset.rawValue, error: $0.reason)
-                }, warnings: warnings(about: slice, of: bound) + bound.protection.warnings)
+                DerivedCheck(bound), records: outcome.inputCount, rows: outcome.rows.suffix(limit).map(bound.cells),
+                isCut: limit < outcome.rows.count, failures: Array(outcome.failures.prefix(Self.failureCountMax)),
+                warnings: warnings(about: outcome, of: bound) + bound.protection.warnings)
         }
     }
 
@@ -55,22 +51,24 @@ extension DerivedService {
     }
 
     private func run(_ bound: BoundQuery, for request: DerivedPlanner.Request, during slot: QuerySlot) async throws
-        -> DerivedSlice
+        -> PreviewOutcome
     {
         let loan = TableCache.Loan()
         defer { loan.end() }
         var limits = DerivationLimits()
         limits.memoryBytes = slot.memoryBytes
         limits.outputByteCountMax = Self.previewByteCountMax
-        limits.turn = min(clock.duration(of: .trial), (slot.end - clock.uptime) / 2)
+        limits.turn = min(clock.duration(of: .trial), (slot.end - clock.uptime) / (2 * bound.inputs.count))
+        let folder = try planner.lakeService.requireAccess().dataDirectory
         let engine = DerivationEngine(
-            bound.plan, sources: bound.inputs.map(\.source), schemaID: 0, duckDB: slot.duckDB,
-            folder: try planner.lakeService.requireAccess().dataDirectory, limits: limits)
+            bound.plan, sources: bound.inputs.map(\.source), schemaID: 0, duckDB: slot.duckDB, folder: folder,
+            limits: limits)
+        let groups = GroupProcess(bound.plan, schemaID: 0, duckDB: slot.duckDB, folder: folder, limits: limits)
         let lent = try await bound.lookups.lend(by: QueryPlan(), for: loan)
         await bound.lookups.meter(lent)
         await engine.setLookups(lent.tables)
         return try await firstToEnd {
-            try await engine.run(bound.input.sample.parts)
+            try await PreviewOutcome(of: bound, by: engine, groups)
         } _: {
             try await clock.sleep(for: slot.end - clock.uptime)
             throw DuckDBFault.timedOut
@@ -89,26 +87,64 @@ extension DerivedService {
         try await bound.lookups.requireUnchanged()
     }
 
-    private func warnings(about slice: DerivedSlice, of bound: BoundQuery) -> [String] {
+    private func warnings(about outcome: PreviewOutcome, of bound: BoundQuery) -> [String] {
         let input = bound.input
         var warnings = bound.unspelledNames.warning.map { [$0] } ?? []
         warnings += (bound.definition.encryption?.warnings ?? []) + bound.lookups.warnings
-        if !input.named.isMasked, !input.named.topic.maskedFields.isEmpty {
+        if bound.definition.aggregate != nil {
+            warnings.append("The preview totals only recent records. The derived topic totals its whole input.")
+        } else if !input.named.isMasked, !input.named.topic.maskedFields.isEmpty {
             warnings.append("The preview reads masked fields as blanks. The derived topic reads their values.")
         }
-        if input.sample.hasGaps { warnings.append("The preview leaves out records that could not be masked.") }
-        if slice.isCut { warnings.append("The preview has reached its limits before it had tried all recent records.") }
-        if slice.failures.count > Self.failureCountMax {
-            warnings.append("\(slice.failures.count) of \(slice.inputCount) records would become dead letters.")
+        if bound.inputs.contains(where: \.sample.hasGaps) {
+            warnings.append("The preview leaves out records that could not be masked.")
+        }
+        if outcome.isCut {
+            warnings.append("The preview has reached its limits before it had tried all recent records.")
+        }
+        if outcome.failures.count > Self.failureCountMax {
+            warnings.append("\(outcome.failures.count) of \(outcome.inputCount) records would become dead letters.")
         }
         return warnings
     }
 }
 
+/// What a query makes of the sampled records.
+private struct PreviewOutcome: Sendable {
+    /// The values of the output's records. Those of an aggregate are sorted by key.
+    var rows: [SharedBytes] = []
+    var failures: [DerivedPreview.Failure] = []
+    var inputCount = 0
+    var isCut = false
+
+    init(of bound: BoundQuery, by engine: DerivationEngine, _ groups: GroupProcess) async throws {
+        var partials: [[UInt8]] = []
+        for (place, input) in bound.inputs.enumerated() {
+            let slice = try await engine.run(input.sample.parts, ofStream: place)
+            let topic = bound.inputs.count > 1 ? input.named.topic.name : nil
+            rows += slice.records.map(\.value)
+            partials += slice.partialGroups
+            failures += slice.failures.map {
+                .init(
+                    topic: topic, partition: $0.origin.partition, offset: $0.origin.record.offset.rawValue,
+                    error: $0.reason)
+            }
+            inputCount += slice.inputCount
+            isCut = isCut || slice.isCut
+        }
+        guard bound.definition.aggregate != nil else { return }
+        // The turn has the memory for one process.
+        await engine.rest()
+        let table = try GroupTable()
+        _ = try await table.add([groups.initialGroups()] + partials, after: nil, publishes: false, by: groups)
+        while await table.isStale { rows += try await table.publish(by: groups).rows.compactMap(\.value) }
+    }
+}
+
 extension BoundQuery {
     /// A masked column was computed from blanks, which must not pass for its values.
-    fileprivate func cells(of record: DerivedRecord) -> [JSONValue] {
-        let row = plan.row(of: record)
+    fileprivate func cells(of value: SharedBytes) -> [JSONValue] {
+        let row = plan.row(of: value)
         return definition.columns.map { protection.maskedColumns.contains($0.name) ? "•••" : row[$0.name] ?? .null }
     }
 }

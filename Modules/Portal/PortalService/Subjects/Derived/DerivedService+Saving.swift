@@ -18,7 +18,7 @@ extension DerivedService {
         let request = try request(for: new, of: tenant, in: environment, by: account)
         let bound = try await planner.bind(request)
         try await tenantService.claimName(of: tenant, in: request.cluster, by: account)
-        let decision = try await creation(of: bound, request)
+        let decision = try await creation(of: bound, request).decision
         let notes = try await keepLookups(of: bound, request)
         var view = try await prepared(store.change(decision))
         view.warnings += notes
@@ -35,7 +35,8 @@ extension DerivedService {
         }
         request.present = present
         let bound = try await planner.bind(request)
-        let decision = try await change(of: present, to: bound, request)
+        let restart = try await restart(of: present, as: bound, in: request.cluster)
+        let decision = try await change(of: present, to: bound, from: restart, accepting: edit.acceptLoss, request)
         // This comes first, so that the present query keeps running if the readers of a product are owed notice.
         if bound.definition.hasSchema {
             _ = try await ChangeTerms.suspended {
@@ -45,7 +46,10 @@ extension DerivedService {
         }
         let notes = try await keepLookups(of: bound, request)
         var view = try await prepared(store.change(decision))
-        view.warnings += notes
+        view.warnings += notes + bound.definition.notes(after: present.definition)
+        if let restart {
+            Self.noteAcceptance(of: present.loss(byStartingAt: restart, reading: bound.definition.inputs))
+        }
         return view
     }
 
@@ -59,16 +63,34 @@ extension DerivedService {
             try $0.derived.named(new.name, of: tenant, in: cluster.name)
         }
         let bound = try await planner.bind(request)
-        if let present = request.present {
-            _ = try await change(of: present, to: bound, request)
-        } else {
-            _ = try await creation(of: bound, request)
+        guard let present = request.present else {
+            return DerivedCheck(bound, notes: try await creation(of: bound, request).derived.startWarnings)
         }
-        return DerivedCheck(bound)
+        let restart = try await restart(of: present, as: bound, in: request.cluster)
+        let loss = restart.flatMap { present.loss(byStartingAt: $0, reading: bound.definition.inputs) }
+        _ = try await change(of: present, to: bound, from: restart, accepting: loss?.name, request)
+        var check = DerivedCheck(bound, notes: bound.definition.notes(after: present.definition))
+        check.loss = loss.map { RecordLossView(name: $0.name, problem: $0.problem) }
+        return check
+    }
+
+    /// Writes an accepted loss to the audit log.
+    static func noteAcceptance(of loss: RestartLoss?) {
+        if let loss { RequestTrail.note { $0.fields.insert("accepted the loss \(loss.name): \(loss.problem)", at: 0) } }
+    }
+
+    /// Nil unless the edit makes an aggregate read its inputs again.
+    private func restart(of present: DerivedTopic, as bound: BoundQuery, in cluster: ClusterEnvironment) async throws
+        -> RunStart?
+    {
+        guard bound.definition.needsNewRun(after: present.definition) else { return nil }
+        return try await RunStart(of: bound.definition, writing: present.topic, from: nil, in: cluster)
     }
 
     func preparation(in cluster: ClusterEnvironment) -> DerivedPreparation {
-        DerivedPreparation(provisioner: provisioner, protection: planner.derivedProtection, cluster: cluster)
+        DerivedPreparation(
+            provisioner: provisioner, protection: planner.derivedProtection, lakeService: planner.lakeService,
+            cluster: cluster)
     }
 
     private func request(for new: NewDerivedTopic, of tenant: String, in environment: String?, by account: Account)
@@ -103,7 +125,7 @@ extension DerivedService {
 
     /// The decision that creates a derived topic, once the rows and the cluster have allowed it in a trial.
     private func creation(of bound: BoundQuery, _ request: DerivedPlanner.Request) async throws
-        -> ChangeTerms.Decision<DerivedTopic>
+        -> (decision: ChangeTerms.Decision<DerivedTopic>, derived: DerivedTopic)
     {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
@@ -112,12 +134,13 @@ extension DerivedService {
         try bound.requireOwnOrKeptLookups(of: request.tenant)
         let cluster = request.cluster
         try await cluster.identities.requirePasswords("the worker of a derived topic can log in only with a key")
-        let derived = DerivedTopic(
+        var derived = DerivedTopic(
             String(request.output.trimmingPrefix("\(request.tenant).")), of: request.tenant, in: cluster.name,
             bound.definition, by: request.account.email, at: clock.now)
+        derived.begin(at: try await RunStart(of: bound.definition, writing: derived.topic, from: nil, in: cluster))
         let password = Secret.random(count: 32)
         func decision(with topics: [TopicPlan]) -> ChangeTerms.Decision<DerivedTopic> {
-            { draft in
+            { [derived] draft in
                 let created = try draft.derived.create(derived, topics: topics, password: password, by: request.account)
                 try draft.derivedLineage.setAsideLineage(of: created.topic, in: created.environment)
                 try draft.derivedLineage.record(bound.protection.lineage, of: created)
@@ -133,20 +156,22 @@ extension DerivedService {
             plans[index].settings.merge(topics[index].settings.filter { asked.settings[$0.key] != $0.value }) { $1 }
         }
         try await cluster.requireRoom(for: topics)
-        return decision(with: plans)
+        return (decision(with: plans), derived)
     }
 
     /// The same for an edit, whose schema the output's subject has to allow too.
-    private func change(of present: DerivedTopic, to bound: BoundQuery, _ request: DerivedPlanner.Request) async throws
-        -> ChangeTerms.Decision<DerivedTopic>
-    {
+    private func change(
+        of present: DerivedTopic, to bound: BoundQuery, from restart: RunStart?, accepting loss: String?,
+        _ request: DerivedPlanner.Request
+    ) async throws -> ChangeTerms.Decision<DerivedTopic> {
         try bound.unspelledNames.requireNoneNested()
         try bound.requireKeyForDeletions()
         try bound.requireUnmatchedFound()
         try bound.protection.requireErasableOrAnonymous()
         try bound.requireOwnOrKeptLookups(of: request.tenant)
         let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
-            let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)
+            let edited = try draft.derived.edit(
+                present, to: bound.definition, startingAt: restart, accepting: loss, by: request.account)
             if let output = try draft.find(OwnedTopic.self, edited.id) {
                 try bound.unspelledNames.requireNoneNew(since: present.definition, in: output)
             }

@@ -78,10 +78,23 @@ package struct DerivedService: SubjectService {
     package func replay(
         _ name: String, _ replay: DerivedReplay, of tenant: String, in environment: String?, by account: Account
     ) async throws -> DerivedTopicView {
-        let environment = try self.environment(environment).name
-        let start = try start(of: replay)
-        return try await view(
-            of: store.change { try $0.derived.replay(name, from: start, of: tenant, in: environment, by: account) })
+        let cluster = try self.environment(environment)
+        let time = try start(of: replay)
+        let present = try await store.read { rows in
+            let derived = try rows.derived.named(name, of: tenant, in: cluster.name, for: account, as: .developer)
+            guard derived.definition.aggregate != nil,
+                let obstacle = try rows.derived.obstacle(to: derived, at: rows.now)
+            else { return derived }
+            // Without a grant, the team must not learn the offsets and erasures of an input.
+            throw TenancyRefusal.conflict(.wrongState, "the query cannot read its input again. \(obstacle.dropLast())")
+        }
+        let start = try await RunStart(of: present.definition, writing: present.topic, from: time, in: cluster)
+        let derived = try await store.change {
+            try $0.derived.replay(
+                name, from: start, accepting: replay.acceptLoss, of: tenant, in: cluster.name, by: account)
+        }
+        Self.noteAcceptance(of: present.loss(byStartingAt: start, reading: present.definition.inputs))
+        return try await view(of: derived)
     }
 
     package func acceptLoss(
@@ -96,10 +109,15 @@ package struct DerivedService: SubjectService {
 
     package func delete(_ name: String, of tenant: String, in environment: String?, by account: Account) async throws {
         let environment = try await context.environmentName(environment)
-        let application = try await store.change {
-            try $0.derived.delete(name, of: tenant, in: environment, by: account)
+        let (application, state) = try await store.change { draft in
+            let stateTopic = try draft.derived.named(name, of: tenant, in: environment)?.stateTopic
+            let application = try draft.derived.delete(name, of: tenant, in: environment, by: account)
+            return (
+                application, try stateTopic.flatMap { try draft.find(OwnedTopic.self, OwnedTopic.id(environment, $0)) }
+            )
         }
         if let application { try await provisioner.settle(application) }
+        if let state { try await provisioner.settle(state) }
     }
 
     /// As it is stored now, with the lag that the cluster tells.
@@ -132,13 +150,11 @@ package struct DerivedService: SubjectService {
             let cluster = environments.first { $0.name == view.environment }
             // After a replay, the group has the offsets of the former run until a worker begins.
             if !status.begunPartitions.isEmpty, let group = await cluster?.groups.memory.group(view.group),
-                !group.isStale
+                !group.isStale, case let inputs = group.topics.filter({ view.inputs.contains($0.name) }),
+                inputs.count == view.inputs.count
             {
-                let inputs = view.inputs.compactMap { name in group.topics.first { $0.name == name } }
-                let lags = inputs.compactMap(\.lag)
-                let ages = inputs.compactMap(\.lagMilliseconds)
-                view.lag = lags.count == view.inputs.count ? lags.clampedSum() : nil
-                view.lagMilliseconds = ages.count == view.inputs.count ? ages.max() : nil
+                view.lag = inputs.clampedSum(\.lag)
+                view.lagMilliseconds = inputs.compactMap(\.lagMilliseconds).max()
             }
             if let usage = usageService.recentUsage {
                 let storage = view.writtenTopics.map {

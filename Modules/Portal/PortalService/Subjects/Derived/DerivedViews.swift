@@ -20,7 +20,7 @@ extension DerivedTopicView {
             aggregate?.skippedRows = groups.skippedRowCount
         }
         loss = condition.loss.map { RecordLossView(name: $0.name, problem: $0.problem) }
-        warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
+        warnings = try derived.startWarnings + condition.warnings + rows.derivedLineage.warnings(of: derived)
         warnings += try rows.derived.lookupWarnings(of: derived)
         warnings += try InheritedSettings.warnings(of: derived, in: rows)
         warnings += derived.definition.encryption?.warnings ?? []
@@ -28,14 +28,15 @@ extension DerivedTopicView {
 }
 
 extension DerivedCheck {
-    init(_ bound: BoundQuery) {
+    init(_ bound: BoundQuery, notes: [String] = []) {
         let definition = bound.definition
         self.init(
             input: definition.input.topic, lookups: definition.lookups.map(\.table),
             columns: definition.columnViews(bound.protection.lineage, masked: bound.protection.maskedColumns),
             schema: definition.schema)
         aggregate = DerivedAggregateView(definition)
-        warnings = definition.encryption.flatMap { $0.warnings.isEmpty ? nil : $0.warnings }
+        let all = notes + (definition.encryption?.warnings ?? [])
+        warnings = all.isEmpty ? nil : all
     }
 }
 

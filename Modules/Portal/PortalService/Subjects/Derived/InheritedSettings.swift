@@ -21,6 +21,8 @@ enum InheritedSettings {
         for name in [timeSetting, futureSetting] where settings[name] != nil {
             settings[name] = largest(name, among: inputs)
         }
+        let tier = KeepForEver.tierSetting
+        if inputs.contains(where: { $0.overrides[tier]?.lowercased() == "true" }) { settings[tier] = "true" }
         // A compacted input keeps records of any age.
         if inputs.contains(where: { $0.retentionMilliseconds == nil }) { settings[timeSetting] = "-1" }
         return settings

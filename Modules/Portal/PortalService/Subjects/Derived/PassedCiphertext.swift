@@ -33,6 +33,8 @@ struct PassedCiphertext {
     private var ruleSet = RuleSet()
     private var columns: Set<String> = []
     private var warnings: [String] = []
+    /// The encrypted fields that the query reads.
+    private var usedFields: Set<String> = []
 
     /// - Parameter topics: The topic of each table that the query reads.
     init(
@@ -65,6 +67,7 @@ struct PassedCiphertext {
             about: used, "The query computes on encrypted fields, and sees only their ciphertext",
             remedy: "It cannot compare them with clear values, and what it makes of them cannot be decrypted.")
         columns = Set(copies.map { $0.path[0] })
+        usedFields = Set((used + copies.map(\.path)).map { $0.joined(separator: ".") })
         addRules(for: copies, registry, topics: Set(topics.values))
         for (table, all) in versions.sorted(by: { "\($0.key)" < "\($1.key)" })
         where all.last?.encrypted?.encryptsPayload == true {
@@ -76,6 +79,14 @@ struct PassedCiphertext {
     var encryption: DerivedDefinition.Encryption? {
         guard !columns.isEmpty || !warnings.isEmpty else { return nil }
         return .init(columns: columns.sorted(), ruleSet: ruleSet.json.text, warnings: warnings)
+    }
+
+    /// Equal values can have different ciphertexts, so the groups and totals of an aggregate would be wrong.
+    func requireNoneUsed() throws(DerivedRefusal) {
+        guard !usedFields.isEmpty else { return }
+        throw .invalid(
+            "an aggregate would see only the ciphertext of \(usedFields.sorted().listed(atMost: 10)). Leave encrypted "
+                + "fields out, or compute the totals in a consumer that has their key")
     }
 
     private mutating func addRules(for copies: [Copy], _ registry: RegistryImage, topics: Set<String>) {

@@ -97,8 +97,10 @@ extension GroupService {
             throw TenancyRefusal.forbidden(needs: owner ?? "a platform administrator, since nobody owns the group")
         }
         if let derived = try await derivedTopic(of: group) {
+            let use = derived.definition.aggregate == nil ? "" : ", and only shows its progress"
             throw TenancyRefusal.conflict(
-                .inUse, "the group '\(name)' belongs to the derived topic '\(derived.name)': replay or delete that")
+                .inUse,
+                "the group '\(name)' belongs to the derived topic '\(derived.name)'\(use): replay or delete that")
         }
         try await store.read { try $0.checkWithFeatures(.editGroup(name, environment: group.status.environment)) }
         return group.status

@@ -43,12 +43,12 @@ package struct PrivacyExport: SubjectService {
         }
     }
 
-    /// The line that stands for records in a worker's storage topic; nil for any other place.
+    /// The line that stands for records in a Connect worker's storage topic; nil for any other place.
     private func withholding(_ finds: PrivacyFinds, of place: PrivacyPlace) async throws -> [UInt8]? {
         let storage = try await store.read {
             try $0.workers.storage(behind: place.tableOf ?? place.topic, in: place.environment)
         }
-        guard let storage else { return nil }
+        guard let storage, storage.isOfConnect else { return nil }
         let line: JSONValue = [
             "environment": .string(place.environment), "topic": .string(place.topic),
             "partition": .number("\(finds.partition)"), "withheld": .string(storage.reason),

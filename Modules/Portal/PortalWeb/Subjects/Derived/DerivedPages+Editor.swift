@@ -37,7 +37,8 @@ extension DerivedPages {
         do {
             guard visit.isPreview else { return try await save(editor, in: team, visit) }
             let trial = DerivedTrial(
-                query: visit.values["query"], key: visit.values.filled("key"), limit: Self.previewRowCount)
+                query: visit.values["query"], key: visit.values.filled("key"), limit: Self.previewRowCount,
+                anonymous: visit.values.filled("anonymous") != nil)
             editor.preview = try await service.derived.preview(
                 trial, of: team, in: editor.environment, by: visit.account, from: visit.host)
         } catch let denial as TableDenied {
@@ -51,6 +52,9 @@ extension DerivedPages {
                 let script = href(FlinkPath.script(of: team), in: editor.environment)
                     .with("query", query.utf8.count <= Self.linkedByteCountMax ? query : nil)
                 editor.advice = Callout(Words.sentence(reason), .warning, link: PageLink("Get a Flink script", script))
+            case .conflict(.needsConfirmation, _) where editor.earlier?.aggregate != nil:
+                editor.form.groups[0].fields.append(DerivedPanels.lossField)
+                editor.form.note(refusal)
             case .invalid("query", let rule, _): editor.form.note("the query \(rule)", at: "query")
             default: editor.form.note(refusal)
             }
@@ -63,12 +67,15 @@ extension DerivedPages {
 
     private func save(_ editor: Editor, in team: String, _ visit: Visit) async throws -> PageAnswer {
         let values = visit.values
+        let edit = DerivedEdit(
+            query: values["query"], key: values.filled("key"),
+            keep: values.filled("keep") ?? DerivedAggregateView.forever,
+            anonymous: values.filled("anonymous") != nil, acceptLoss: values.filled("acceptLoss"))
         guard let earlier = editor.earlier else {
-            let wish = NewDerivedTopic(name: values["name"], query: values["query"], key: values.filled("key"))
+            let wish = NewDerivedTopic(name: values["name"], edit)
             let created = try await service.derived.create(wish, of: team, in: editor.environment, by: visit.account)
             return .seeOther(href(of: created))
         }
-        let edit = DerivedEdit(query: values["query"], key: values.filled("key"))
         let edited = try await service.derived.edit(
             earlier.name, edit, of: team, in: editor.environment, by: visit.account)
         return .seeOther(href(of: edited), .saved)
@@ -82,7 +89,9 @@ extension DerivedPages {
                 intro: "The query runs on each record of its input, from the earliest on, and fills a new topic.")
             : PageHead(
                 heading: "Change the query", tags: environmentTags(editor.environment),
-                intro: "The change applies from the next record on. The records in the output stay as they are.")
+                intro: editor.earlier?.aggregate == nil
+                    ? "The change applies from the next record on. The records in the output stay as they are."
+                    : "The change applies to all groups. If they have to keep other values, the input is read again.")
         let columns = editor.preview.map { DerivedPanels.columns($0.columns, key: key, lookups: $0.lookups) }
         let warnings = editor.preview.map { Stack($0.warnings.map { Callout($0, .warning) }) }
         let parts: [(any PageContent)?] = [
@@ -100,10 +109,13 @@ extension DerivedPages {
         let values = visit.values
         // The place of an error counts from the start of the trimmed text, which is what runs.
         let query = values.exactly("query") == nil ? earlier?.query ?? "" : values["query"]
+        let aggregate = earlier?.aggregate
+        let isAnonymous =
+            values.exactly("query") == nil ? aggregate?.anonymous == true : values.filled("anonymous") != nil
         var fields = [
             FormField(
                 name: "query", label: "Query", value: query,
-                help: "One SELECT over one topic. It may filter, reshape, unnest, and join _current tables. "
+                help: "One SELECT over one topic. It may filter, reshape, unnest, group, and join _current tables. "
                     + "A comment such as “-- total: The price with tax” describes a column in the schema.",
                 input: nil, isLong: true, rowCount: 6, isCode: true),
             FormField(
@@ -111,6 +123,17 @@ extension DerivedPages {
                 help: "Without it, each row keeps the key and the partition of its input record.", isOptional: true,
                 isName: true, autocomplete: "off"),
         ]
+        if aggregate != nil { fields.removeLast() }
+        if earlier == nil || aggregate != nil {
+            fields += [
+                FormField(
+                    name: "keep", label: "Keep groups for", value: values.exactly("keep") ?? aggregate?.keep ?? "",
+                    help: "With GROUP BY a time: for example 30d. Without it, groups never expire.", isOptional: true),
+                .checkbox(
+                    "anonymous", "The totals are about no person", isOn: isAnonymous,
+                    help: "For groups of personal data. Erasures then leave the totals as they are."),
+            ]
+        }
         fields[0].sqlHref = href(SQLPath.page, in: environment)
         var form = FormView(
             heading: "", action: href(visit.path, in: environment), csrf: visit.session.csrfToken,

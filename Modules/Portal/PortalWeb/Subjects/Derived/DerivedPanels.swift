@@ -5,6 +5,14 @@ internal import Text
 
 /// What the pages show of a query's result.
 enum DerivedPanels {
+    /// For the forms that can make an aggregate start over.
+    static var lossField: FormField {
+        FormField(
+            name: "acceptLoss", label: "Accepted loss",
+            help: "If the new totals would lack records, the refusal names that loss. Type its name to accept it.",
+            isOptional: true, isName: true, autocomplete: "off")
+    }
+
     static func columns(_ columns: [DerivedColumnView], key: String?, lookups: [String]) -> Panel {
         let rows: [[TableView.Cell]] = columns.map { column in
             var tags = column.name.lowercased() == key?.lowercased() ? [Tag("key")] : []
@@ -32,14 +40,14 @@ enum DerivedPanels {
         let count = (isCut ? "The last " : "") + Wording.count(rows.count, "row")
         let text =
             preview.records == 0
-            ? "The query is valid, but \(preview.input) has no record to try it on."
-            : "\(count) from the latest \(Wording.count(Int64(preview.records), "record")) of \(preview.input)."
+            ? "The query is valid, but \(preview.inputNames) has no record to try it on."
+            : "\(count) from the latest \(Wording.count(Int64(preview.records), "record")) of \(preview.inputNames)."
         return Panel("Preview", text: text, [table])
     }
 
     static func failures(of preview: DerivedPreview) -> Panel? {
         let rows: [[TableView.Cell]] = preview.failures.map {
-            [.init("Partition \($0.partition), offset \($0.offset)"), .init($0.error)]
+            [.init($0.topic == nil ? Words.capitalized($0.place) : $0.place), .init($0.error)]
         }
         return TableView(columns: [.text("Record"), .text("Error")], rows: rows).map {
             Panel(title: "Records that would become dead letters", table: $0)

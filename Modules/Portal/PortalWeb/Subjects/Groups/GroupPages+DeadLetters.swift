@@ -75,14 +75,20 @@ extension GroupPages {
             link: next.map {
                 PageLink("Older ones", href(GroupPath.deadLetters(in: name), in: environment).with("cursor", $0))
             })
-        let query = try await service.derived.writer(of: view.topic, for: visit.account)
-            .flatMap { $0.deadLetterTopic == name ? "the query of \($0.topic)" : nil }
+        let derived = try await service.derived.writer(of: view.topic, for: visit.account)
+            .flatMap { $0.deadLetterTopic == name ? $0 : nil }
+        let query = derived.map { "the query of \($0.topic)" }
         let effect =
             query.map { "Only \($0) then processes them once more." }
             ?? "Every consumer group of their original topic then reads them once more."
+        let remedy =
+            if let derived, derived.aggregate != nil {
+                "replay \(derived.topic), so that its totals count them."
+            } else {
+                "send them again. \(effect)"
+            }
         let head = PageHead(
-            heading: "Dead letters in \(name)",
-            intro: "These records failed. Once the cause is fixed, send them again. \(effect)")
+            heading: "Dead letters in \(name)", intro: "These records failed. Once the cause is fixed, \(remedy)")
         let all = resendAll(letters.filter(\.canBeSent), to: query, at: here, visit)
         var page = PageView(head, at: .topics, [news, all, list])
         page.tab = "Dead letters"

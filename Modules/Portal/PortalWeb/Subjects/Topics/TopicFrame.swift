@@ -97,7 +97,8 @@ struct TopicFrame {
         if view.mirror != nil { tags.append(Tag("Read-only mirror")) }
         if let region = view.residency { tags.append(Tag("Stays in \(region)", .sensitive)) }
         if let storage = view.storage {
-            tags.append(Tag(storage.isWithheld ? "Withheld" : "Only for the worker \(storage.worker)", .sensitive))
+            let user = (storage.isOfConnect ? "the worker " : "the query of ") + storage.worker
+            tags.append(Tag(storage.isWithheld ? "Withheld" : "Only for \(user)", .sensitive))
         }
         return tags
     }

@@ -88,8 +88,9 @@ extension TopicPages {
         card: LatestRecords, newestAt: Timestamp?
     )? {
         let topic = view.topic
-        if view.storage != nil {
-            return (LatestRecords(noRecords: "Only its Kafka Connect workers can read them."), nil)
+        if let storage = view.storage {
+            let user = storage.isOfConnect ? "its Kafka Connect workers" : "its query"
+            return (LatestRecords(noRecords: "Only \(user) can read them."), nil)
         }
         guard view.showsRecords else { return nil }
         // The leader of an impaired partition may keep the page waiting.

@@ -40,6 +40,8 @@ package struct Change: Sendable {
     var asking: (any PortalRequest)?
     /// The records that it destroys. The portal refuses it until `acceptLoss` is called.
     var loss: RecordLossView?
+    /// The edit of a derived topic that accepts the loss of this name.
+    var accepting: (@Sendable (String) -> any PortalRequest)?
     /// The topic that it takes from another tenant.
     var takenTopic: String?
     /// Where it is declared.
@@ -73,8 +75,14 @@ extension Change {
             notes: ["request \(request.id) of \(request.createdBy) is open"])
     }
 
+    mutating func note(_ loss: RecordLossView) {
+        self.loss = loss
+        notes.append("\(loss.problem); apply needs --accept \(loss.name)")
+    }
+
     /// The edit of a topic is the last of its calls.
     mutating func acceptLoss() {
+        if let loss, let accepting { calls = [accepting(loss.name)] }
         guard let loss, let edit = calls.last as? PortalCall<TopicItem>,
             edit.operation.line == TopicEndpoints.editTopic.operation.line
         else { return }

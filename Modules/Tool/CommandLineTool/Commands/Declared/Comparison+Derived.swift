@@ -12,14 +12,26 @@ extension Comparison {
         let tenant = derived.name.tenant
         try check(.developer, in: tenant, at: derived.place)
         let query: KeyValuePairs<String, String?> = ["environment": known.environment]
-        let wish = NewDerivedTopic(name: derived.name.name, query: derived.query, key: derived.key)
+        // The portal keeps what an edit leaves out, and a file does not.
+        let isAggregate = found(derived)?.aggregate != nil
+        let edit = DerivedEdit(
+            query: derived.query, key: derived.key,
+            keep: derived.keep?.text ?? (isAggregate ? DerivedAggregateView.forever : nil),
+            anonymous: derived.isAnonymous || isAggregate ? derived.isAnonymous : nil)
+        let wish = NewDerivedTopic(name: derived.name.name, edit)
         var change = Change(action: .change, subject: derived.subject, fields: fields, calls: [], place: derived.place)
         if found(derived) == nil {
             change.action = .create
             change.calls = [PortalCall(DerivedEndpoints.create, tenant, query: query, body: wish)]
             change.byproducts = ["topic \(derived.name)", "application \(derived.name)"]
         } else {
-            let edit = DerivedEdit(query: wish.query, key: wish.key)
+            let environment = known.environment
+            change.accepting = { loss in
+                var edit = edit
+                edit.acceptLoss = loss
+                return PortalCall(
+                    DerivedEndpoints.edit, tenant, wish.name, query: ["environment": environment], body: edit)
+            }
             change.calls = [PortalCall(DerivedEndpoints.edit, tenant, wish.name, query: query, body: edit)]
         }
         let changing = declared.derivedTopics.filter { $0.name != derived.name && !differences(of: $0).isEmpty }
@@ -46,6 +58,14 @@ extension Comparison {
         }
         if found?.key?.lowercased() != derived.key?.lowercased() {
             fields.append(Change.Field("key", from: found?.key, to: derived.key))
+        }
+        if found?.aggregate?.keepMilliseconds != derived.keep?.milliseconds {
+            fields.append(Change.Field("keep", from: found?.aggregate?.keep, to: derived.keep?.text))
+        }
+        if found?.aggregate?.anonymous ?? false != derived.isAnonymous {
+            fields.append(
+                Change.Field(
+                    "anonymous", from: found.map { _ in "\(!derived.isAnonymous)" }, to: "\(derived.isAnonymous)"))
         }
         return fields
     }

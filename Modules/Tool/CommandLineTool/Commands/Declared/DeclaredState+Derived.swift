@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import PortalAPI
+import Primitives
 
 extension DeclaredState {
     struct Derived {
         let name: ApplicationName
         let query: String
         let key: String?
+        /// Nil if groups never expire.
+        let keep: (text: String, milliseconds: Int64)?
+        let isAnonymous: Bool
         let place: String
         /// The words of the query, in the form of `plain`.
         private let words: Set<String>
@@ -15,7 +20,7 @@ extension DeclaredState {
         var subject: String { "derived topic \(name)" }
 
         init(_ value: FileValue) throws {
-            let (text, fields) = try value.item("a derived topic", ["query", "key"])
+            let (text, fields) = try value.item("a derived topic", ["query", "key", "keep", "anonymous"])
             guard let name = ApplicationName(text) else {
                 throw value.wrong("derived topic '\(text)' lacks its tenant", advice: "Write it as payments.\(text).")
             }
@@ -25,6 +30,13 @@ extension DeclaredState {
             self.name = name
             self.query = query.trimmingCharacters(in: .whitespacesAndNewlines)
             key = try fields["key"].flatMap { $0.isNull ? nil : try $0.text("key") }
+            keep = try fields["keep"].flatMap { field in
+                guard !field.isNull, case let text = try field.text("keep"), text != DerivedAggregateView.forever else {
+                    return nil
+                }
+                do { return (text, try DurationText.read(text)) } catch { throw field.wrong("'keep' \(error)") }
+            }
+            isAnonymous = try fields["anonymous"]?.flag("anonymous") ?? false
             place = value.place
             let names = query.split { !($0.isLetter || $0.isNumber || "._-\"".contains($0)) }
             words = Set(names.map { Self.plain(String($0)) })

@@ -131,7 +131,10 @@ extension IdentityView {
 
 extension DerivedTopicView {
     fileprivate var declaration: JSONValue {
-        .declaration(["name": .string(topic), "query": .string(query), "key": .optional(key)])
+        .declaration([
+            "name": .string(topic), "query": .string(query), "key": .optional(key), "keep": .optional(aggregate?.keep),
+            "anonymous": aggregate?.anonymous == true ? true : .null,
+        ])
     }
 }
 

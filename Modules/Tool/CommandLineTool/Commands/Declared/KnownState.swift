@@ -16,7 +16,7 @@ package struct KnownState: Sendable {
         /// Of its applications in all clusters.
         var applicationNames: [String] = []
         var features: [(stage: DeclaredStage, known: any KnownFeature)] = []
-        /// Each brings its application, its output and its dead letter topic.
+        /// Each brings its application, its output and its other topics.
         var derivedTopics: [DerivedTopicView] = []
         /// The open and granted requests in the selected cluster that it has made.
         var requests: [RequestView] = []
@@ -26,7 +26,8 @@ package struct KnownState: Sendable {
         }
 
         var declarableTopics: [String] {
-            let implied = Set(features.flatMap(\.known.impliedTopics) + derivedTopics.map(\.deadLetterTopic))
+            let implied = Set(
+                features.flatMap(\.known.impliedTopics) + derivedTopics.flatMap { $0.writtenTopics.dropFirst() })
             return topics.filter { !implied.contains($0) }
         }
 

@@ -173,10 +173,7 @@ extension PortalSession {
             let change = changes[index]
             for violation in check.violations where !violation.isNegotiable { failures.add(change.refusal(violation)) }
             if let cost = check.storageCost { changes[index].notes.append(cost.summary) }
-            if let loss = check.recordsLost {
-                changes[index].loss = loss
-                changes[index].notes.append("\(loss.problem); apply needs --accept \(loss.name)")
-            }
+            if let loss = check.recordsLost { changes[index].note(loss) }
             changes[index].notes += check.readersLose ?? []
             changes[index].notes += check.tablesLose ?? []
             if let warning = check.producerWarning { changes[index].notes.append(warning) }
@@ -189,9 +186,13 @@ extension PortalSession {
             )
         }
         // One at a time, because each takes one of the portal's few turns for SQL.
-        for change in changes {
-            guard let check = change.queryCheck else { continue }
-            do { try await change.explaining { try await perform(check) } } catch { failures.add(error) }
+        for (index, change) in changes.enumerated() {
+            guard let queryCheck = change.queryCheck else { continue }
+            do {
+                let check = try await change.explaining { try await call(queryCheck) }
+                changes[index].notes += check.warnings ?? []
+                if let loss = check.loss { changes[index].note(loss) }
+            } catch { failures.add(error) }
         }
         try failures.throwIfAny()
         for index in changes.indices {

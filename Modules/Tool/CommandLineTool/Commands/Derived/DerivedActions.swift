@@ -43,8 +43,10 @@ struct DerivedResume: ParsableCommand, PortalCommand {
 
 struct DerivedReplayCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "replay", abstract: "Processes the input again, and appends the rows to the output.",
+        commandName: "replay", abstract: "Processes the input again.",
         discussion: """
+            An aggregate computes its totals again. Any other query appends its rows to the output.
+
             EXAMPLES:
               myelin derived replay shop.large-orders
               myelin derived replay shop.large-orders --from 2h --yes
@@ -55,15 +57,22 @@ struct DerivedReplayCommand: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("earliest, an age such as 2h, or a time in UTC.", valueName: "time"))
     var from = "earliest"
 
+    @Option(help: ArgumentHelp("Accept the loss that a refusal has named.", valueName: "name"))
+    var acceptLoss: String?
+
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let found = try await portal.call(derived.call(DerivedEndpoints.show))
+        let consequence =
+            found.aggregate == nil
+            ? "The records in \(found.topic) stay, so its readers get rows a second time."
+            : "The rows of \(found.topic) stand still until the query has caught up, and are then replaced."
         let change = PortalChange(
             verb: ("start", "started"), object: "a replay of \(found.topic) from \(from)",
-            consequences: ["The records in \(found.topic) stay, so its readers get rows a second time."],
-            call: derived.call(DerivedEndpoints.replay, body: DerivedReplay(from: from)),
+            consequences: [consequence],
+            call: derived.call(DerivedEndpoints.replay, body: DerivedReplay(from: from, acceptLoss: acceptLoss)),
             fields: ["topic": .string(found.topic), "from": .string(from)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
@@ -96,7 +105,7 @@ struct DerivedAcceptLoss: ParsableCommand, PortalCommand {
 
 struct DerivedDelete: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Deletes a derived topic's query and application. Its topics stay.",
+        commandName: "delete", abstract: "Deletes a derived topic's query. Its output and its dead letters stay.",
         discussion: """
             EXAMPLES:
               myelin derived delete shop.large-orders
@@ -111,7 +120,9 @@ struct DerivedDelete: ParsableCommand, PortalCommand {
         let found = try await portal.call(derived.call(DerivedEndpoints.show))
         let change = PortalChange(
             verb: ("delete", "deleted"), object: "the query of \(found.topic)",
-            consequences: ["The topics \(found.topic) and \(found.deadLetterTopic) stay, and get no more records."],
+            consequences: ["The topics \(found.topic) and \(found.deadLetterTopic) stay, and get no more records."]
+                + (found.aggregate == nil
+                    ? [] : ["The states of its groups are deleted, so the totals cannot continue."]),
             call: derived.call(DerivedEndpoints.delete), fields: ["topic": .string(found.topic)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }

@@ -106,6 +106,9 @@ struct DerivedEditCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "edit", abstract: "Replaces the query of a derived topic, from the next record on.",
         discussion: """
+            An aggregate changes the rows of all its groups. It reads its input again, unless
+            only HAVING or the expressions around its aggregates change.
+
             EXAMPLES:
               myelin derived edit shop.large-orders --file large-orders.sql --dry-run
               myelin derived edit shop.large-orders --file large-orders.sql

@@ -48,7 +48,7 @@ extension DerivedTopicView: Tabular {
         if let aggregate {
             facts.add("key", Cell(aggregate.keyColumns.isEmpty ? "all" : aggregate.keyColumns.joined(separator: "/")))
             if let count = aggregate.groups { facts.add("groups", Cell("\(count)")) }
-            if let keep = aggregate.keepMilliseconds { facts.add("keep", Cell(Wording.duration(milliseconds: keep))) }
+            if let keep = aggregate.keep { facts.add("keep", Cell(keep)) }
             if let count = aggregate.skippedRows, count > 0 {
                 facts.add("skipped", Cell("\(Wording.count(count, "row")) of expired groups"))
             }
@@ -62,7 +62,10 @@ extension DerivedTopicView: Tabular {
 
 extension DerivedCheck: Tabular {
     func lines(on terminal: Terminal) -> [String] {
-        .sections(columns.lines(on: terminal), (warnings ?? []) + ["the query can keep running; nothing is done yet"])
+        let losses = loss.map { ["\($0.problem), so the edit needs --accept-loss \($0.name)"] } ?? []
+        return .sections(
+            columns.lines(on: terminal), (warnings ?? []) + losses + ["the query can keep running; nothing is done yet"]
+        )
     }
 }
 
@@ -95,9 +98,9 @@ struct DerivedPreviewReport: Report {
             preview.columns.map { .text($0.name.printable) },
             preview.rows.map { $0.map { Cell($0 == .null ? "NULL" : $0.stringValue ?? $0.text) } })
         let count = (preview.isCut ? "the last " : "") + Wording.count(preview.rows.count, "row")
-        let sum = "\(count) from the latest \(Wording.count(Int64(preview.records), "record")) of \(preview.input)"
+        let sum = "\(count) from the latest \(Wording.count(Int64(preview.records), "record")) of \(preview.inputNames)"
         let failures = preview.failures.map {
-            "partition \($0.partition), offset \($0.offset) would become a dead letter: \($0.error)".printable
+            "\($0.place) would become a dead letter: \($0.error)".printable
         }
         return .sections(rows.section(on: terminal), [sum] + failures, preview.warnings.asWarnings)
     }

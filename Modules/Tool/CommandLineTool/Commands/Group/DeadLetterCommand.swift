@@ -46,7 +46,7 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
         commandName: "resend", abstract: "Sends dead letters again, each only once.",
         discussion: """
             They return to their original topic, where every consumer group reads them again. Those of a derived topic \
-            go only to its query. Asks for confirmation; without a terminal it needs --yes. The status is 1 if a record \
+            go only to its query, and an aggregate needs a replay instead. Asks for confirmation; without a terminal it needs --yes. The status is 1 if a record \
             was not stored.
 
             EXAMPLES:
