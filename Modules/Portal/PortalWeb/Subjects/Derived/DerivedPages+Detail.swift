@@ -32,7 +32,7 @@ extension DerivedPages {
     @Sendable private func replay(_ visit: Visit) async throws -> PageAnswer {
         try visit.requireConfirmation(of: visit.part("derived"))
         let derived = try await service.derived.replay(
-            visit.part("derived"), DerivedReplay(from: visit.values.filled("from")), of: visit.part("team"),
+            visit.part("derived"), DerivedReplay(from: visit.values.filled("from"), acceptLoss: visit.values.filled("acceptLoss")), of: visit.part("team"),
             in: visit.environment, by: visit.account)
         return .seeOther(href(of: derived), .saved)
     }
@@ -188,13 +188,17 @@ extension DerivedPages {
             help: "“earliest”, “yesterday”, an age such as 2h, or a time such as 2027-12-31 18:00 (UTC).")
         var confirmation = FormField.confirmation(of: derived.name)
         confirmation.idPrefix = "replay-"
+        let isAggregate = derived.aggregate != nil
         let replay = ActionView(
             csrf: csrf, does: "Replay the input",
-            consequence: "The query continues from that time and appends to the output, so readers get rows again.",
-            button: "Replay", href: address("replay", of: derived), isDanger: true, fields: [start, confirmation])
+            consequence: isAggregate
+                ? "The query computes its totals again from that time on, and then replaces the rows that differ."
+                : "The query continues from that time and appends to the output, so readers get rows again.",
+            button: "Replay", href: address("replay", of: derived), isDanger: true, fields: [start] + (isAggregate ? [DerivedPanels.lossField] : []) + [confirmation])
         let deletion = ActionView(
             csrf: csrf, does: "Delete the query",
-            consequence: "The output gets no more records. It stays as an ordinary topic, and so do the dead letters.",
+            consequence: "The output gets no more records. It stays as an ordinary topic, and so do the dead letters."
+                + (isAggregate ? " The states of its groups are deleted, so the totals cannot continue." : ""),
             button: "Delete \(derived.name)", href: address("delete", of: derived), isDanger: true,
             fields: [.confirmation(of: derived.name)])
         return Panel("Actions", [ButtonRow(buttons: [button]), replay, role == .admin ? deletion : nil])
