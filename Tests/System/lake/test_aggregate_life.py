@@ -151,7 +151,7 @@ def test_a_replay_from_a_time_or_after_an_erasure_needs_its_loss_accepted(shop: 
     Pages(shop.portal.address, shop.account).submit(page, f"{page}/replay", confirm="stock", acceptLoss=loss, **{"from": time})
     reaches(stock, "units", {"C": 4})
 
-    shop.portal.node.myelin("erase", "start", shop.sales, "--subject", "A", "--field", "key", "--yes")
+    shop.portal.node.myelin("erase", "start", "--topic", shop.sales, "--subject", "A", "--yes")
     assert f"erasures have removed from {shop.sales}" in stock.post("replay", {}, 409)["detail"]
 
 

@@ -58,7 +58,7 @@ struct BoundInput: Sendable {
             else { break }
             rest.removeFirst(lines.recordCount)
         }
-        return ColumnWidening(of: saved, to: writer.schema, adding: .all).schema
+        return writer.schema
     }
 
     /// Refuses to aggregate records that are versions of rows.
