@@ -34,6 +34,7 @@ extension BoundQuery {
         var state = output
         state.name = stateTopic
         state.description = "The groups of \(derived.topic), as its query keeps them."
+        output.settings[TopicSetting.isAggregate.name] = "true"
         return [output, letters, state]
     }
 }

@@ -7,25 +7,25 @@ internal import Tenancy
 
 extension DerivedAggregate {
     /// Nil for a query that treats each record by itself. An edit keeps the choices that it does not name.
-    init?(_ analysis: DerivedAnalysis, for request: DerivedPlanner.Request) throws(TenancyRefusal) {
-        let present = request.present?.definition.aggregate
-        let keep =
-            if let text = request.keep { try Self.milliseconds(ofKeep: text) } else { present?.expiry?.milliseconds }
+    init?(_ analysis: DerivedAnalysis, keep text: String?, anonymous: Bool?, after present: DerivedAggregate?)
+        throws(TenancyRefusal)
+    {
+        let keep = if let text { try Self.milliseconds(ofKeep: text) } else { present?.expiry?.milliseconds }
         guard let aggregate = analysis.aggregate else {
-            if keep != nil, request.keep != nil {
+            if keep != nil, text != nil {
                 throw .invalid(
                     field: "keep",
                     "deletes old groups, and the query has no GROUP BY. Leave it out, and set retention.ms of the output",
                     validValue: "")
             }
-            guard request.anonymous != true else {
+            guard anonymous != true else {
                 throw .invalid(field: "anonymous", "is only for a query with groups. Leave it out", validValue: "")
             }
             return nil
         }
         let keys = aggregate.keyColumns.map { analysis.columns[$0] }
         self.init(keyColumns: keys.map(\.name), partialText: analysis.tracedText, stateTypes: aggregate.stateTypes)
-        isAnonymous = request.anonymous ?? present?.isAnonymous ?? false
+        isAnonymous = anonymous ?? present?.isAnonymous ?? false
         guard let keep else { return }
         expiry = Expiry(column: try Self.time(among: keys, keptFor: keep).name, milliseconds: keep)
     }

@@ -121,7 +121,7 @@ struct DerivedPlanner: SubjectService {
             let input = try await input(streamed, at: place, isAggregated: query.isAggregate, for: request)
             inputs.append(input)
             let saved = request.present?.definition.aggregatedInput(withID: streamed.topic.topicID)
-            let columns = try await input.columns(holding: saved.map { try IcebergSchema(text: $0.schema) })
+            let columns = try await input.columns(holding: saved?.savedColumns)
             if query.isAggregate { try input.requireEvents(with: columns, namedInSQL: stream.description) }
             schemas[stream] = columns
         }
@@ -175,7 +175,8 @@ struct DerivedPlanner: SubjectService {
             return source
         }
         definition.furtherInputs = further.isEmpty ? nil : further
-        definition.aggregate = try DerivedAggregate(analysis, for: request)
+        definition.aggregate = try DerivedAggregate(
+            analysis, keep: request.keep, anonymous: request.anonymous, after: present?.aggregate)
         definition.starOmitsMetadata = true
         definition.encryption = ciphertext.encryption
         let protection = try await derivedProtection.plan(
@@ -295,8 +296,7 @@ struct DerivedPlanner: SubjectService {
             if let present = request.present?.definition,
                 let input = present.inputs.first(where: { $0.topic == topic.name })
             {
-                let schema = try IcebergSchema(json: JSONValue(parsing: input.schema, depthMax: 256))
-                if OwnColumn.infersColumns(schema) { return .always }
+                if try OwnColumn.infersColumns(input.savedColumns) { return .always }
                 // Saving a query again must not give its `*` more columns.
                 if present.query == request.query { return .never }
             }
@@ -317,6 +317,12 @@ struct DerivedPlanner: SubjectService {
             TenancyRefusal.invalid(field: "query", "cannot be run: \(error)", validValue: "")
         default: error
         }
+    }
+}
+
+extension DerivedSource {
+    var savedColumns: IcebergSchema {
+        get throws { try IcebergSchema(json: JSONValue(parsing: schema, depthMax: 256)) }
     }
 }
 

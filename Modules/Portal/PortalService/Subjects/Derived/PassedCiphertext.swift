@@ -84,8 +84,9 @@ struct PassedCiphertext {
     /// Equal values can have different ciphertexts, so the groups and totals of an aggregate would be wrong.
     func requireNoneUsed() throws(DerivedRefusal) {
         guard !usedFields.isEmpty else { return }
+        let names = usedFields.sorted().prefix(10).joined(separator: ", ")
         throw .invalid(
-            "an aggregate would see only the ciphertext of \(usedFields.sorted().listed(atMost: 10)). Leave encrypted "
+            "an aggregate would see only the ciphertext of \(names). Leave encrypted "
                 + "fields out, or compute the totals in a consumer that has their key")
     }
 
@@ -213,8 +214,7 @@ extension DerivedDefinition {
                 !latest.definition.ruleSet.encryptingRules.isEmpty,
                 let fields = try EncryptedFields(of: registry.parse(latest, budget: budget), latest.definition)?.fields
             else { return nil }
-            let saved = try IcebergSchema(json: JSONValue(parsing: source.schema, depthMax: 256))
-            let known = saved.encryptedPaths.map { $0.map(ColumnName.field) }
+            let known = try source.savedColumns.encryptedPaths.map { $0.map(ColumnName.field) }
             let used = lineage.usedFields.filter { $0.source == index }.map { $0.path.map(ColumnName.field) }
             let read = fields.filter { used.contains(where: $0.place.isWithin) }
             if let new = read.first(where: { !known.contains(where: $0.place.isWithin) }) {

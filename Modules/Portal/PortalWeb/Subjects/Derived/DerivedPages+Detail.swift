@@ -32,7 +32,9 @@ extension DerivedPages {
     @Sendable private func replay(_ visit: Visit) async throws -> PageAnswer {
         try visit.requireConfirmation(of: visit.part("derived"))
         let derived = try await service.derived.replay(
-            visit.part("derived"), DerivedReplay(from: visit.values.filled("from"), acceptLoss: visit.values.filled("acceptLoss")), of: visit.part("team"),
+            visit.part("derived"),
+            DerivedReplay(from: visit.values.filled("from"), acceptLoss: visit.values.filled("acceptLoss")),
+            of: visit.part("team"),
             in: visit.environment, by: visit.account)
         return .seeOther(href(of: derived), .saved)
     }
@@ -194,7 +196,8 @@ extension DerivedPages {
             consequence: isAggregate
                 ? "The query computes its totals again from that time on, and then replaces the rows that differ."
                 : "The query continues from that time and appends to the output, so readers get rows again.",
-            button: "Replay", href: address("replay", of: derived), isDanger: true, fields: [start] + (isAggregate ? [DerivedPanels.lossField] : []) + [confirmation])
+            button: "Replay", href: address("replay", of: derived), isDanger: true,
+            fields: [start] + (isAggregate ? [DerivedPanels.lossField] : []) + [confirmation])
         let deletion = ActionView(
             csrf: csrf, does: "Delete the query",
             consequence: "The output gets no more records. It stays as an ordinary topic, and so do the dead letters."
