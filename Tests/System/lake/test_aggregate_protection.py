@@ -124,7 +124,7 @@ def test_a_new_mask_stops_an_idle_aggregate_and_hides_its_keys(portal: Portal, s
     reach(stock, {"Canary/4711": 1})
     ads = masked_reader(portal, shop, stock.topic)
     wish = {"application": ads.name, "operation": "read", "masked": True, "purpose": "Reports"}
-    assert "internal state" in answered(ads.team.account.post(f"topics/{stock.topic}-state/access", wish), 409)["detail"]
+    assert "internal storage" in answered(ads.team.account.post(f"topics/{stock.topic}-state/access", wish), 403)["detail"]
 
     portal.node.myelin("topic", "alter", sales.topic, "--set", "myelin.masked.fields=price")
     assert f"{sales.topic}:price" in stock.reaches("stopped")["cause"]
