@@ -387,6 +387,9 @@ let lake: [Target] = [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "LakeRows",
             "DuckDBProcess", "RecordPrivacy", "MyelinClient", "GRDBSQLite",
         ]),
+    module(
+        "FlinkSQL", .off,
+        ["Text", "SchemaRegistry", "Tenancy", "DataContracts", "Iceberg", "LakeRows", "DuckDBProcess"]),
     module("LakeFiles", .off, ["Primitives", "Text", "Transport", "HTTPCalls", "ObjectStorage", "Iceberg"]),
     module(
         "DerivedProtection", .off,
@@ -471,7 +474,7 @@ let portal: [Target] = [
             "Transport", "HTTPCalls", "TokenCheck", "RecordPrivacy", "ObjectStorage", "DuckDBProcess", "Iceberg",
             "LakeFiles", "Telemetry", "AdminClient", "MyelinClient", "MaskedReading", "RegistryClient", "RowStore",
             "UsageStore", "PortalAPI", "LakeRows", "Derivation", "ShapeInference", "Logging", "OrderedCollections",
-            "Yams", "LakeTail", "ResultRows",
+            "Yams", "LakeTail", "ResultRows", "FlinkSQL",
         ]),
     module(
         "PortalWeb", .off,

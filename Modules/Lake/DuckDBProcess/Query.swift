@@ -44,6 +44,12 @@ public final class Query: Sendable {
 
     package var columnCheck: ColumnCheck { ColumnCheck(source: source, session: session) }
 
+    package func bind(to schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault)
+        -> BoundPlan
+    {
+        try await BoundPlan(of: source, on: schemas, in: session, limits: limits)
+    }
+
     /// Plans the query on empty tables. In doubt, the plan needs all files.
     public func plan(on schemas: [TableName: IcebergSchema], limits: QueryLimits) async throws(DuckDBFault) -> QueryPlan
     {

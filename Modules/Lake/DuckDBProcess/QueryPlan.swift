@@ -47,10 +47,17 @@ public struct QueryPlan: Sendable {
     /// They create the tables, print one line, and fail if the query is wrong. `restoration` has to follow.
     static func statements(for text: String, on schemas: [TableName: IcebergSchema]) -> [String] {
         schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: QueriedTable($1).fields)) } + [
-            "FROM (DESCRIBE FROM query(\(SQL.encoded(text)))) LIMIT 0",
+            "FROM (DESCRIBE FROM query(\(SQL.encoded(text)))) LIMIT 0"
+        ] + statements(enablingOnly: optimizers) + [
+            "SELECT json_serialize_plan(\(SQL.encoded(text)),optimize:=true,skip_null:=true,skip_empty:=true)"
+        ]
+    }
+
+    /// `restoration` has to follow.
+    static func statements(enablingOnly optimizers: String) -> [String] {
+        [
             "SET VARIABLE unused=(SELECT string_agg(name) FROM duckdb_optimizers() WHERE name NOT IN (\(optimizers)))",
             "SET disabled_optimizers=getvariable('unused')", "RESET VARIABLE unused",
-            "SELECT json_serialize_plan(\(SQL.encoded(text)),optimize:=true,skip_null:=true,skip_empty:=true)",
         ]
     }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Primitives
-import Text
+package import Text
 
 /// What a filter demands of `_timestamp`. It may admit more times than the filter does, and never fewer.
 indirect enum TimeCondition: Sendable {
@@ -102,6 +102,8 @@ indirect enum TimeCondition: Sendable {
 }
 
 extension JSONValue {
-    func list(_ name: String) -> [JSONValue] { if case .array(let elements)? = self[name] { elements } else { [] } }
-    func integer(_ name: String) -> Int? { if case .number(let text)? = self[name] { Int(text) } else { nil } }
+    package func list(_ name: String) -> [JSONValue] {
+        if case .array(let elements)? = self[name] { elements } else { [] }
+    }
+    package func integer(_ name: String) -> Int? { if case .number(let text)? = self[name] { Int(text) } else { nil } }
 }

@@ -24,6 +24,7 @@ extension APIOperation {
         ApplicationEndpoints.addKey.operation, ApplicationEndpoints.keyEntry.operation,
         ApplicationEndpoints.endKey.operation, ApplicationEndpoints.createSender.operation,
         ApplicationEndpoints.setSecret.operation, ApplicationEndpoints.flinkScript.operation,
+        ApplicationEndpoints.prepareFlinkJob.operation,
         ApplicationEndpoints.revoke.operation, IdentityEndpoints.loginOptions.operation,
         IdentityEndpoints.list.operation,
         IdentityEndpoints.add.operation, IdentityEndpoints.identity.operation, IdentityEndpoints.end.operation,

@@ -43,6 +43,7 @@ package final class SelfService: Sendable {
     package let protection: ProtectionService
     package let records: RecordService
     package let flink: FlinkService
+    package let flinkJobs: FlinkJobService
     package let regions: RegionService
     package let requests: RequestService
     package let residency: ResidencyService
@@ -156,6 +157,9 @@ package final class SelfService: Sendable {
             state: SQLService.State(
                 lakeAccess, settings: lakeAccess?.settings ?? settings,
                 dataDirectory: environments[0].dataDirectory, logger: logger))
+        flinkJobs = FlinkJobService(
+            context: context, applicationService: applications, recordService: records, sqlService: sql,
+            topicService: topics)
         derived = DerivedService(
             context: context,
             planner: DerivedPlanner(

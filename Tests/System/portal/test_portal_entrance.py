@@ -34,7 +34,8 @@ RELEASED_PAGES = """
     /teams/:team/connectors/:connector /teams/:team/connectors/:connector/database
     /teams/:team/connectors/:connector/offsets /teams/:team/connectors/:connector/settings /teams/:team/correction
     /teams/:team/costs /teams/:team/derived-topics/:derived /teams/:team/derived-topics/:derived/edit
-    /teams/:team/edit /teams/:team/flink /teams/:team/from-postgresql /teams/:team/handover /teams/:team/idle
+    /teams/:team/edit /teams/:team/flink /teams/:team/flink/translate /teams/:team/from-postgresql
+    /teams/:team/handover /teams/:team/idle
     /teams/:team/new-connector /teams/:team/plan /teams/:team/statements/:month /teams/:team/tokens
     /teams/:team/webhooks /teams/:team/worker /teams/new /topics /topics/:topic /topics/:topic/access
     /topics/:topic/arrival /topics/:topic/completeness /topics/:topic/copies /topics/:topic/dead-letters

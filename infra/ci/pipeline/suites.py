@@ -396,7 +396,7 @@ GROUPS: Groups = with_installations({
         part("librdkafka", librdkafka, 90, Load.BUSY, AS_ROOT, DEBIAN),
         part("common-programs", interop("common-programs", "streams", "quix", "connect"), 40, Load.BUSY, folders=[PROGRAMS]),
         part("change-streams", interop("change-streams", "avro", "json", "schemaless"), 30, Load.BUSY, folders=[PROGRAMS]),
-        part("flink", interop("flink", "windows", "totals", "starter"), 20, Load.BUSY),
+        part("flink", interop("flink", "windows", "totals", "starter", "stock", "join"), 20, Load.BUSY),
         part("client-examples", interop("client-examples"), 20, Load.BUSY, MICROMAMBA, folders=[PROGRAMS]),
         slow("oracles", oracles, 90),
         part("contracts", contracts, 30, Load.WAITING),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import SchemaRegistry
+package import SchemaRegistry
 internal import Tenancy
 
 /// The columns that Flink derives from an Avro schema. Its format refuses a table that differs from them at all.
@@ -28,7 +28,7 @@ struct FlinkAvroColumns {
         }
     }
 
-    private init(definitions: [AvroDefinition]) { self.definitions = definitions }
+    fileprivate init(definitions: [AvroDefinition]) { self.definitions = definitions }
 
     private mutating func columns(_ fields: [AvroField], depth: Int) throws -> [String] {
         try fields.map { field in
@@ -46,7 +46,7 @@ struct FlinkAvroColumns {
         return try name(of: present[0], depth: depth + 1) + (branches.count == 1 ? " NOT NULL" : "")
     }
 
-    private mutating func name(of type: AvroType, depth: Int) throws -> String {
+    fileprivate mutating func name(of type: AvroType, depth: Int) throws -> String {
         switch AvroLogicalType(of: type, among: definitions) {
         case .decimal(let precision, let scale, _):
             guard precision <= 38 else { throw Unsupported() }
@@ -73,6 +73,35 @@ struct FlinkAvroColumns {
 }
 
 extension AvroSchema {
+    /// What Flink makes of a field.
+    package enum FlinkValue: Equatable {
+        /// With the name of its type.
+        case plain(String)
+        /// A time that stays a number.
+        case epoch(unitMicroseconds: Int64)
+    }
+
+    /// Nil if the schema has no such field, or Flink no type for it.
+    package func flinkValue(at path: [String]) -> FlinkValue? {
+        var found = type
+        for name in path {
+            guard case .named(let place) = found.form, case .record(let fields, _) = definitions[place].body,
+                let present = fields.first(where: { $0.name == name })?.type.branches.filter({
+                    $0.form != .primitive(.null)
+                }),
+                present.count == 1
+            else { return nil }
+            found = present[0]
+        }
+        var writer = FlinkAvroColumns(definitions: definitions)
+        guard let name = try? writer.name(of: found, depth: 0) else { return nil }
+        switch AvroLogicalType(of: found, among: definitions) {
+        case .timestamp(let unit, _) where name == "BIGINT":
+            return unit < 1_000 ? nil : .epoch(unitMicroseconds: unit / 1_000)
+        default: return .plain(name)
+        }
+    }
+
     /// The reader schema from which the columns follow. All fields of its nested records are optional, because Flink
     /// before 2.2 drops NOT NULL inside an optional row (FLINK-20539), and one record can stand in several places.
     var withOptionalNestedFields: AvroSchema {

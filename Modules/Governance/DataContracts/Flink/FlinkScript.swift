@@ -20,10 +20,22 @@ public struct FlinkScript: Sendable {
 
         public var fullName: String { "\(database).\(name)" }
 
-        func sql(suffix: String = "") -> String {
+        package func sql(suffix: String = "") -> String {
             "\(FlinkSettings.name(database)).\(FlinkSettings.name(name + suffix))"
         }
     }
+
+    /// How a table gets the values of its records.
+    package enum Values: Sendable {
+        /// Each field as its text, because Flink's format would read 19.5 as the integer 19.
+        case json
+        /// `_value_bytes` and `_value`, for JSON behind a schema id, and for values that are not all JSON objects.
+        case text
+        case avro(AvroSchema)
+    }
+
+    /// Goes before `_key` and the metadata columns where a value might have such names itself.
+    package static let ownPrefix = "_kafka"
 
     /// What the user should know before running it, in sentences.
     public private(set) var warnings: [String] = []
@@ -61,17 +73,68 @@ public struct FlinkScript: Sendable {
         case .json(let json): addJSONSource(table, fields: FieldTree(of: .json(json)).children)
         case .protobuf: addBytes(of: table, because: "Flink has no format for Protobuf with a schema registry")
         case .avro(let written):
-            if let obstacle = settings.proof.registryObstacle { return addBytes(of: table, because: obstacle) }
+            if let obstacle = obstacle(to: written) { return addBytes(of: table, because: obstacle) }
             let avro = written.withOptionalNestedFields
             let isOwn = { (column: String) in Self.ownColumns.contains { column.hasPrefix(FlinkSettings.name($0)) } }
-            guard let columns = FlinkAvroColumns.columns(of: avro) else {
-                return addBytes(of: table, because: "its schema has a type that Flink lacks, such as a union")
-            }
-            if registryURL == nil { warnings.append("Replace REGISTRY_URL: the schema registry has given no address.") }
+            let columns = FlinkAvroColumns.columns(of: avro) ?? []
             addSource(
                 table, columns: columns, format: avroFormat(avro),
-                ownPrefix: columns.contains(where: isOwn) ? "_kafka" : "")
+                ownPrefix: columns.contains(where: isOwn) ? Self.ownPrefix : "")
         }
+    }
+
+    /// Declares a table whose own columns have `ownPrefix`. Avro must have no `obstacle`.
+    ///
+    /// - Parameters:
+    ///   - fields: The paths to read, if the values are `json`.
+    ///   - isUpsert: Whether a record replaces the row of its key.
+    package mutating func read(_ table: Table, as values: Values, fields: [[String]], isUpsert: Bool) {
+        func textColumns(_ paths: [[String]]) -> [String] {
+            Dictionary(grouping: paths) { $0[0] }.sorted { $0.key < $1.key }.map { name, paths in
+                let inner = textColumns(paths.filter { $0.count > 1 }.map { Array($0.dropFirst()) })
+                return
+                    "\(FlinkSettings.name(name)) \(inner.isEmpty ? "STRING" : "ROW<\(inner.joined(separator: ", "))>")"
+            }
+        }
+        var (columns, format) = (["`_value_bytes` BYTES", Self.jsonText], ["value.format": "raw"])
+        switch values {
+        case .text: break
+        // The format needs a column.
+        case .json: (columns, format) = (textColumns(fields.isEmpty ? [["$none"]] : fields), ["value.format": "json"])
+        case .avro(let written):
+            let avro = written.withOptionalNestedFields
+            (columns, format) = (FlinkAvroColumns.columns(of: avro) ?? [], avroFormat(avro))
+        }
+        addSource(table, columns: columns, format: format, ownPrefix: Self.ownPrefix, isUpsert: isUpsert)
+    }
+
+    /// Why Flink cannot read values of that schema; nil if it can.
+    package func obstacle(to avro: AvroSchema) -> String? {
+        let hasColumns = FlinkAvroColumns.columns(of: avro.withOptionalNestedFields) != nil
+        return settings.proof.registryObstacle
+            ?? (hasColumns ? nil : "its schema has a type that Flink lacks, such as a union")
+    }
+
+    /// Ends the script with a query whose rows go to a topic as JSON.
+    ///
+    /// - Parameter key: The query's further and last column, whose text is the key by which a later row replaces an
+    ///   earlier one; nil if rows are only added.
+    package mutating func insert(_ query: String, into topic: String, columns: [String], key: String?) {
+        var (options, columns) = (jsonSink(topic), columns)
+        if let key {
+            columns += ["\(key) STRING", "PRIMARY KEY (\(key)) NOT ENFORCED"]
+            options.merge([
+                "connector": "upsert-kafka", "key.format": "raw", "value.fields-include": "EXCEPT_KEY",
+                // Flink changes some rows by deleting and adding them. The buffer keeps the last change of each key.
+                "sink.buffer-flush.max-rows": "10000", "sink.buffer-flush.interval": "1 s",
+            ]) { $1 }
+        }
+        let table = FlinkSettings.name(topic)
+        statements += [
+            "-- The state can outgrow the heap.\nSET 'state.backend.type' = 'rocksdb'",
+            "SET 'execution.checkpointing.incremental' = 'true'",
+            FlinkSettings.creation(of: table, columns: columns, options: options), "INSERT INTO \(table)\n\(query)",
+        ]
     }
 
     /// Ends the script with a query whose rows go to `output` as JSON, or else to the screen.
@@ -82,11 +145,7 @@ public struct FlinkScript: Sendable {
         while let last = query.last, last.isWhitespace || last == ";" { query.removeLast() }
         // The query's last line may be a comment, which would swallow the semicolon.
         guard let output else { return statements.append("\(query)\n") }
-        var options = settings.sink(named: output.topic)
-        options["topic"] = output.topic
-        options["value.format"] = "json"
-        options["value.json.timestamp-format.standard"] = "ISO-8601"
-        options["value.json.encode.decimal-as-plain-number"] = "true"
+        var options = jsonSink(output.topic)
         var constraints: [String] = []
         if !key.isEmpty {
             options["connector"] = "upsert-kafka"
@@ -115,6 +174,13 @@ public struct FlinkScript: Sendable {
         query.contains(#/(?i)\b(?:tumble|hop|cumulate|session)\s*\(/#.wordBoundaryKind(.simple))
     }
 
+    private func jsonSink(_ topic: String) -> FlinkSettings.Options {
+        settings.sink(named: topic).merging([
+            "topic": topic, "value.format": "json", "value.json.timestamp-format.standard": "ISO-8601",
+            "value.json.encode.decimal-as-plain-number": "true",
+        ]) { $1 }
+    }
+
     private var watermark: [String] {
         guard let latenessMilliseconds else { return [] }
         let (days, rest) = latenessMilliseconds.quotientAndRemainder(dividingBy: 86_400_000)
@@ -126,14 +192,18 @@ public struct FlinkScript: Sendable {
     /// - Parameter ownPrefix: Goes before `_key` and the metadata columns, if the value has such names itself.
     private mutating func addSource(
         _ table: Table, suffix: String = "", columns: [String], format: FlinkSettings.Options = ["value.format": "raw"],
-        ownPrefix: String = ""
+        ownPrefix: String = "", isUpsert: Bool = false
     ) {
         var options = settings.source.merging(format) { $1 }
         options["topic"] = table.topic
         options["key.format"] = "raw"
         options["key.fields"] = ownPrefix + "_key"
         options["value.fields-include"] = "EXCEPT_KEY"
-        let own = (["`_key` STRING"] + FlinkSettings.metadataColumns + watermark).map {
+        if isUpsert {
+            (options["connector"], options["key.fields"], options["scan.startup.mode"]) = ("upsert-kafka", nil, nil)
+        }
+        let key = isUpsert ? ["PRIMARY KEY (`_key`) NOT ENFORCED"] : []
+        let own = (["`_key` STRING"] + FlinkSettings.metadataColumns + watermark + key).map {
             $0.replacing("`_", with: "`\(ownPrefix)_")
         }
         databases.insert(table.database)
@@ -154,15 +224,20 @@ public struct FlinkScript: Sendable {
         statements.append("CREATE VIEW \(table.sql()) AS SELECT\n  \(list)\nFROM \(table.sql(suffix: suffix))")
     }
 
-    /// Nil for a name that a JSON path would have to escape. Such a field is still in `_value`.
-    private static func jsonColumn(_ field: FieldTree) -> String? {
-        let isPlain = field.name.unicodeScalars.allSatisfy {
+    /// The text of a field in `_value`; nil for a name that a JSON path would have to escape.
+    package static func jsonText(at path: [String]) -> String? {
+        let isPlain = path.joined().unicodeScalars.allSatisfy {
             $0.properties.isAlphabetic || "0123456789_-. ".unicodeScalars.contains($0)
         }
-        guard isPlain, !field.name.isEmpty, !ownColumns.contains(field.name) else { return nil }
-        let arguments = "(`_value`, \(FlinkSettings.literal("$['\(field.name)']")))"
+        guard isPlain, !path.contains("") else { return nil }
+        let arguments = "(`_value`, \(FlinkSettings.literal("$" + path.map { "['\($0)']" }.joined())))"
         // Each of the two functions gives null for the values of the other.
-        let text = "COALESCE(JSON_VALUE\(arguments), JSON_QUERY\(arguments))"
+        return "COALESCE(JSON_VALUE\(arguments), JSON_QUERY\(arguments))"
+    }
+
+    /// A field without a column is still in `_value`.
+    private static func jsonColumn(_ field: FieldTree) -> String? {
+        guard let text = jsonText(at: [field.name]), !ownColumns.contains(field.name) else { return nil }
         let value =
             switch field.kind {
             // Flink would cast 19.5 to 19. With a comma in place of the point, the job fails instead.
@@ -174,7 +249,8 @@ public struct FlinkScript: Sendable {
         return "\(value) AS \(FlinkSettings.name(field.name))"
     }
 
-    private func avroFormat(_ schema: AvroSchema) -> FlinkSettings.Options {
+    private mutating func avroFormat(_ schema: AvroSchema) -> FlinkSettings.Options {
+        if registryURL == nil { warnings.append("Replace REGISTRY_URL: the schema registry has given no address.") }
         let format = [
             "value.format": "avro-confluent", "value.avro-confluent.url": registryURL ?? "REGISTRY_URL",
             "value.avro-confluent.schema": FlinkAvroColumns.readerText(of: schema),

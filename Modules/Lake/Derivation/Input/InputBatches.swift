@@ -47,11 +47,18 @@ package struct InputBatches: Sendable {
         self.start = start
     }
 
-    /// The schemas that the first values name.
-    func schemaTags() throws(DerivationFault) -> [SchemaTag] {
+    /// As many as a slice has at most.
+    package func firstRecords() throws(DerivationFault) -> [Record] {
         let limits = DerivationLimits()
         return try unpack(countMax: limits.inputCountMax, byteCountMax: limits.inputByteCountMax, using: Decompressor())
-            .records.compactMap { record in record.value.flatMap { MaskedTopic.tag(of: .value, $0, in: record)?.tag } }
+            .records
+    }
+
+    /// The schemas that the first values name.
+    func schemaTags() throws(DerivationFault) -> [SchemaTag] {
+        try firstRecords().compactMap { record in
+            record.value.flatMap { MaskedTopic.tag(of: .value, $0, in: record)?.tag }
+        }
     }
 
     func unpack(countMax: Int, byteCountMax: Int, using decompressor: Decompressor) throws(DerivationFault) -> Unpacked

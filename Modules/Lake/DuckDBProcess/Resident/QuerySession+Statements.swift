@@ -14,12 +14,14 @@ extension QuerySession {
     }
 
     /// The trees or plans that statements about a query print.
-    func values(of statements: [String], about source: QuerySource, limits: QueryLimits)
+    func values(
+        of statements: [String], restoring restoration: [String] = [], about source: QuerySource, limits: QueryLimits
+    )
         async throws(DuckDBFault) -> [JSONValue]
     {
         do {
             return try await LineReader.values(byteCountMax: 16 << 20) {
-                try await run(statements, limits: limits, into: $0)
+                try await run(statements, restoring: restoration, limits: limits, into: $0)
             }
         } catch is ParseError {
             throw .refused("the query is nested too deeply")

@@ -26,6 +26,7 @@ package struct DeclaredTypes: Equatable, Sendable {
     package var text: String { types.map { "\($0.key):\($0.value)" }.sorted().joined(separator: "\n") }
 
     subscript(path: [String]) -> IcebergType? { types.isEmpty ? nil : types[Self.path(path.joined(separator: "."))] }
+    package func declares(_ path: [String]) -> Bool { self[path] != nil }
 
     /// Gives the columns among and within `fields` their declared types.
     func apply(to fields: inout [IcebergField], below path: [String] = [], lastID: inout Int) {

@@ -29,6 +29,9 @@ package enum ApplicationEndpoints {
     package static let flinkScript = Endpoint<FlinkJob, FlinkFile>(
         .dryRun, "applications/{application}/flink/sql", "A script for Flink, without the password; nothing is changed",
         .viewer, query: [.environment])
+    package static let prepareFlinkJob = Endpoint<NewFlinkJob, PreparedFlinkJob>(
+        .post(retry: .atMostOnce), "tenants/{tenant}/flink/script",
+        "Translate a query for Flink, and create its application and output topic", .developer, query: [.environment])
     package static let deleteApplication = Endpoint<NoContent, NoContent>(
         .delete, "applications/{application}", "Delete an application with its identities and access", .admin,
         query: [.environment])

@@ -334,6 +334,8 @@ def body_of(document, operation, world):
         return {"name": f"new{next(numbers)}", "topic": world.thing("topic", "", "admin"), "url": world.hook}
     if reference.endswith("/SubscriptionEdit"):
         return {"url": world.hook}
+    if reference.endswith("/NewFlinkJob"):
+        body = {"name": "", "query": world.derived_query}
     if "url" in body:
         body["url"] = world.hook
     if "application" in body:

@@ -74,6 +74,12 @@ struct ApplicationAPI: SubjectAPI {
             OK(try await service.flink.script(for: job, of: namedApplication(call), by: call.account, from: call.host))
         }
         .offered(on: FlinkPath.script(of: ":team"), by: "flink script")
+        Route(ApplicationEndpoints.prepareFlinkJob) { call, job in
+            OK(
+                try await service.flinkJobs.prepare(
+                    job, of: call.path("tenant"), in: call.query(.environment), by: call.account))
+        }
+        .offered(on: FlinkPath.translation(of: ":team"), by: "flink script")
         Route(ApplicationEndpoints.deleteApplication) { call in
             try await service.applications.delete(
                 call.path("application"), in: call.query(.environment), by: call.account)

@@ -49,7 +49,8 @@ extension DerivedPages {
             switch refusal {
             case .conflict(.needsState, let reason):
                 let query = visit.values["query"]
-                let script = href(FlinkPath.script(of: team), in: editor.environment)
+                let script = href(FlinkPath.translation(of: team), in: editor.environment)
+                    .with("name", editor.earlier?.name ?? visit.values.filled("name"))
                     .with("query", query.utf8.count <= Self.linkedByteCountMax ? query : nil)
                 editor.advice = Callout(Words.sentence(reason), .warning, link: PageLink("Get a Flink script", script))
             case .conflict(.needsConfirmation, _) where editor.earlier?.aggregate != nil:
