@@ -19,8 +19,7 @@ package struct BoundPlan: Sendable {
             // The plan would have the present time as a constant.
             if case .invalid(let cause) = error { throw .refused(cause) }
         }
-        guard let anyTable = schemas.keys.first else { throw .refused("the query reads no topic") }
-        var stars = StarRewriter(for: syntax, stream: anyTable, schemas: schemas)
+        var stars = StarRewriter(for: syntax, streams: [], schemas: schemas)
         let meant = stars.rewrite(syntax).node
         let text = meant == syntax ? SQL.encoded(source.text) : SyntaxTree.writing(meant)
         let plan = "json_serialize_plan(\(text),optimize:=true,skip_null:=true,skip_empty:=true)"

@@ -101,9 +101,17 @@ indirect enum TimeCondition: Sendable {
     }
 }
 
+// The nodes of DuckDB's trees and plans.
 extension JSONValue {
     package func list(_ name: String) -> [JSONValue] {
         if case .array(let elements)? = self[name] { elements } else { [] }
     }
     package func integer(_ name: String) -> Int? { if case .number(let text)? = self[name] { Int(text) } else { nil } }
+    package func string(_ name: String) -> String { self[name]?.stringValue ?? "" }
+
+    /// The name of the function that a node of a plan calls.
+    package var functionName: String { SyntaxTree.function(of: self) }
+
+    /// The value of an expression that is a constant.
+    package var constant: JSONValue? { self["type"] == "VALUE_CONSTANT" ? self["value"]?["value"] : nil }
 }

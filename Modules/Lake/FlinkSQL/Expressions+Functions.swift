@@ -10,7 +10,7 @@ extension Expressions {
     ]
 
     func call(_ node: JSONValue) throws -> Term {
-        let (name, children) = (node.function, node.list("children"))
+        let (name, children) = (node.functionName, node.list("children"))
         let refusal = FlinkRefusal(lacking: "the function \(name), as the query calls it,")
         guard let type = try? TermType(of: node), !children.isEmpty else { throw refusal }
         if let moved = try monthArithmetic(name, children, type) { return moved }
@@ -39,7 +39,7 @@ extension Expressions {
     /// `split_part` is a macro for an element of `string_split`. Nil for any other subscript.
     private func splitPart(_ children: [JSONValue]) throws -> Term? {
         let split = children[0].list("children")
-        guard children[0].function == "string_split", split.last?.constant?.stringValue?.isEmpty == false,
+        guard children[0].functionName == "string_split", split.last?.constant?.stringValue?.isEmpty == false,
             let number = children.last?.constant.flatMap({ Int32($0.text) }), number > 0
         else { return nil }
         let text = try term(split[0])

@@ -43,7 +43,7 @@ struct Expressions {
 
     /// The name that a node takes from an object, in lower case.
     static func member(extractedBy node: JSONValue) -> String? {
-        guard ["struct_extract", "array_extract"].contains(node.function) else { return nil }
+        guard ["struct_extract", "array_extract"].contains(node.functionName) else { return nil }
         return node.list("children").last?.constant?.stringValue?.lowercased()
     }
 
@@ -139,7 +139,7 @@ struct Expressions {
 
     /// - Parameter read: Makes a term a column of the step before the aggregate.
     func aggregate(_ node: JSONValue, reading read: (Term) -> Term) throws -> Term {
-        let (name, children) = (node.function, node.list("children"))
+        let (name, children) = (node.functionName, node.list("children"))
         let known = [
             "count_star", "count", "count_if", "countif", "approx_count_distinct", "sum", "avg", "mean", "min", "max",
             "bool_and", "bool_or",

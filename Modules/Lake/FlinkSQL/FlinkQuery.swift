@@ -27,7 +27,9 @@ package struct FlinkQuery {
         let blank = Steps { node in
             let stored = node["function_data"] ?? .null
             let name = TableName(namespace: stored.string("schema"), name: stored.string("table"))
-            guard let input = inputs[name] else { throw FlinkRefusal(lacking: "the table function \(node.function)") }
+            guard let input = inputs[name] else {
+                throw FlinkRefusal(lacking: "the table function \(node.functionName)")
+            }
             let fields = node.list("column_indexes").map { column in
                 column.integer("index").flatMap { input.columns.fields.dropFirst($0).first }
             }

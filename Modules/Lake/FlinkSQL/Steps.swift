@@ -107,7 +107,10 @@ struct Steps {
         let results =
             try groups.enumerated().map { Term("MAX(\(Self.name(of: $0)))", $1.type) }
             + calls.map { try Expressions(columns: input.columns).aggregate($0, reading: read) }
-        let key = groups.isEmpty ? "''" : try groups.map { try $0.keyPart() }.joined(separator: " || '/' || ")
+        var key = groups.isEmpty ? "'all'" : try groups.map { try $0.keyPart() }.joined(separator: " || '/' || ")
+        if groups.map(\.type) == [.text] {
+            key = "CASE WHEN \(groups[0]) = '' THEN \(Term.literal("''")) ELSE \(key) END"
+        }
         let prepared = try add(arguments.map(Column.term), key: key, from: input.name)
         var result = try add(
             results.map(Column.term), key: Self.key, from: "\(prepared.name) GROUP BY \(Self.key)", isUpdating: true)

@@ -96,16 +96,20 @@ extension Term {
         }
     }
 
-    /// Its part of a record's key: percent-encoded, so that no two values have the same text.
+    /// Its part of a record's key, spelled as in the output of a derived topic. No two values have the same text.
     func keyPart() throws -> String {
-        var text = type == .boolean ? try cast(to: .text) : try outputValue()
-        if text.type == .text {
-            // Java encodes for forms, and not for paths.
-            let encoded = "REPLACE(REPLACE(REPLACE(URL_ENCODE(\(text)), '+', '%20'), '*', '%2A'), '%7E', '~')"
-            text = Term(encoded, .text)
-        } else {
-            text = text.plainly(.text)
+        var text = try outputValue().description
+        if type == .text {
+            // Java encodes for forms, and not for paths. A zero byte has to differ from null.
+            let changes = [("+", "%20"), ("*", "%2A"), ("%7E", "~"), ("%3A", ":"), ("%00", "%C0%80")]
+            text = changes.reduce("URL_ENCODE(\(text))") { "REPLACE(\($0), '\($1.0)', '\($1.1)')" }
+        } else if type.isFloating {
+            text = #"CASE WHEN \#(self) = 0 THEN '0' ELSE REGEXP_REPLACE(\#(plainly(.text)), '\.0$', '') END"#
+        } else if let scale = type.scale {
+            text = scale == 0 ? "\(plainly(.text))" : #"REGEXP_REPLACE(\#(plainly(.text)), '\.?0*$', '')"#
+        } else if type == .boolean {
+            text = try cast(to: .text).description
         }
-        return "COALESCE(\(text), '*')"
+        return "COALESCE(\(text), '%00')"
     }
 }

@@ -137,13 +137,3 @@ indirect enum Column {
         }
     }
 }
-
-extension JSONValue {
-    func string(_ name: String) -> String { self[name]?.stringValue ?? "" }
-
-    /// The name of the function that a node of a plan calls.
-    var function: String { self["qname"]?.list("path").last?.stringValue ?? "" }
-
-    /// The value of an expression that is a constant.
-    var constant: JSONValue? { self["type"] == "VALUE_CONSTANT" ? self["value"]?["value"] : nil }
-}

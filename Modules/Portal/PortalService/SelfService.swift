@@ -157,15 +157,14 @@ package final class SelfService: Sendable {
             state: SQLService.State(
                 lakeAccess, settings: lakeAccess?.settings ?? settings,
                 dataDirectory: environments[0].dataDirectory, logger: logger))
+        let planner = DerivedPlanner(
+            context: context, derivedProtection: derivedProtection, lakeService: lake, recordService: records,
+            sqlService: sql)
         flinkJobs = FlinkJobService(
-            context: context, applicationService: applications, recordService: records, sqlService: sql,
-            topicService: topics)
+            context: context, applicationService: applications, planner: planner, recordService: records,
+            sqlService: sql, topicService: topics)
         derived = DerivedService(
-            context: context,
-            planner: DerivedPlanner(
-                context: context, derivedProtection: derivedProtection, lakeService: lake, recordService: records,
-                sqlService: sql),
-            schemaService: schemas, tenantService: tenants, usageService: usage)
+            context: context, planner: planner, schemaService: schemas, tenantService: tenants, usageService: usage)
         termsChanges = TermsChangeService(
             context: context, completenessService: completeness, grantService: grants, lakeService: lake,
             productService: products, requestService: requests, schemaService: schemas, termsService: terms,

@@ -7,6 +7,7 @@ import re
 import subprocess
 from pathlib import Path
 
+from harness.lake.workers import produce
 from harness.node import BINARIES, clean_environment
 from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
@@ -66,6 +67,52 @@ def test_the_tool_adds_the_password_and_warns_of_types_that_flink_lacks(portal: 
                  "WATERMARK FOR `_kafka_timestamp`"):
         assert part in script
 
+    query = f"SELECT price, count(*) AS n, max(\"at\") AS latest FROM {team.name}.parcels GROUP BY ALL"
+    myelin("flink", "script", f"{team.name}.prices", query, "--file", "job.sql")
+    script = (tmp_path / "job.sql").read_text()
+    assert "PASSWORD" not in script and "'avro-confluent'" in script and "(`at` * 1)" in script
+    assert myelin("flink", "script", f"{team.name}.prices", query, "--password-from", "job.sql").stdout == script
+    myelin("derived", "create", f"{team.name}.dear", f"SELECT price FROM {team.name}.parcels WHERE price > 5")
+    assert f"INSERT INTO `{team.name}.dear-flink`" in myelin("flink", "script", f"{team.name}.dear").stdout
+
+
+def test_a_query_for_myelin_gets_its_tables_its_output_and_its_application(portal: Portal) -> None:
+    shop = Team(portal, "shop")
+    orders, payments = shop.topic("orders", classification="confidential"), shop.topic("payments")
+    produce(portal.node.bootstrap, orders, [json.dumps({"id": 1, "shop": {"town": "Rome"}, "tags": ["a"]})])
+    produce(portal.node.bootstrap, payments, [json.dumps({"id": 1, "total": 12.5}), "no JSON"])
+    path, join = f"tenants/{shop.name}/flink/script", f"FROM {orders} o JOIN {payments} USING (id)"
+    for name, query, policy, parts in [
+            ("paid", f"SELECT id, total / 2 AS half {join}", "delete", ["`half` DOUBLE", "INNER JOIN", "JSON_VALUE(`_value`, '$[''total'']')"]),
+            ("towns", f"SELECT o.shop.town, sum(total) AS total {join} GROUP BY ALL", "compact",
+             ["`shop` ROW<`town` STRING>", "`total` DECIMAL(38, 4)", "'upsert-kafka'", "PRIMARY KEY (`$key`)"])]:
+        job = answered(shop.account.post(path, {"name": name, "query": query}))
+        assert [part for part in parts if part not in job["text"]] == [] and "PASSWORD" not in job["text"] and not job["warnings"]
+        topic = shop.get(f"topics/{job['topic']}")
+        assert (topic["live"]["settings"]["cleanup.policy"], topic["classification"]) == (policy, "confidential")
+        assert shop.get(f"applications/{job['application']}")["program"] == "flink"
+    assert problem(shop.account.post(path, {"name": "payments", "query": f"SELECT id FROM {orders}"}), 422)["field"] == "name"
+
+
+def test_what_flink_would_answer_otherwise_is_refused_by_name_and_creates_nothing(portal: Portal) -> None:
+    shop = Team(portal, "shop")
+    orders = shop.topic("orders", maskedFields=["email"])
+    latest, parcels = shop.topic("latest", settings={"cleanup.policy": "compact"}), shop.topic("parcels")
+    produce(portal.node.bootstrap, orders, [json.dumps({"id": 1, "tags": ["a"], "email": "ann@example.com", "Town": "Rome"}), '{"town": "Oslo"}'])
+    proto = {"schema": 'syntax = "proto3"; message Parcel { int64 id = 1; }', "format": "PROTOBUF"}
+    answered(shop.account.post(f"topics/{parcels}/schemas/value/versions", proto), 201)
+    for query, cause in {
+            f"SELECT median(id) FROM {orders}": "median", f"SELECT reverse(id::VARCHAR) FROM {orders}": "reverse",
+            f"SELECT id FROM {orders} ORDER BY id": "ORDER BY", f"SELECT tags FROM {orders}": "the field tags",
+            f"SELECT id, now() FROM {orders}": "now", f"SELECT email AS e FROM {orders}": "email",
+            f"SELECT _value FROM {orders}": "_value", f"SELECT town FROM {orders}": "letter cases",
+            f"SELECT id FROM {orders} WHERE id IN (SELECT id FROM {orders})": "SEMI JOIN", f"SELECT count(*) FROM {latest}": "_current",
+            f"SELECT id FROM {parcels}": "Protobuf", None: "no derived topic"}.items():
+        assert cause in problem(shop.account.post(f"tenants/{shop.name}/flink/script", {"name": "job", "query": query}), 422)["detail"]
+    assert [shop.account.get(f"{kind}/{shop.name}.job").status_code for kind in ("topics", "applications")] == [404, 404]
+    other = Team(portal, "other")
+    problem(other.account.post(f"tenants/{other.name}/flink/script", {"name": "job", "query": f"SELECT id FROM {orders}"}), 403)
+
 
 def test_the_page_leads_from_a_query_to_its_script(portal: Portal) -> None:
     team = Team(portal, "shop")
@@ -75,3 +122,6 @@ def test_the_page_leads_from_a_query_to_its_script(portal: Portal) -> None:
     query = f"SELECT '<b>' AS k, count(*) AS n FROM {team.topic('orders')}"
     text = pages.submit(page, page, application=f"{team.name}.sums", query=query, into=team.topic("counts"), key="k")
     assert "'<b>'" not in text and f") AS\n{query}" in html.unescape(text) and "upsert-kafka" in text
+    query = f"SELECT _offset AS \"<b>\" FROM {team.name}.orders"
+    text = pages.submit(f"{page}/translate", f"{page}/translate", name="offsets", query=query)
+    assert "`<b>`" not in text and "`<b>` BIGINT" in html.unescape(text) and "shown only once" in text

@@ -20,6 +20,7 @@ internal import Text
 package struct FlinkJobService: SubjectService {
     package let context: ServiceContext
     @Given var applicationService: ApplicationService
+    @Given var planner: DerivedPlanner
     @Given var recordService: RecordService
     @Given var sqlService: SQLService
     @Given var topicService: TopicService
@@ -82,7 +83,9 @@ package struct FlinkJobService: SubjectService {
                 + "myelin.erasure.subject."
         }
         if job.query == nil {
-            warnings.append("The job starts again, and counts only the records that its topics still have.")
+            warnings.append(
+                "The job starts again with the records that its topics still have. It lacks the derived topic's --key and --keep."
+            )
         }
         return PreparedFlinkJob(text: script, warnings: warnings, application: user, topic: output)
     }
@@ -99,40 +102,31 @@ package struct FlinkJobService: SubjectService {
             guard query.tables.count <= Self.topicCountMax else {
                 throw DuckDBFault.refused("a script reads at most \(Self.topicCountMax) topics")
             }
-            var (inputs, topics): ([TableName: FlinkInput], Set<OwnedTopic>) = ([:], [])
-            for table in query.tables {
-                let (topic, isState) = try await topic(named: table.description, for: tenant, in: cluster)
+            for name in query.tables.map(\.description) {
+                for name in [name, QueriedState.baseName(of: name)].compactMap(\.self) {
+                    try await provisioner.catalog(name, in: cluster)
+                }
+            }
+            let request = DerivedPlanner.Request(
+                query: text, key: nil, tenant: tenant, output: "", cluster: cluster, account: account)
+            let (named, states) = try await planner.sources(query.tables, for: request)
+            var inputs: [TableName: FlinkInput] = [:]
+            for (table, source) in named {
                 let saved = derived?.definition.sources.first { $0.table == table.description }
-                inputs[table] = try await input(topic, isState: isState, savedAs: saved, in: cluster, for: account)
-                topics.insert(topic)
+                inputs[table] = try await input(
+                    source.topic, isState: states.contains(table), savedAs: saved, in: cluster, for: account)
             }
             let tables = inputs.mapValues { ColumnRefusals.Table(topic: $0.topic, schema: $0.columns) }
             try await ColumnRefusals(tables: tables, coversCiphertext: true).require(
                 query.columnCheck, limits: limits())
             let plan = try await query.bind(to: inputs.mapValues(\.columns), limits: limits())
-            return (plan, inputs, topics.sorted { $0.name < $1.name })
+            return (plan, inputs, Set(named.values.map(\.topic)).sorted { $0.name < $1.name })
         } catch let fault as DuckDBFault {
             throw sqlService.refusal(for: fault, in: cluster)
         } catch let fault as DerivationFault {
             guard fault.mayPass else { throw Self.invalid("query", "cannot be run: \(fault)") }
             throw ClusterTrouble.unable(environment: cluster.name, because: "\(fault)")
         }
-    }
-
-    private func topic(named name: String, for tenant: String, in cluster: ClusterEnvironment) async throws
-        -> (OwnedTopic, isState: Bool)
-    {
-        let base = QueriedState.baseName(of: name)
-        for name in [name, base].compactMap(\.self) { try await provisioner.catalog(name, in: cluster) }
-        let look: @Sendable (StoredRows) throws -> (OwnedTopic, isState: Bool) = { rows in
-            let isState = try QueriedState.named(name, in: cluster.name, rows) != nil
-            let source = try rows.derived.source(
-                named: (isState ? base : nil) ?? name, for: tenant, in: cluster.name, at: rows.now)
-            guard source.right != nil else { throw TableDenied(topic: source.topic) }
-            return (source.topic, isState)
-        }
-        try await recordService.confirm([store.read(look).0.name], in: cluster)
-        return try await store.read(look)
     }
 
     /// The columns lack the masked fields, because a mask could not follow a field through Flink into the output.
