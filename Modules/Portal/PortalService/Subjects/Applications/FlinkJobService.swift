@@ -121,6 +121,11 @@ package struct FlinkJobService: SubjectService {
                 query.columnCheck, limits: limits())
             let plan = try await query.bind(to: inputs.mapValues(\.columns), limits: limits())
             return (plan, inputs, Set(named.values.map(\.topic)).sorted { $0.name < $1.name })
+        } catch let denial as TableDenied {
+            let topic = denial.topic.name
+            throw TenancyRefusal.forbidden(
+                needs: "a grant of team \(tenant) to read '\(topic)'. Ask for it: "
+                    + "myelin request access APPLICATION \(topic) --purpose TEXT")
         } catch let fault as DuckDBFault {
             throw sqlService.refusal(for: fault, in: cluster)
         } catch let fault as DerivationFault {
