@@ -11,9 +11,13 @@ package struct GroupStamper: Sendable {
     private static let subjectHeader = SharedBytes(QueryLineage.subjectHeader)
     /// How a key spells NULL, and a zero byte of a text.
     private static let null = SharedBytes("%00"), zero = "%C0%80"
+    /// A broker takes these keys for JSON without a string or a number, and would deliver them with a tombstone.
+    private static let literals = ["true", "false", "null"].map { SharedBytes($0) }
 
     private let subjectPlaces: [Int]
     private let repeatedPlaces: [(place: Int, header: SharedBytes)]
+    /// Set if the key has one column, and only `literals` need its header.
+    private let literalHeader: SharedBytes?
     private let stamps: SubjectStamps
     private let time: SharedBytes
     /// The column may have the JSON of a key with a schema, in which an erasure means the one value.
@@ -25,22 +29,32 @@ package struct GroupStamper: Sendable {
         repeatedPlaces = grouping.keys.enumerated().filter(\.element.needsHeader).map {
             ($0, SharedBytes(Grouping.keyHeader(of: $1.name)))
         }
-        guard !subjectPlaces.isEmpty || !repeatedPlaces.isEmpty else { return nil }
+        let isSingle = grouping.keys.count == 1 && repeatedPlaces.isEmpty
+        literalHeader = isSingle ? SharedBytes(Grouping.keyHeader(of: grouping.keys[0].name)) : nil
+        guard !subjectPlaces.isEmpty || !repeatedPlaces.isEmpty || isSingle else { return nil }
         self.stamps = stamps
         self.time = SubjectHash.bytes(of: [UInt128(truncatingIfNeeded: time.rawValue)])
     }
 
     /// - Parameter part: Gives the still encoded value at a place of the key.
     package func headers(ofGroup key: SharedBytes, part: (Int) -> SharedBytes) -> [RecordHeader] {
-        var values: [SharedBytes] = []
-        for encoded in subjectPlaces.map(part) where !encoded.isEmpty && encoded != Self.null {
-            let reading = read(Self.decoded(encoded))
-            let place = SharedBytes(joining: [time, key])
-            values += reading.subjects.map { stamps.stamp(SubjectStamps.digest(of: $0), at: place) ?? $0 }
-            if reading.gap != nil { values.append(RecordStamper.unknownSubject) }
+        var headers: [RecordHeader] = []
+        for place in subjectPlaces {
+            headers += values(naming: part(place), in: key).map { RecordHeader(key: Self.subjectHeader, value: $0) }
         }
-        return values.map { RecordHeader(key: Self.subjectHeader, value: $0) }
-            + repeatedPlaces.map { RecordHeader(key: $0.header, value: part($0.place)) }
+        for (place, header) in repeatedPlaces { headers.append(RecordHeader(key: header, value: part(place))) }
+        if let literalHeader, Self.literals.contains(key) {
+            headers.append(RecordHeader(key: literalHeader, value: key))
+        }
+        return headers
+    }
+
+    private func values(naming encoded: SharedBytes, in key: SharedBytes) -> [SharedBytes] {
+        guard !encoded.isEmpty, encoded != Self.null else { return [] }
+        let reading = read(Self.decoded(encoded))
+        let place = SharedBytes(joining: [time, key])
+        return reading.subjects.map { stamps.stamp(SubjectStamps.digest(of: $0), at: place) ?? $0 }
+            + (reading.gap == nil ? [] : [RecordStamper.unknownSubject])
     }
 
     private func read(_ subject: SharedBytes) -> (subjects: [SharedBytes], gap: SubjectReader.Gap?) {

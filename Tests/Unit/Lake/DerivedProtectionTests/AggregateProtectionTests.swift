@@ -135,6 +135,8 @@ struct AggregateProtectionTests {
             ("Rome/7", #"{"store":"Rome","who":7}"#), ("Rome/A1", #"{"store":"Rome","who":"A1"}"#),
             ("7", #"{"who":7}"#),
             ("-7", #"{"who":-7}"#), ("S%C3%A3o/7", #"{"store":"São","who":7}"#), ("true", #"{"who":"true"}"#),
+            ("null", #"{"who":"null"}"#), ("NaN", #"{"who":"NaN"}"#), ("-Infinity", #"{"who":"-Infinity"}"#),
+            ("1e5", #"{"who":"1e5"}"#), ("%00", #"{"who":null}"#),
         ] {
             for mask in ["who", "*"] + (own.contains("/") ? ["store"] : []) {
                 #expect(try key(own, value, masking: mask) == nil, "\(own) under \(mask)")
