@@ -350,7 +350,6 @@ let registry: [Target] = [
 
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry", "SchemaValidation"], exclude: ["Vectors"]),
     tests("ShapeInference", ["Primitives", "Text", "SchemaRegistry", "ShapeInference"]),
-    tests("RecordText", ["RecordText"]),
     tests("HTTPEvents", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "HTTPEvents"]),
     tests("RecordPrivacy", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
 ]

@@ -141,7 +141,7 @@ def measure(node: nodes.Node, load: Load, seconds: float) -> bool:
 
 
 def fill_stock(node: nodes.Node, key_count: int) -> None:
-    node.myelin("topic", "create", "stock", "--partitions", "6", "--set", "cleanup.policy=compact")
+    node.myelin("topic", "create", "stock", "--partitions", "6", "--set", "cleanup.policy=compact", "--set", "myelin.aggregate=true")
     node.myelin("acl", "allow", "--user", "sender", "--operation", "read", "--topic", "stock")
     producer = Producer(node.client | {"transactional.id": "stock", "batch.size": 16 << 10, "compression.type": "lz4"})
     producer.init_transactions()
@@ -149,7 +149,7 @@ def fill_stock(node: nodes.Node, key_count: int) -> None:
         producer.begin_transaction()
         for number in range(first, min(first + 50_000, key_count)):
             row = {"store": f"S{number % 500}", "sku": f"A{number}", "units": number}
-            producer.produce("stock", json.dumps(row), f"{row['store']}/{row['sku']}", headers={"myelin.groups": None})
+            producer.produce("stock", json.dumps(row), f"{row['store']}/{row['sku']}")
         producer.commit_transaction()
 
 

@@ -15,6 +15,8 @@ final class TopicTerms: Sendable {
     let subjects: RecordRequirements
     let origins: HTTPOrigins
     let keyFormat: KeyFormat
+    /// Whether its keys are the percent-encoded groups of an aggregate.
+    let isAggregate: Bool
     /// How long compaction keeps a tombstone.
     let tombstoneMilliseconds: Int64
     /// If so, anonymous requests are refused, because a forger could otherwise leave out the signature.
@@ -28,6 +30,7 @@ final class TopicTerms: Sendable {
         subjects = RecordRequirements(of: topic.name, configs)
         origins = configs[.httpOrigins, of: topic.name]
         keyFormat = KeyFormat(setting: configs[.keyFormat, of: topic.name])
+        isAggregate = configs[.isAggregate, of: topic.name]
         tombstoneMilliseconds = Int64(configs[.deleteRetentionMilliseconds, of: topic.name])
         hasSignedSender = SignedSender.exists(for: topic.name, in: image)
         let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }

@@ -88,12 +88,12 @@ def test_a_lookup_has_every_write_before_it_in_whichever_partition(shop: Shop, t
 
 
 def test_only_committed_records_are_values_and_events(shop: Shop, topic: str) -> None:
-    links.create(shop, topic, 1, COMPACTED)
+    links.create(shop, topic, 1, COMPACTED | {"myelin.aggregate": "true"})
     producer = links.transactional(shop, topic)
     with Stream(shop.registry, topic) as stream:
         for units, end in ((1, producer.commit_transaction), (2, producer.abort_transaction), (3, producer.commit_transaction)):
             producer.begin_transaction()
-            producer.produce(topic, key="K%C3%B6ln/A%2F1", value=str(units), headers={"myelin.groups": None})
+            producer.produce(topic, key="K%C3%B6ln/A%2F1", value=str(units))
             assert producer.flush(PATIENCE) == 0
             assert value_of(shop.registry, topic, "K%c3%b6ln/%41%2f1") in (None, 1)
             end(PATIENCE)

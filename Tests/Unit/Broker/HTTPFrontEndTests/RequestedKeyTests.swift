@@ -2,22 +2,19 @@
 
 import HTTPFrontEnd
 import Primitives
-import RecordBatch
 import Testing
 import Text
 
 @Suite("Keys in the path of a lookup")
 struct RequestedKeyTests {
-    private func name(_ key: SharedBytes, isOfGroups: Bool = false, _ format: KeyFormat = .auto) -> KeyName {
-        let headers = isOfGroups ? [RecordHeader(key: SharedBytes("myelin.groups"), value: nil)] : []
-        let record = Record(timestamp: Timestamp(0), key: key, value: nil, headers: headers)
-        return KeyName(plainKeyOf: record, format: format) ?? KeyName(plain: key)
+    private func name(_ key: SharedBytes, _ format: KeyFormat = .auto) -> KeyName {
+        KeyName(plain: key, format: format)
     }
 
     /// 200 if the path finds the topic's only key, and otherwise the status of the refusal.
     private func status(_ path: String, _ key: KeyName, _ format: KeyFormat = .auto) throws -> Int {
         let requested = try RequestedKey(path: path)
-        if requested.names(among: [key.form], format: format).contains(where: key.matches) { return 200 }
+        if requested.names(among: [key.form], format: format).map(\.bytes).contains(key.bytes) { return 200 }
         return requested.doubt(among: [key.form], format: format)?.status ?? 404
     }
 
@@ -28,9 +25,11 @@ struct RequestedKeyTests {
             ("K%c3%b6ln", "K%C3%B6ln", 200), ("Köln", "K%C3%B6ln", 200), ("a+b/", "a%2Bb/", 200), ("%00", "%00", 200),
             ("2027-01-09T10%3A05%3a00Z", "2027-01-09T10:05:00Z", 200), ("New%2520York", "New%20York", 404),
             ("Rome/A2", "Rome/A1", 404), ("Rome%2FA1", "Rome/A1", 400), ("A/1", "A%2F1", 400),
+            ("", "''", 200), ("''", "''", 200), ("%27%27", "''", 404), ("%27%27", "%27%27", 200), ("/", "/", 200),
+            ("a%c0%80/%00", "a%C0%80/%00", 200), ("%00", "%C0%80", 404), ("%00", "''", 404),
         ])
     func groups(path: String, key: String, status expected: Int) throws {
-        #expect(try status(path, name(SharedBytes(key), isOfGroups: true)) == expected)
+        #expect(try status(path, KeyName(groups: SharedBytes(key))) == expected)
     }
 
     @Test(
@@ -61,7 +60,7 @@ struct RequestedKeyTests {
     @Test("a short form finds nothing in a topic whose keys have several forms")
     func mixedForms() throws {
         let (key, requested) = (name(SharedBytes(#"{"id": 7}"#)), try RequestedKey(path: "7"))
-        #expect(!requested.names(among: [key.form, .text], format: .auto).contains(where: key.matches))
+        #expect(!requested.names(among: [key.form, .text], format: .auto).map(\.bytes).contains(key.bytes))
         #expect(requested.abbreviated(among: [key.form, .text]).contains(key))
     }
 

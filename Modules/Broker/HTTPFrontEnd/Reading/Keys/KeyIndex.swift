@@ -33,6 +33,8 @@ final class KeyIndex: Sendable {
     private struct State {
         var table = KeyTable()
         var forms: Set<KeyName.Form> = []
+        /// The registry's generation when the index met its first binary key.
+        var binarySince: Int?
         var partitions: [Followed] = []
         /// Why the index has stopped for good.
         var end: ReaderRefusal?
@@ -44,26 +46,34 @@ final class KeyIndex: Sendable {
 
     private static let fetchByteCountMax: Int32 = 1 << 20
     private static let idleMilliseconds: Int64 = 3_600_000
+    /// Changes of the registry have an index built again at most this often.
+    private static let rebuildMilliseconds: Int64 = 60_000
 
-    let topic: TopicID
-    let keyFormat: KeyFormat
-    let start: Instant
-    /// That of the registry when the index began.
-    let registryGeneration: Int
-    private let name: String
-    private let secrets: (plain: KeyHash.Secret, groups: KeyHash.Secret)
+    /// The topic as it was when the index began.
+    private let terms: TopicTerms
+    private let start: Instant
+    private let secret = KeyHash.Secret(first: .random(in: 0 ... .max), second: .random(in: 0 ... .max))
     private let state = Mutex(State())
     private let waiting = Doorbells()
     private let lastUseNanoseconds: Atomic<Int64>
 
-    init(of view: TopicView, registryGeneration: Int, at now: Instant) {
-        func secret() -> KeyHash.Secret {
-            KeyHash.Secret(first: .random(in: 0 ... .max), second: .random(in: 0 ... .max))
-        }
-        (topic, name, keyFormat, start) = (view.topic.id, view.topic.name, view.terms.keyFormat, now)
-        self.registryGeneration = registryGeneration
-        secrets = (secret(), secret())
+    init(of terms: TopicTerms, at now: Instant) {
+        (self.terms, start) = (terms, now)
         lastUseNanoseconds = Atomic(now.nanoseconds)
+    }
+
+    var topic: TopicID { terms.topic.id }
+
+    /// Whether it would give the topic's keys the same names now.
+    func fits(_ other: TopicTerms) -> Bool {
+        other.topic.id == topic && other.keyFormat == terms.keyFormat && other.isAggregate == terms.isAggregate
+    }
+
+    /// Whether the registry may by now have the schemas of keys that the index could not read, as on a mirror whose
+    /// records have come first. Such a key can be a later version of one that the index has.
+    func mayLackSchemas(ofGeneration generation: Int, at now: Instant) -> Bool {
+        now.milliseconds(since: start) >= Self.rebuildMilliseconds
+            && state.withLock { $0.binarySince ?? generation } != generation
     }
 
     var lastUse: Instant { Instant(nanoseconds: lastUseNanoseconds.load(ordering: .relaxed)) }
@@ -78,9 +88,7 @@ final class KeyIndex: Sendable {
         waiting.ring()
     }
 
-    private func hash(_ name: KeyName) -> KeyHash {
-        KeyHash(name.bytes, under: name.isOfGroups ? secrets.groups : secrets.plain)
-    }
+    private func hash(_ name: KeyName) -> KeyHash { KeyHash(name.bytes, under: secret) }
 
     // MARK: Lookups
 
@@ -118,14 +126,14 @@ final class KeyIndex: Sendable {
                 return nil
             }
         }
-        finding.match = try first(of: key.names(among: finding.forms, format: keyFormat))
+        finding.match = try first(of: key.names(among: finding.forms, format: terms.keyFormat))
         if finding.match == nil { finding.similar = try first(of: key.abbreviated(among: finding.forms))?.name }
         return finding
     }
 
     /// The record of some other key, which is the same for each such request.
     func decoy(for key: RequestedKey) -> KeyTable.Entry? {
-        guard let hash = key.names(among: [], format: keyFormat).first.map(hash) else { return nil }
+        let hash = KeyHash(key.whole, under: secret)
         return state.withLock { $0.table.decoy(for: hash) }
     }
 
@@ -141,8 +149,8 @@ final class KeyIndex: Sendable {
         let decompressor = Decompressor()
         var (erasures, byteCount) = (Set<String>(), 0)
         while true {
-            guard let view = await leaders.view(of: name, topics), view.topic.id == topic, view.terms.settings.compacts,
-                view.terms.keyFormat == keyFormat, leaders.loop.now.milliseconds(since: lastUse) < Self.idleMilliseconds
+            guard let view = await leaders.view(of: terms.topic.name, topics), fits(view.terms),
+                view.terms.settings.compacts, leaders.loop.now.milliseconds(since: lastUse) < Self.idleMilliseconds
             else { throw Self.outdated }
             if let end { throw end }
             // Not even the hashes of a person's keys stay after an erasure.
@@ -150,6 +158,7 @@ final class KeyIndex: Sendable {
             guard exchange(&erasures, with: running).isSubset(of: running) else { throw Self.outdated }
             reader.fetch(view.topic, as: Leaders.broker)
             let news = try await reader.next()
+            let generation = decoders.registry.generation
             let decoder = decoders.take(.readable, of: view, for: nil)
             defer { decoders.putBack(decoder) }
             let horizon = leaders.loop.wallClock.advanced(byMilliseconds: -view.terms.tombstoneMilliseconds)
@@ -158,7 +167,7 @@ final class KeyIndex: Sendable {
                 guard case .batches(let batches, _) = progress.step else { continue }
                 for batch in batches {
                     let keys = try await keys(in: batch, of: progress, decoder, decompressor)
-                    let size = try add(keys, tombstonesExpiredBefore: horizon)
+                    let size = try add(keys, readAt: generation, tombstonesExpiredBefore: horizon)
                     if exchange(&byteCount, with: size) != size { try reserve(size) }
                 }
             }
@@ -180,11 +189,12 @@ final class KeyIndex: Sendable {
         var (entries, forms) = ([KeyTable.Entry](), [KeyName.Form]())
         var records = try Records(batch, of: partition, using: decompressor)
         while let record = try records.next(of: partition) {
-            guard record.offset >= progress.from.offset else { continue }
-            var found = KeyName(plainKeyOf: record, format: keyFormat)
-            if found == nil { found = try await KeyName(of: record, in: name, decodedBy: decoder.session) }
-            guard let found else { continue }
-            if forms.count < RequestedKey.formCountMax, !forms.contains(found.form) { forms.append(found.form) }
+            guard record.offset >= progress.from.offset,
+                let found = try await KeyName(of: record, in: terms, decodedBy: decoder.session)
+            else { continue }
+            if forms.count < RequestedKey.formCountMax || found.form == .binary, !forms.contains(found.form) {
+                forms.append(found.form)
+            }
             entries.append(
                 KeyTable.Entry(
                     hash(found), partition: partition, offset: record.offset, timestamp: record.timestamp,
@@ -193,15 +203,18 @@ final class KeyIndex: Sendable {
         return (entries, forms)
     }
 
+    /// - Parameter generation: That of the registry.
     /// - Returns: The size of the table.
     private func add(
-        _ keys: (entries: [KeyTable.Entry], forms: [KeyName.Form]), tombstonesExpiredBefore horizon: Timestamp
+        _ keys: (entries: [KeyTable.Entry], forms: [KeyName.Form]), readAt generation: Int,
+        tombstonesExpiredBefore horizon: Timestamp
     ) throws -> Int {
         try state.withLock { state in
             if let end = state.end { throw end }
             for form in keys.forms where state.forms.count < RequestedKey.formCountMax || form == .binary {
                 state.forms.insert(form)
             }
+            if state.binarySince == nil, keys.forms.contains(.binary) { state.binarySince = generation }
             // Until all partitions are read, a tombstone may yet have to hide an earlier value in another one.
             let partitions = state.partitions
             let isBuilt = !partitions.isEmpty && partitions.allSatisfy(\.hasReachedEnd)

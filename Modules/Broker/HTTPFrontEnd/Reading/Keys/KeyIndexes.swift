@@ -33,13 +33,14 @@ final class KeyIndexes: Sendable {
 
     /// The topic's index, which this call begins to build if there is none.
     func index(of view: TopicView, _ leaders: Leaders) -> KeyIndex {
-        let now = leaders.loop.now
+        let (now, generation) = (leaders.loop.now, decoders.registry.generation)
         let (index, isNew) = held.withLock { held in
             if let known = held[view.topic.id]?.index {
-                if known.keyFormat == view.terms.keyFormat, known.end?.status != 503 { return (known, false) }
+                let isOutdated = !known.fits(view.terms) || known.mayLackSchemas(ofGeneration: generation, at: now)
+                guard isOutdated || known.end?.status == 503 else { return (known, false) }
                 known.stop(KeyIndex.outdated)
             }
-            let index = KeyIndex(of: view, registryGeneration: decoders.registry.generation, at: now)
+            let index = KeyIndex(of: view.terms, at: now)
             held[index.topic] = Held(index: index)
             return (index, true)
         }
@@ -47,14 +48,6 @@ final class KeyIndexes: Sendable {
         // The task ends when the index is idle or outdated, and when the broker closes the bells of `leaders`.
         if isNew { Task { await keep(index, leaders) } }
         return index
-    }
-
-    /// Has the next lookup build the index again, if the registry may by now have the schemas of its unreadable keys.
-    func doubtBinaryKeys(in index: KeyIndex, at now: Instant) {
-        guard index.registryGeneration != decoders.registry.generation,
-            now.milliseconds(since: index.start) >= Self.restMilliseconds
-        else { return }
-        index.stop(KeyIndex.outdated)
     }
 
     private func keep(_ index: KeyIndex, _ leaders: Leaders) async {

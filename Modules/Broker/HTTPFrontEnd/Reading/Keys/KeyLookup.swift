@@ -78,7 +78,9 @@ struct KeyLookup {
                 gone = entry
                 continue
             }
-            if record.value != nil, try await has(record, name, admission.view) { return (record, entry.partition) }
+            if record.value != nil, try await self.name(of: record, admission.view)?.bytes == name.bytes {
+                return (record, entry.partition)
+            }
             guard !admission.isMasked else { throw hiddenKeys }
             // Two keys have one hash, or the record is not the one that the index has read.
             index.stop(KeyIndex.outdated)
@@ -101,10 +103,9 @@ struct KeyLookup {
         let mayHaveFields = finding.forms.contains { if case .fields = $0 { true } else { $0 == .binary } }
         guard !admission.isMasked || admission.seesBareKeys && !mayHaveFields else {
             if let decoy = index.decoy(for: key),
-                let record = try await fetch(decoy, admission, withinMilliseconds: milliseconds),
-                let name = key.names(among: [], format: index.keyFormat).first
+                let record = try await fetch(decoy, admission, withinMilliseconds: milliseconds)
             {
-                _ = try await has(record, name, admission.view)
+                _ = try await name(of: record, admission.view)
             }
             return hiddenKeys
         }
@@ -112,11 +113,8 @@ struct KeyLookup {
             let spelling = String(decoding: similar.bytes.array, as: UTF8.self)
             return ReaderRefusal(400, "The topic has keys of several forms. Did you mean \(spelling)?")
         }
-        guard finding.match == nil, let doubt = key.doubt(among: finding.forms, format: index.keyFormat) else {
-            return ReaderRefusal(404, "The topic has no value for this key.")
-        }
-        if finding.forms.contains(.binary) { indexes.doubtBinaryKeys(in: index, at: leaders.loop.now) }
-        return doubt
+        let doubt = finding.match == nil ? key.doubt(among: finding.forms, format: admission.view.terms.keyFormat) : nil
+        return doubt ?? ReaderRefusal(404, "The topic has no value for this key.")
     }
 
     /// Fetches the entry's batch as the caller. Returns nil if the log no longer has the record.
@@ -154,12 +152,11 @@ struct KeyLookup {
         }
     }
 
-    /// Whether the record, as the caller has got it, has a key of this name.
-    private func has(_ record: Record, _ name: KeyName, _ view: TopicView) async throws -> Bool {
-        if let plain = KeyName(plainKeyOf: record, format: view.terms.keyFormat) { return plain.matches(name) }
+    /// The name of the record's key, as the caller has got it.
+    private func name(of record: Record, _ view: TopicView) async throws -> KeyName? {
         let decoder = decoders.take(.readable, of: view, for: nil)
         defer { decoders.putBack(decoder) }
-        return try await KeyName(of: record, in: gate.topic, decodedBy: decoder.session)?.matches(name) ?? false
+        return try await KeyName(of: record, in: view.terms, decodedBy: decoder.session)
     }
 
     // MARK: The value

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metadata
 package import Primitives
-package import RecordBatch
+internal import RecordBatch
 internal import RecordText
 internal import SchemaRegistry
 package import Text
@@ -12,74 +13,61 @@ package struct KeyName: Equatable, Sendable {
     package enum Form: Hashable, Sendable {
         /// Also a string or a number that a schema or `myelin.key.format` describes.
         case text
-        /// An `AggregateKey`.
+        /// The values of an aggregate's group, each percent-encoded, joined with `/`.
         case groups(count: Int)
         /// A JSON string, with its quotes.
         case quoted
-        /// A JSON object or a record of a schema, with the sorted names of its fields. An array has none.
+        /// A JSON object or a record of a schema, with the sorted names of its fields. It has none for an array,
+        /// and if the names are too long for an index to keep.
         case fields([String])
         /// Bytes whose meaning the broker does not know.
         case binary
     }
 
-    private static let groupsHeader = SharedBytes(AggregateKey.headerName)
+    private static let fieldNamesByteCountMax = 1_024
     private static let schemaHeader = SharedBytes(SchemaTag.keyHeader)
 
+    /// Lookups compare only these.
     package let bytes: SharedBytes
     package let form: Form
 
-    var isOfGroups: Bool { if case .groups = form { true } else { false } }
-
-    /// Whether a lookup takes the two for the same key.
-    package func matches(_ other: KeyName) -> Bool { bytes == other.bytes && isOfGroups == other.isOfGroups }
-
-    /// The name of a key that has no schema; nil if the key is null, or may have a schema.
-    package init?(plainKeyOf record: Record, format: KeyFormat) {
+    /// Nil if the key is null.
+    init?(of record: Record, in terms: TopicTerms, decodedBy decoder: DecodingSession) async throws {
         guard let key = record.key else { return nil }
-        if record.headers.contains(where: { $0.key == Self.groupsHeader }) {
+        guard !terms.isAggregate else {
             self.init(groups: key)
-        } else if record.headers.contains(where: { $0.key == Self.schemaHeader }) {
-            return nil
-        } else if let text = format.text(of: key) {
-            self.init(bytes: SharedBytes(text), form: .text)
-        } else if !key.isEmpty, key[0] <= 1 || key[0] == UInt8(ascii: "{") {
-            // It may begin with a schema's id, or be Kafka Connect's JSON.
-            return nil
-        } else {
-            self.init(plain: key)
+            return
         }
-    }
-
-    /// The name of a key for which `init(plainKeyOf:format:)` has none.
-    init?(of record: Record, in topic: String, decodedBy decoder: DecodingSession) async throws {
-        guard let key = record.key else { return nil }
-        let found = try await decoder.decodeKey(
-            of: FoundRecord(topic: topic, partition: PartitionIndex(0), record: record))
-        if let json = found.decodedKey?.json, let name = KeyName(decoded: json) {
-            self = name
-        } else if record.headers.contains(where: { $0.key == Self.schemaHeader }) {
-            self.init(bytes: key, form: .binary)
-        } else {
-            self.init(plain: key)
+        let namesSchema = record.headers.contains { $0.key == Self.schemaHeader }
+        // It may begin with a schema's id, or be Kafka Connect's JSON.
+        if namesSchema || !key.isEmpty && (key[0] <= 1 || key[0] == UInt8(ascii: "{")) {
+            let stored = FoundRecord(topic: terms.topic.name, partition: PartitionIndex(0), record: record)
+            if let json = try await decoder.decodeKey(of: stored).decodedKey?.json, let name = KeyName(decoded: json) {
+                self = name
+                return
+            }
         }
+        self = namesSchema ? KeyName(bytes: key, form: .binary) : KeyName(plain: key, format: terms.keyFormat)
     }
 
     init(bytes: SharedBytes, form: Form) { (self.bytes, self.form) = (bytes, form) }
 
-    init(groups key: SharedBytes) {
+    package init(groups key: SharedBytes) {
         self.init(bytes: key, form: .groups(count: 1 + (0..<key.count).count { key[$0] == UInt8(ascii: "/") }))
     }
 
     /// JSON has one spelling, whatever its writer has done about blanks, escapes and the order of members.
-    package init(plain key: SharedBytes) {
-        if !key.isEmpty, #"{[""#.utf8.contains(key[0]),
+    package init(plain key: SharedBytes, format: KeyFormat = .auto) {
+        if let text = format.text(of: key) {
+            self.init(bytes: SharedBytes(text), form: .text)
+        } else if !key.isEmpty, #"{[""#.utf8.contains(key[0]),
             let json = try? JSONValue(parsing: key, budget: WorkBudget(.record)),
             let name = KeyName(json: json)
         {
             self = name
-            return
+        } else {
+            self.init(bytes: key, form: Self.isText(key) ? .text : .binary)
         }
-        self.init(bytes: key, form: Self.isText(key) ? .text : .binary)
     }
 
     /// A small binary number is valid UTF-8 too, but consists of control characters.
@@ -102,8 +90,10 @@ package struct KeyName: Equatable, Sendable {
         guard let text = sorted.text(within: WorkBudget(.record)) else { return nil }
         let form: Form =
             switch sorted {
-            case .object(let members): .fields(members.map(\.name))
-            case .array: .fields([])
+            case .object(let members)
+            where members.reduce(0, { $0 + $1.name.utf8.count + 1 }) <= Self.fieldNamesByteCountMax:
+                .fields(members.map(\.name))
+            case .object, .array: .fields([])
             default: .quoted
             }
         self.init(bytes: SharedBytes(text), form: form)

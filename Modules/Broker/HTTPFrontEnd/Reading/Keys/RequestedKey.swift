@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import RecordText
 package import Text
 
 /// The key in the path of a lookup, and what it can mean in a topic.
@@ -9,8 +8,12 @@ package struct RequestedKey: Sendable {
     /// An index notes so many forms of its topic's keys.
     package static let formCountMax = 16
 
+    /// The key of an aggregate's only group if its value is the empty text.
+    private static let emptyGroup = "''"
+    private static let digits = Array("0123456789ABCDEF".utf8)
+
     /// The path as one key, in which a slash and `%2F` are the same.
-    private let whole: SharedBytes
+    let whole: SharedBytes
     private let plain: KeyName
     /// The path as an aggregate's key, in which only a slash separates groups.
     private let groups: KeyName
@@ -21,7 +24,22 @@ package struct RequestedKey: Sendable {
         }
         whole = SharedBytes(Array(segments.joined(separator: [UInt8(ascii: "/")])))
         plain = KeyName(plain: whole)
-        groups = KeyName(groups: SharedBytes(AggregateKey.bytes(of: segments as [[UInt8]?])))
+        let spelled = Array(segments.map(Self.encoded).joined(separator: [UInt8(ascii: "/")]))
+        let isEmpty = path.isEmpty || path == Self.emptyGroup
+        groups = KeyName(groups: isEmpty ? SharedBytes(Self.emptyGroup) : SharedBytes(spelled))
+    }
+
+    /// Spells a group's value as `StateValue.keyText` does. Its escapes for NULL and for a zero byte come out as they
+    /// were requested.
+    private static func encoded(_ value: [UInt8]) -> [UInt8] {
+        var text: [UInt8] = []
+        for byte in value {
+            switch Unicode.Scalar(byte) {
+            case "a"..."z", "A"..."Z", "0"..."9", "-", ".", "_", "~", ":": text.append(byte)
+            default: text += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 0xf)]]
+            }
+        }
+        return text
     }
 
     private static func decoded(_ segment: SharedBytes) throws -> [UInt8] {
@@ -35,10 +53,9 @@ package struct RequestedKey: Sendable {
 
     /// The names that the request stands for in a topic whose keys have these forms, the most literal first.
     package func names(among forms: Set<KeyName.Form>, format: KeyFormat) -> [KeyName] {
-        var names = [groups, KeyName(bytes: whole, form: plain.form), plain]
-        if let text = text.flatMap(format.key(from:)).flatMap(format.text(of:)) {
-            names.append(KeyName(bytes: SharedBytes(text), form: .text))
-        }
+        if case .groups? = forms.first { return [groups] }
+        var names = [KeyName(bytes: whole, form: plain.form), plain]
+        if let key = text.flatMap(format.key(from:)) { names.append(KeyName(plain: key, format: format)) }
         return forms.count == 1 ? names + abbreviated(among: forms) : names
     }
 
@@ -74,7 +91,7 @@ package struct RequestedKey: Sendable {
         let advice = forms.compactMap { form -> String? in
             switch form {
             case .groups(let count): "\(Wording.count(count, "group")), joined with unescaped slashes"
-            case .fields([]): "a JSON array"
+            case .fields([]): "a JSON document"
             case .fields(let names): "a JSON object with the fields \(names.joined(separator: ", "))"
             case .quoted: "a JSON string"
             case .text, .binary: nil
