@@ -14,6 +14,7 @@ package struct RecordService: SubjectService {
     @Given var schemaService: SchemaService
     @Given var topicService: TopicService
     let grantReads = GrantReads()
+    let auditedReads = AuditedReads()
 
     private static let conditionLengthMax = 1_000
     private static let downloadStepCount = 5_000
@@ -22,10 +23,12 @@ package struct RecordService: SubjectService {
     /// Scans a topic for committed records, and gives them decoded and masked. On a topic with personal data, the scan
     /// is written to the audit log.
     ///
-    /// - Parameter host: The address of the client, for the audit log.
+    /// - Parameters:
+    ///   - host: The address of the client, for the audit log.
+    ///   - isRefresh: Whether a page repeats its read, for which a recent entry of the audit log then stands.
     package func records(
         of name: String, in environment: String? = nil, matching query: RecordQuery, for account: Account,
-        from host: String = ""
+        from host: String = "", isRefresh: Bool = false
     ) async throws -> FoundRecords {
         try Self.check(query)
         let view = try await currentEntry(of: name, in: environment, for: account)
@@ -38,7 +41,8 @@ package struct RecordService: SubjectService {
         // A page that waits for new records asks every few seconds, and learns nothing from an empty answer.
         let revealsNothing = found.records.isEmpty && (query.conditions.isEmpty || found.scannedCount == 0)
         if view.topic.classification == .personal, !revealsNothing {
-            await context.auditLog.write(PortalAction(query, of: view.topic, found, by: account, from: host))
+            let entry = PortalAction(query, of: view.topic, found, by: account, from: host)
+            await audit(entry, of: view.topic, isRefresh: isRefresh)
         }
         // Only a scan of all that the query covers can tell that no record has what a condition needs.
         if let flaw = found.flaw, flaw.isCertain, query.cursor == nil, found.next == nil, found.warnings.isEmpty {
@@ -47,6 +51,14 @@ package struct RecordService: SubjectService {
         if let undecoded = found.undecoded { found.warnings.append("\(undecoded).") }
         if let blindSpots = found.blindSpots { found.warnings.append(blindSpots) }
         return found
+    }
+
+    private func audit(_ entry: PortalAction, of topic: OwnedTopic, isRefresh: Bool) async {
+        let read = AuditedReads.Read(of: topic, entry)
+        if isRefresh, auditedReads.covers(read, at: clock.uptime) { return }
+        await context.auditLog.write(entry)
+        // An entry that may be lost stands for no later read.
+        if await context.auditLog.obstacle == nil { auditedReads.note(read, at: clock.uptime) }
     }
 
     /// Refuses a viewer who may not see the topic's records.

@@ -122,7 +122,7 @@ extension DerivedPages {
             query.count = Self.deadLetterCountMax
             return try await service.records.records(
                 of: derived.deadLetterTopic, in: derived.environment, matching: query, for: visit.account,
-                from: visit.host)
+                from: visit.host, isRefresh: visit.refreshedPart != nil)
         }
     }
 

@@ -19,7 +19,8 @@ extension DerivedPages {
             query.count = Self.changeCountMax
             query.isTabular = true
             let found = try await service.records.records(
-                of: derived.topic, in: derived.environment, matching: query, for: visit.account, from: visit.host)
+                of: derived.topic, in: derived.environment, matching: query, for: visit.account, from: visit.host,
+                isRefresh: visit.refreshedPart != nil)
             return ChangedGroups(among: found.records, after: Int64(visit.query["seen"]))
         }
     }
