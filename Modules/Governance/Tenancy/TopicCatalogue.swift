@@ -61,6 +61,7 @@ extension TopicCatalogue<Draft> {
             if try !leaveBehind(topic, after: takeover) { try remove(name, in: environment) }
             return
         }
+        var earlier = seen
         if let topic, topic.topicID ?? sighting.id == sighting.id {
             try bind(topic, to: sighting.id, after: takeover)
         } else if let topic, topic.topicID == sighting.sourceID {
@@ -71,9 +72,14 @@ extension TopicCatalogue<Draft> {
             if let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) {
                 try bind(topic, to: sighting.id, after: takeover)
             }
-            return try draft.protections.note(sighting.settings, of: OwnedTopic.id(environment, name), seen: nil)
+            earlier = nil
         }
-        try draft.protections.note(sighting.settings, of: OwnedTopic.id(environment, name), seen: seen)
+        let id = OwnedTopic.id(environment, name)
+        try draft.protections.note(sighting.settings, of: id, seen: earlier)
+        let mark: Bool? = OwnedTopic.marksAggregate(sighting.settings) ? true : nil
+        guard var noted = try find(OwnedTopic.self, id), noted.hasAggregateMark != mark else { return }
+        noted.hasAggregateMark = mark
+        put(noted)
     }
 
     /// Makes a row for a topic that was found in the cluster.

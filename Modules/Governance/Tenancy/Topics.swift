@@ -43,8 +43,9 @@ public struct OwnedTopic: ProvisionedRow {
     public var maskedFields: [String] = []
     /// For each mask that the portal has compared with the schemas and the records, whether it has matched a field.
     public var maskMatches: [String: Bool]?
-    /// The columns of the aggregate whose groups it holds; nil for any other topic. In SQL its name then means each
-    /// group's latest row, also after the query is deleted, and on its mirrors.
+    /// True if it had the setting `myelin.aggregate` in its cluster at the last look.
+    public var hasAggregateMark: Bool?
+    /// The columns of the aggregate whose output it is or mirrors, if this portal has run that query.
     public var groupColumns: [DerivedDefinition.Column]?
     /// The desired partition count. 0 means the cluster's default for a new topic, and no change for an existing one.
     public var partitionCount: Int32 = 0
@@ -62,13 +63,23 @@ public struct OwnedTopic: ProvisionedRow {
 
     public var id: String { Self.id(environment, name) }
 
+    /// Whether it has the rows of an aggregate, so that its name in SQL means each group's latest row. The columns count
+    /// too, because a link can leave settings out.
+    public var isAggregate: Bool { hasAggregateMark == true || groupColumns != nil }
+
+    /// Whether these settings of a topic mark it as an aggregate's output.
+    public static func marksAggregate(_ settings: [String: String]) -> Bool {
+        settings[TopicSetting.isAggregate.name]?.lowercased() == "true"
+    }
+
     public static func id(_ environment: String, _ name: String) -> String { "\(environment)/\(name)" }
 
     public mutating func takeNotes(from current: OwnedTopic) {
         (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
         (seenAfter, isLeftBehind, inCluster) = (current.seenAfter, current.isLeftBehind, current.inCluster)
         isWorkerStorage = current.isWorkerStorage
-        (maskMatches, groupColumns) = (current.maskMatches, current.groupColumns)
+        maskMatches = current.maskMatches
+        (hasAggregateMark, groupColumns) = (current.hasAggregateMark, current.groupColumns)
     }
 
     /// All settings of the row are applied again after an edit, which must not undo what others have set in the
@@ -106,6 +117,10 @@ public struct TopicEdit: Codable, Hashable, Sendable {
             classification ?? topic.classification != topic.classification
             || maskedFields ?? topic.maskedFields != topic.maskedFields
         return partitionCount != nil || !settings.isEmpty || isReclassified && topic.isLeftBehind != true
+    }
+
+    var removesAggregateMark: Bool {
+        settings[TopicSetting.isAggregate.name] != nil && !OwnedTopic.marksAggregate(settings)
     }
 
     /// Whether it changes for how long, or where, records are kept.
@@ -318,6 +333,7 @@ extension Topics<Draft> {
         }
         topic.partitionCount = edit.partitionCount ?? topic.partitionCount
         topic.settings.merge(edit.settings) { $1 }
+        if edit.removesAggregateMark { topic.groupColumns = nil }
         // A topic that is older than the platform's rule can still be changed in other respects.
         if topic.classification != old.classification || topic.residency != old.residency {
             try draft.regions.checkResidency(topic.residency, ofTopicClassified: topic.classification)

@@ -19,7 +19,7 @@ extension DerivedTopics {
 
     /// Why the groups in an aggregate's output may lack records of its inputs, as a clause for any of its readers.
     public func delay(ofGroupsIn topic: OwnedTopic, at now: Timestamp) throws -> String? {
-        guard topic.groupColumns != nil, let derived = try find(DerivedTopic.self, topic.id) else { return nil }
+        guard topic.isAggregate, let derived = try find(DerivedTopic.self, topic.id) else { return nil }
         let condition = try condition(of: derived, at: now)
         guard condition.state == .running else { return "its query is \(condition.state.rawValue)" }
         let health = try health(of: derived, in: condition).state

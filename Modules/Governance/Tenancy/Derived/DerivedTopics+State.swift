@@ -19,8 +19,14 @@ extension DerivedTopics {
                 + "\(derived.tenant): grant access to the output, or create the aggregate in the other team")
     }
 
-    /// Refuses a cleanup policy under which groups would vanish with their age, or pile up.
+    /// Refuses a cleanup policy under which groups would vanish with their age, or pile up, and keeps the output's mark.
     func check(_ edit: TopicEdit, ofGroupsIn topic: OwnedTopic) throws {
+        if edit.removesAggregateMark, try aggregate(reading: topic)?.topic == topic.name {
+            throw TenancyRefusal.invalid(
+                field: TopicSetting.isAggregate.name,
+                "has to stay true while the query exists, or SQL would add up each group's history. Delete the derived "
+                    + "topic first", validValue: "true")
+        }
         let name = TopicSetting.cleanupPolicy.name
         guard edit.settings[name] ?? "compact" != "compact", let derived = try aggregate(reading: topic) else { return }
         throw TenancyRefusal.invalid(

@@ -153,6 +153,13 @@ struct AggregateLifeTests {
         try set(["segment.bytes": "2000000"], of: topic)
     }
 
+    @Test("its output keeps its mark", arguments: ["", "false"])
+    mutating func keptMark(value: String) throws {
+        #expect(throws: TenancyRefusal.self) { try set(["myelin.aggregate": value], of: "web.stock") }
+        try set(["myelin.aggregate": "true"], of: "web.stock")
+        #expect(try world.topic("web.stock")?.isAggregate == true)
+    }
+
     @Test("the state is tiered with the output")
     mutating func tiering() throws {
         try set([KeepForEver.tierSetting: "true"], of: "web.stock")

@@ -65,12 +65,15 @@ struct BoundInput: Sendable {
     func requireEvents(with columns: IcebergSchema, namedInSQL table: String) throws(TenancyRefusal) {
         let names = Set(columns.fields.map(\.name))
         // Debezium marks a flattened event with the last of these fields.
+        let isAggregate = OwnedTopic.marksAggregate(live.settings) || named.topic.isAggregate
         guard
-            live.isCompacted || names.isSuperset(of: ["before", "after", "op", "source"]) || names.contains("__deleted")
+            live.isCompacted || isAggregate || names.isSuperset(of: ["before", "after", "op", "source"])
+                || names.contains("__deleted")
         else { return }
         throw .conflict(
             .needsState,
-            "the rows of \(named.topic.name) change, so a total would count each version. Query \(table)_current with "
-                + "`myelin sql`, or run it in Flink: `myelin flink script` writes the script")
+            "the rows of \(named.topic.name) change, so a total would count each version. Query \(table)"
+                + "\(isAggregate ? "" : "_current") with `myelin sql`, or run it in Flink: `myelin flink script` writes the script"
+        )
     }
 }

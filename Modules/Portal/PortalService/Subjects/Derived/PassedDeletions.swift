@@ -2,12 +2,14 @@
 
 internal import Derivation
 internal import DuckDBProcess
+internal import Settings
 internal import Tenancy
 
 /// The output of a compacted input has one row for each key too, and loses it when the input does.
 extension BoundQuery {
+    /// With an aggregate's keys, the output has the versions of its groups too.
     private static let compactionSettingNames = [
-        "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms",
+        "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms", TopicSetting.isAggregate.name,
     ]
 
     private var passesDeletions: Bool { input.live.isCompacted && !plan.readsTombstones }

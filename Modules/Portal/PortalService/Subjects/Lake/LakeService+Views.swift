@@ -89,7 +89,7 @@ extension LakeService {
         view.retentionDays = table.retentionDays
         view.inheritsRetention = table.inheritsRetention
         view.current = table.current == true
-        view.isAggregate = entry.topic.groupColumns.map { _ in true }
+        view.isAggregate = entry.topic.isAggregate ? true : nil
         view.infer = table.infersColumns
         view.columnTypes = isReader ? table.columnTypes : nil
         if let warning = table.infersColumns == true ? head.errorWarning : head.rawValuesWarning {

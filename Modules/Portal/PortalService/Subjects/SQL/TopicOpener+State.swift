@@ -159,8 +159,7 @@ extension TopicOpener {
 
     /// For a state that no worker keeps.
     private func refusal(of source: QueriedTopic, because cause: String) -> LongTopic {
-        let other =
-            source.topic.groupColumns == nil ? ", or query the records of '\(source.topic.name)' themselves" : ""
+        let other = source.topic.isAggregate ? "" : ", or query the records of '\(source.topic.name)' themselves"
         let rule =
             "reads \(source.name), which needs a lake worker, because \(cause). Run 'myelin table create "
             + "\(source.topic.name) --current'\(other)"

@@ -101,7 +101,7 @@ struct TopicOpener: Sendable {
         guard let topic = try topic ?? TopicNames.topic(named: name.description, in: cluster.name, rows) else {
             return nil
         }
-        if topic.groupColumns != nil {
+        if topic.isAggregate {
             // A sum over all records of an aggregate would add up each group's history.
             let groups = QueriedState(history: entry, showsGroups: true)
             return try state(of: .init(state: groups, topic: topic), named: name, rows)
