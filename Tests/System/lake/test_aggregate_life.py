@@ -14,7 +14,7 @@ from harness.portal.api_world import problem
 from harness.portal.command_line import Tool
 from harness.portal.tenant_clients import Team, answered
 from harness.waiting import until
-from lake.derived import Derived, Row, Source, committed
+from lake.derived import Derived, Row, Source
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
 
@@ -50,10 +50,7 @@ def shop(portal: Portal) -> Shop:
 
 def reaches(derived: Derived, column: str, wanted: Row) -> None:
     """Waits until the output's latest rows have these values in a column."""
-    def latest() -> Row:
-        records = {record.key().decode(): record for record in committed(derived.reader, derived.topic)}
-        return {key: derived.decode(record).get(column) for key, record in records.items() if record.value() is not None}
-    until(lambda: latest() == wanted, facts=lambda: (latest(), derived.show()))
+    until(lambda: {key: row.get(column) for key, row in derived.latest().items()} == wanted, facts=lambda: (derived.latest(), derived.show()))
 
 
 def loss_in(text: str) -> str:

@@ -3,8 +3,10 @@
 
 import json
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 import pytest
+from confluent_kafka import Message
 
 from harness import links
 from harness.lake.workers import sql
@@ -37,10 +39,15 @@ def reach(derived: Derived, expected: dict[str, int]) -> None:
     until(lambda: totals(derived) == expected, facts=lambda: (totals(derived), derived.show()))
 
 
-def stored(derived: Derived) -> str:
+def all_records(portal: Portal, topic: str) -> list[Message]:
+    """Read as an operator, because no application of the team may read a state topic."""
+    return read_all(SimpleNamespace(name="operator", config=portal.node.client), topic, "read_uncommitted")
+
+
+def stored(portal: Portal, derived: Derived) -> str:
     """All that its topics have, also of aborted transactions."""
     topics = (derived.topic, f"{derived.topic}-state", derived.dead_letter_topic)
-    return str([(one.key(), one.value()) for topic in topics for one in read_all(derived.reader, topic, "read_uncommitted")])
+    return str([(one.key(), one.value()) for topic in topics for one in all_records(portal, topic)])
 
 
 def table(derived: Derived, columns: str = "*") -> list[list[object]]:
@@ -70,7 +77,7 @@ def test_an_erasure_removes_a_persons_groups_and_a_later_record_starts_anew(port
 
     placed = [start_erasure(portal, sales.topic, "ann@x"), start_erasure(portal, returns.topic, "eve")]
     assert [gaps(portal, order) for order in placed] == [[], []]
-    assert "ann" not in stored(spent) and "eve" not in stored(spent)
+    assert "ann" not in stored(portal, spent) and "eve" not in stored(portal, spent)
     assert table(spent) == [["Rome", "bob", 2]]
     sales.write([sale("ann@x", 3), sale("bob", 1)])
     reach(spent, {"Rome/ann%40x": 3, "Rome/bob": 3})
@@ -96,7 +103,7 @@ def test_no_transaction_under_way_keeps_an_erased_total(portal: Portal, shop: Te
     assert erasure.result() == []
     until(lambda: totals(spent)["bob"] == count, facts=spent.show)
     for name in (spent.topic, f"{spent.topic}-state"):
-        left = [json.loads(record.value()) for record in read_all(spent.reader, name, "read_uncommitted") if record.key() == b"ann"]
+        left = [json.loads(record.value()) for record in all_records(portal, name) if record.key() == b"ann"]
         assert left and all(row.get("total", row.get("v1")) < count for row in left)
 
 
@@ -163,13 +170,13 @@ def test_orders_reach_a_paused_aggregate_through_a_lookup_its_output_and_its_sta
     assert "is not anonymous" in refusal(shop, query, anonymous=True)
     spent = Derived(shop, "spent", query)
     reach(spent, dict.fromkeys(names, 1))
-    assert erase(portal, spent.topic, "eve") == [] and "eve" not in stored(spent)
+    assert erase(portal, spent.topic, "eve") == [] and "eve" not in stored(portal, spent)
     spent.post("pause")
     assert erase(portal, people.topic, "ann") == [] and erase(portal, f"{spent.topic}-state", "joe") == []
     spent.post("resume")
     sales.write([sale("bob", 1)])
     reach(spent, {"bob": 2})
-    assert "ann" not in stored(spent) and "eve" not in stored(spent)
+    assert "ann" not in stored(portal, spent) and "eve" not in stored(portal, spent)
 
 
 @pytest.mark.long
