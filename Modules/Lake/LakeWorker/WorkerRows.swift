@@ -38,3 +38,19 @@ struct IndexedRows: Rows {
         try index.all(type, matching: values, atMost: count)
     }
 }
+
+/// Keeps what one function has read from the rows, while no row changes.
+actor RowMemo<Value: Sendable> {
+    /// The function may also depend on the time, as the end of a grant does.
+    private static var lifetime: Duration { .milliseconds(250) }
+
+    private var known: (value: Value, changeCount: Int, until: Instant)?
+
+    func read(from rows: WorkerRows, _ body: @escaping @Sendable (IndexedRows) throws -> Value) async throws -> Value {
+        let (changeCount, now) = (rows.port.changeCount, rows.runtime.now)
+        if let known, known.changeCount == changeCount, now < known.until { return known.value }
+        let value = try await rows.read(body)
+        known = (value, changeCount, now + Self.lifetime)
+        return value
+    }
+}

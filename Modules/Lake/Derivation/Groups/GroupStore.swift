@@ -37,14 +37,17 @@ package struct GroupStoreFault: Error, CustomStringConvertible {
         }
     }
 
-    /// Nothing is ever rolled back: after a failure, the groups are loaded again from their topic.
+    /// Nothing is ever rolled back: after a failure, the groups are loaded again from their topic. Keys are text because
+    /// SQLite compares that faster, byte by byte like a blob.
     private static let setUp = """
         PRAGMA journal_mode = OFF;
         PRAGMA synchronous = OFF;
-        CREATE TABLE groups (key BLOB PRIMARY KEY, state BLOB, hash INTEGER, stale INTEGER) WITHOUT ROWID;
+        CREATE TABLE groups (key TEXT PRIMARY KEY, state BLOB, hash INTEGER, stale INTEGER) WITHOUT ROWID;
         CREATE INDEX stale ON groups (key) WHERE stale;
         BEGIN EXCLUSIVE
         """
+
+    private static let empty: StaticString = ""
 
     private var database: OpaquePointer?
     /// In the order of `Statement`.
@@ -92,25 +95,19 @@ package struct GroupStoreFault: Error, CustomStringConvertible {
     private func run(_ name: Statement, for group: Group, _ visit: (Group) -> Bool) throws(GroupStoreFault) {
         let statement = unsafe statements[name.rawValue]
         defer { withExtendedLifetime(group) { _ = unsafe sqlite3_reset(statement) } }
-        func bind(_ bytes: SharedBytes?, at place: Int32) {
-            guard let bytes, !bytes.isEmpty else {
-                _ =
-                    unsafe bytes == nil
-                    ? sqlite3_bind_null(statement, place) : sqlite3_bind_zeroblob(statement, place, 0)
-                return
-            }
-            _ = unsafe bytes.withUnsafeBytes {
-                unsafe sqlite3_bind_blob(statement, place, $0.baseAddress, Int32($0.count), nil)
-            }
+        /// SQLite would take a null pointer for NULL.
+        func address(of bytes: SharedBytes) -> UnsafePointer<CChar> {
+            unsafe (bytes.withUnsafeBytes { $0.baseAddress } ?? UnsafeRawPointer(Self.empty.utf8Start))
+                .assumingMemoryBound(to: CChar.self)
         }
         func isNull(_ place: Int32) -> Bool { unsafe sqlite3_column_type(statement, place) == SQLITE_NULL }
         func bytes(at place: Int32) -> SharedBytes {
             let base = unsafe sqlite3_column_blob(statement, place)
             return unsafe SharedBytes(base: base, count: Int(sqlite3_column_bytes(statement, place)), owner: nil).copied
         }
-        bind(group.key, at: 1)
+        unsafe sqlite3_bind_text(statement, 1, address(of: group.key), Int32(group.key.count), nil)
         if name == .put {
-            bind(group.state, at: 2)
+            unsafe sqlite3_bind_blob(statement, 2, group.state.map(address), Int32(group.state?.count ?? 0), nil)
             _ =
                 unsafe group.rowHash.map { unsafe sqlite3_bind_int64(statement, 3, $0) }
                 ?? sqlite3_bind_null(statement, 3)

@@ -44,9 +44,10 @@ package struct DerivedEnds: Sendable {
     /// Those of all inputs, by `InputPartition.index`.
     let partitions: [Int32: Admin.PartitionInfo]
 
-    init(of derived: DerivedTopic, in source: SourceCluster) async throws {
+    init(of derived: DerivedTopic, renewing facts: SliceFacts) async throws {
+        await facts.renew()
         let streams = derived.definition.inputs
-        let topics = try await source.existingTopics(streams.map(\.topic) + derived.writtenTopics)
+        let topics = try await facts.existingTopics(streams.map(\.topic) + derived.writtenTopics)
         func topic(_ name: String, _ id: TopicID?) throws -> Admin.TopicDescription {
             guard let topic = topics.first(where: { $0.name == name && $0.topicID == id }) else {
                 // A broker may not have heard of a new topic yet.

@@ -40,6 +40,9 @@ actor DerivedRunner {
 
     let derived: DerivedTopic
     private let context: DerivedContext
+    private let facts: SliceFacts
+    private let knownRights = RowMemo<DerivedRights>()
+    private let knownLoss = RowMemo<DerivedLoss?>()
     private let partitions: DerivedPartitions
     private let query: any SliceQuery
     private let protection: DerivedGuard
@@ -73,8 +76,9 @@ actor DerivedRunner {
         self.derived = derived
         self.context = context
         partitions = DerivedPartitions(of: derived, rows: context.rows.port, runtime: context.tools.runtime)
-        query = context.tools.queries.query(of: derived, in: context)
-        protection = DerivedGuard(derived, source: context.source, rows: context.rows)
+        facts = SliceFacts(writing: derived.writtenTopics, in: context.source)
+        query = context.tools.queries.query(of: derived, in: context, registry: facts)
+        protection = DerivedGuard(derived, source: context.source, facts: facts, rows: context.rows)
         lookupWait = LookupWait(for: derived, in: context)
         renewAt = context.tools.now
         reportAt = context.tools.now
@@ -86,7 +90,7 @@ actor DerivedRunner {
         if let outage = context.source.outage.withLock({ $0 }) { throw outage }
         _ = await partitions.takeFailure()
         let rights = try await rights()
-        var ends = try await DerivedEnds(of: derived, in: context.source)
+        var ends = try await DerivedEnds(of: derived, renewing: facts)
         var own = ends.partitions.filter {
             keeper(of: "\(derived.id) \(derived.claim(ofPartition: $0.key))", among: workers) == tools.id
         }
@@ -94,7 +98,7 @@ actor DerivedRunner {
         let tombstones = isAggregate ? nil : TombstoneWatch(of: derived, reading: ends.input, in: context)
         if isAggregate {
             if try await maybeClaimGroups(if: !own.isEmpty && !derived.isPaused, ends, rights) {
-                ends = try await DerivedEnds(of: derived, in: context.source)
+                ends = try await DerivedEnds(of: derived, renewing: facts)
                 own = ends.partitions
             }
         } else {
@@ -104,11 +108,13 @@ actor DerivedRunner {
         var due = await measureBacklog(of: own)
         var retries: [OpenRetry] = []
         if !derived.isPaused {
-            let loss = try await context.rows.read { [derived] in try $0.derived.status(of: derived).openLoss }
+            let loss = try await knownLoss.read(from: context.rows) { [derived] in
+                try $0.derived.status(of: derived).openLoss
+            }
             if let loss, loss.hasTruncation { throw DerivedTrouble(.obstacle, loss.problem) }
             let latest = try await lookups()
             await query.review(latest)
-            retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows)
+            if !isAggregate { retries = try await OpenRetry.next(of: derived, at: partitions.committed, context.rows) }
             if let aggregate {
                 try await aggregate.aim(at: ends)
                 due = await aggregate.due(ends)
@@ -145,6 +151,7 @@ actor DerivedRunner {
     /// Frees DuckDB, the lookups and all fetched records. The claims stay.
     func unload() async {
         await query.rest()
+        await facts.expire()
         await dropUnread()
     }
 
@@ -242,6 +249,8 @@ actor DerivedRunner {
         }
         activeAt = tools.now
         guard !fetched.isEmpty else { return }
+        // An aggregate reads nothing beyond the ends that this round has begun with.
+        if aggregate == nil { await facts.renew() }
         var slices = await lookupWait.cover(fetched, before: stable)
         for index in slices.indices { slices[index].recordCountMax = max(1, recordCountMax / slices.count) }
         if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
@@ -362,7 +371,9 @@ actor DerivedRunner {
     // MARK: Rows and connections
 
     private func rights() async throws -> DerivedRights {
-        try await context.rows.read { [derived, tools] in try DerivedRights(of: derived, $0, at: tools.wallClock) }
+        try await knownRights.read(from: context.rows) { [derived, tools] in
+            try DerivedRights(of: derived, $0, at: tools.wallClock)
+        }
     }
 
     private func lookups() async throws -> [LookupVersion] {

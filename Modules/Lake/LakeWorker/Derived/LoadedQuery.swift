@@ -43,12 +43,14 @@ actor LoadedQuery: SliceQuery {
 
     private let derived: DerivedTopic
     private let context: DerivedContext
+    private let registry: any RegistrySource
     private let folder: String
     private var prepared: Engines?
     private var lookups: LookupFiles?
     private var schemaGraces: [Int32: SchemaGrace] = [:]
 
-    init(_ derived: DerivedTopic, in context: DerivedContext, folder: String) {
+    init(_ derived: DerivedTopic, in context: DerivedContext, registry: any RegistrySource, folder: String) {
+        self.registry = registry
         self.derived = derived
         self.context = context
         self.folder = folder
@@ -147,7 +149,7 @@ actor LoadedQuery: SliceQuery {
         }
         let streams = derived.definition.inputs.enumerated().map { place, input in
             var stream = StreamSource(
-                topic: input.topic, masking: TopicMasking(of: input.topic, source.brokers.registry))
+                topic: input.topic, masking: TopicMasking(of: input.topic, registry))
             stream.maskedFields = terms.maskedFields[place]
             stream.home = terms.homes[place]
             stream.declaredTypes = DeclaredTypes(derived.definition.columnTypes(ofInput: place))

@@ -2,6 +2,7 @@
 
 internal import Derivation
 internal import FoundationEssentials
+internal import MaskedReading
 internal import Tenancy
 internal import Transport
 
@@ -12,8 +13,8 @@ struct DuckDBQueries: QueryEngine {
 
     var memoryByteCount: Int { ProcessLimits.current().memoryByteCount }
 
-    func query(of derived: DerivedTopic, in context: DerivedContext) -> any SliceQuery {
-        LoadedQuery(derived, in: context, folder: folder)
+    func query(of derived: DerivedTopic, in context: DerivedContext, registry: any RegistrySource) -> any SliceQuery {
+        LoadedQuery(derived, in: context, registry: registry, folder: folder)
     }
 
     /// The system's temporary folder may be read-only, or in memory.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Derivation
+package import MaskedReading
 package import Tenancy
 
 /// Runs the queries of derived topics on the worker's machine.
@@ -9,7 +10,7 @@ package protocol QueryEngine: Sendable {
     var memoryByteCount: Int { get }
 
     /// The query loads nothing before its first slice.
-    func query(of derived: DerivedTopic, in context: DerivedContext) -> any SliceQuery
+    func query(of derived: DerivedTopic, in context: DerivedContext, registry: any RegistrySource) -> any SliceQuery
 
     /// An empty one, whose file has no name.
     func makeGroupTable() throws -> GroupTable

@@ -43,7 +43,9 @@ actor DerivedGuard {
 
     private let derived: DerivedTopic
     private let source: SourceCluster
+    private let facts: SliceFacts
     private let rows: WorkerRows
+    private let knownLineage = RowMemo<(DerivedLineage, [RecordStamper.Access])>()
     /// One for each input.
     private let maskings: [TopicMasking]
     /// Only an edit changes it, and that ends this guard.
@@ -52,11 +54,12 @@ actor DerivedGuard {
     /// By lookup, the orders that its table is known to have applied.
     private var applied: [TopicID: Set<String>] = [:]
 
-    init(_ derived: DerivedTopic, source: SourceCluster, rows: WorkerRows) {
+    init(_ derived: DerivedTopic, source: SourceCluster, facts: SliceFacts, rows: WorkerRows) {
+        self.facts = facts
         self.derived = derived
         self.source = source
         self.rows = rows
-        maskings = derived.definition.inputs.map { TopicMasking(of: $0.topic, source.brokers.registry) }
+        maskings = derived.definition.inputs.map { TopicMasking(of: $0.topic, facts) }
     }
 
     /// - Throws: `DerivedHold` while an erasure may still remove groups. That lasts until its follow-up has ended, so a
@@ -150,7 +153,7 @@ actor DerivedGuard {
 
     /// - Returns: Also the right to each input.
     private func lineageAndAccess() async throws -> (DerivedLineage, [RecordStamper.Access]) {
-        try await rows.read { [derived, now = source.runtime.wallClock] rows in
+        try await knownLineage.read(from: rows) { [derived, now = source.runtime.wallClock] rows in
             let changed = DerivedHold(reason: "It was changed a moment ago.")
             // The lineage of a later query would name other columns.
             guard try rows.find(DerivedTopic.self, derived.id)?.revision == derived.revision,
@@ -167,12 +170,12 @@ actor DerivedGuard {
     }
 
     private func review(_ lineage: DerivedLineage) async throws -> OutputProtection {
+        let topics = ProtectedTopic.of(try await facts.existingTopics(OutputProtection.topicNames(of: lineage)))
         // Only the dead letters of personal inputs need the schemas of the further ones.
         for (index, input) in lineage.current.inputs.enumerated() where index == 0 || input.trace != nil {
             try await maskings[index].refresh()
         }
         let registry = maskings[0].registry ?? RegistryImage()
-        let topics = ProtectedTopic.of(try await source.existingTopics(OutputProtection.topicNames(of: lineage)))
         let needed = derived.writtenTopics + derived.definition.sources.map(\.topic)
         if let missing = needed.first(where: { topics[$0] == nil }) {
             throw DerivedHold(reason: "The cluster has no topic '\(missing)'.")

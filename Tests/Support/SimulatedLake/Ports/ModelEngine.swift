@@ -2,6 +2,7 @@
 
 import Derivation
 import LakeWorker
+import MaskedReading
 import MyelinClient
 import Primitives
 import RecordBatch
@@ -50,7 +51,7 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
     var loadedCount: Int { loaded.count }
     private var world: World { process.world }
 
-    func query(of derived: DerivedTopic, in context: DerivedContext) -> any SliceQuery {
+    func query(of derived: DerivedTopic, in context: DerivedContext, registry: any RegistrySource) -> any SliceQuery {
         Query(derived: derived, engine: self)
     }
 
