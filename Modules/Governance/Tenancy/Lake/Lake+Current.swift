@@ -152,8 +152,8 @@ extension Lake<Draft> {
     }
 
     mutating func beginCurrentState(in table: inout LakeTable, of topic: OwnedTopic) throws {
-        for other in try topicsWithoutTable(beside: topic)
-        where LakeName.standardFullName(for: other) == table.currentName {
+        for other in try topics(beside: topic)
+        where try LakeName.standardFullName(for: other) == table.currentName && self.table(of: other) == nil {
             throw TenancyRefusal.conflict(
                 .inUse,
                 "the current state needs the name '\(table.currentName)', by which SQL knows the topic "

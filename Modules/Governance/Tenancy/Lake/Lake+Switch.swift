@@ -39,10 +39,9 @@ extension Lake<Draft> {
                     "has to be given, because the table '\(fullName)' is that of topic "
                         + "'\(holder.topic.name)'", validValue: try freeName(for: topic))
             }
-            if name == nil, let holder = try earlierTopics(than: topic)[fullName] {
+            if name == nil, let rival = try rivals(of: topic)[fullName] {
                 throw TenancyRefusal.invalid(
-                    field: "name",
-                    "has to be given, because SQL knows the earlier topic '\(holder.name)' as '\(fullName)'",
+                    field: "name", "has to be given, because SQL knows \(rival) as '\(fullName)'",
                     validValue: try freeName(for: topic))
             }
             return try add(name ?? standard.name, to: topic, topicID, lagSeconds: lag, by: account.email)
@@ -173,10 +172,10 @@ extension Lake<Draft> {
     /// The standard name, or that with the first number that makes it free.
     private func freeName(for topic: OwnedTopic) throws -> String {
         let (namespace, standard) = LakeName.standard(for: topic)
-        let earlier = try earlierTopics(than: topic)
+        let rivals = try rivals(of: topic)
         var (name, number) = (standard, 1)
         while case let fullName = "\(namespace).\(name)",
-            try earlier[fullName] != nil || find(LakeName.self, LakeName.id(topic.environment, fullName)) != nil
+            try rivals[fullName] != nil || find(LakeName.self, LakeName.id(topic.environment, fullName)) != nil
         {
             number += 1
             name = "\(standard.prefix(120))_\(number)"
@@ -184,18 +183,25 @@ extension Lake<Draft> {
         return name
     }
 
-    /// The team's topics without a table that were there first, by the names under which SQL knows them. A table that
-    /// took such a name would give its readers the records of another topic.
-    private func earlierTopics(than topic: OwnedTopic) throws -> [String: OwnedTopic] {
-        try topicsWithoutTable(beside: topic).filter { $0.createdAt <= topic.createdAt }
-            .reduce(into: [:]) { $0[LakeName.standardFullName(for: $1)] = $1 }
+    /// Words for what SQL knows without a table, by its name: the topics that were there first, and every current
+    /// state. A table that took such a name unasked would give its readers the records of another topic.
+    private func rivals(of topic: OwnedTopic) throws -> [String: String] {
+        // The topic whose name lacks only the suffix may have gone to another team.
+        let base = OwnedTopic.id(topic.environment, String(topic.name.dropLast(LakeCurrent.nameSuffix.count)))
+        var rivals: [String: String] = [:]
+        for other in try topics(beside: topic) + [find(OwnedTopic.self, base)].compactMap(\.self) {
+            let table = try table(of: other)
+            let name = table?.fullName ?? LakeName.standardFullName(for: other)
+            rivals[name + LakeCurrent.nameSuffix] = "the current state of '\(other.name)'"
+            if table == nil, other.createdAt <= topic.createdAt { rivals[name] = "the earlier topic '\(other.name)'" }
+        }
+        return rivals
     }
 
     /// The others of the same team and environment.
-    func topicsWithoutTable(beside topic: OwnedTopic) throws -> [OwnedTopic] {
+    func topics(beside topic: OwnedTopic) throws -> [OwnedTopic] {
         try all(OwnedTopic.self, where: "tenant", is: topic.tenant).filter {
-            try $0.environment == topic.environment && $0.id != topic.id && $0.state != .removing
-                && table(of: $0) == nil
+            $0.environment == topic.environment && $0.id != topic.id && $0.state != .removing
         }
     }
 

@@ -147,6 +147,29 @@ struct LakeTests {
         try keepState(true)
     }
 
+    @Test("a table gets the name of another topic's state only if a person chooses it", arguments: ["pay", "other"])
+    mutating func namesOfStates(owner: String) throws {
+        try portal.act(as: .admin) { draft, _ in
+            var base = try #require(try draft.find(OwnedTopic.self, Self.row))
+            var topic = base
+            (base.tenant, topic.name) = (owner, "pay.orders-current")
+            draft.put(base)
+            draft.put(topic)
+        }
+        let message = "has to be given, because SQL knows the current state of 'pay.orders' as 'pay.orders_current'"
+        #expect(throws: TenancyRefusal.invalid(field: "name", message, validValue: "orders_current_2")) {
+            try switchOn("pay.orders-current")
+        }
+        try portal.act(as: .admin) { draft, _ in
+            let topic = try #require(try draft.find(OwnedTopic.self, "production/pay.orders-current"))
+            try draft.lake.keepCurrentState(of: topic, try #require(topic.topicID), by: "")
+        }
+        #expect(try tables() == ["pay.orders_current_2 60"])
+        try portal.act(as: .admin) { try $0.lake.switchOff("pay.orders-current", in: "production", by: $1) }
+        try switchOn("pay.orders-current", name: "orders_current")
+        #expect(try tables() == ["pay.orders_current 60"])
+    }
+
     @Test("a developer switches on, an administrator off, and the folder stays known until a worker deletes it")
     mutating func roles() throws {
         #expect(throws: TenancyRefusal.self) { try switchOn(as: .viewer) }

@@ -3,7 +3,6 @@
 internal import AdminClient
 internal import AdminProtocol
 internal import LakeRows
-internal import LakeTail
 internal import MaskedReading
 internal import OrderedCollections
 internal import Primitives
@@ -27,7 +26,6 @@ extension LakeService {
             return (row, try rows.lake.table(of: row))
         }
         try requireRoom(for: present == nil ? [row] : [])
-        if present == nil, name == nil { try await requireUncontestedName(for: row, in: cluster) }
         try await requireCompliance(ofRetentionDays: asked.retentionDays, replacing: present, for: row, in: cluster)
         try Self.check(columnTypes: asked.columnTypes)
         var wanted = asked
@@ -70,18 +68,6 @@ extension LakeService {
         guard var waiting else { return }
         waiting.isPartial = lagSeconds != nil || options.current != nil
         throw waiting
-    }
-
-    /// A table keeps its name, so it would give the readers of that state the records of another topic.
-    private func requireUncontestedName(for topic: OwnedTopic, in cluster: ClusterEnvironment) async throws {
-        let name = LakeName.standardFullName(for: topic)
-        guard QueriedState.baseName(of: name) != nil,
-            let claim = try await store.read({ try? QueriedState.claim(to: name, in: cluster.name, $0) }),
-            claim.rival != nil, try await cluster.description(of: claim.topic).isCompacted
-        else { return }
-        throw TenancyRefusal.invalid(
-            field: "name", "has to be given, because '\(name)' is also the current state of '\(claim.topic.name)'",
-            validValue: "")
     }
 
     package func switchOn(product name: String, lagSeconds: Int?, by account: Account) async throws {

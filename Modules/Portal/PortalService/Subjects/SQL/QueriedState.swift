@@ -25,15 +25,27 @@ struct QueriedState: Sendable {
 }
 
 extension QueriedState {
-    /// A state that has a name in SQL, unless its rival takes that.
+    /// A state that has a name in SQL, unless it has a rival.
     ///
-    /// Every topic has a state, so a name such as `rates_current` has to stay free for a topic beside `rates`. Only
-    /// the state of a compacted topic contests its name.
+    /// Nothing but its records tells whether a topic is a history of changes. So every state contests its name, and
+    /// only a table settles that.
     struct Claim: Sendable {
         let state: QueriedState
         let topic: OwnedTopic
-        /// A topic that SQL would know by the same name, and whether SQL knows it by another one.
-        var rival: (topic: String, hasOtherName: Bool)?
+        /// A topic that would get the same name, with the name of its table if it has one.
+        fileprivate(set) var rival: (topic: String, otherName: String?)?
+
+        func requireNoRival(for name: TableName) throws(TenancyRefusal) {
+            guard let rival else { return }
+            let keeping = "'myelin table create \(topic.name) --current'"
+            let remedy =
+                rival.otherName.map { "call the topic \($0), or give this name to the state with \(keeping)" }
+                ?? "give it to the topic with 'myelin table create \(rival.topic) --name \(name.name)', or give that "
+                + "table another name and run \(keeping)"
+            throw .conflict(
+                .wrongState,
+                "\(name) could mean the topic '\(rival.topic)' and the current state of '\(topic.name)': \(remedy)")
+        }
     }
 
     /// Every topic claims its name with `_current` for its state, unless a table has that name.
@@ -43,11 +55,11 @@ extension QueriedState {
             guard entry.isCurrentState else { return nil }
             return Claim(state: QueriedState(history: try rows.lake.entry(entry.topic.id)), topic: entry.topic)
         }
-        var rival: (topic: String, hasOtherName: Bool)?
+        var rival: (topic: String, otherName: String?)?
         do {
-            rival = try TopicNames.topic(named: name, in: environment, rows).map { ($0.name, false) }
+            rival = try TopicNames.topic(named: name, in: environment, rows).map { ($0.name, nil) }
         } catch let missing as MissingTable {
-            rival = (missing.topic, true)
+            rival = (missing.topic, missing.properName)
         }
         if let history = try rows.lake.entry(named: base, in: environment) {
             let claim = Claim(state: QueriedState(history: history), topic: history.topic, rival: rival)

@@ -6,7 +6,8 @@ internal import Tenancy
 
 /// The names by which SQL knows topics without a table: those that their tables would get.
 ///
-/// A table keeps its name against any topic. A name that several topics would get means none of them.
+/// A table keeps its name against any topic. A name that several topics would get means none of them, and neither
+/// does one that a topic shares with a current state.
 final class TopicNames: Sendable {
     private static let countMax = 100_000
 
@@ -15,9 +16,21 @@ final class TopicNames: Sendable {
 
     /// Those that the account may read, in any order.
     func all(in environment: String, for account: Account, _ rows: StoredRows) throws -> [String] {
+        let readable = try names(where: rows.isTopic(readableBy: account), in: environment, rows)
+        guard readable.contains(where: { QueriedState.baseName(of: $0) != nil }) else { return readable }
+        // A state contests its name also if the account may not read it.
+        let all = Set(try names(where: .always, in: environment, rows))
+        return try readable.filter { name in
+            guard let base = QueriedState.baseName(of: name) else { return true }
+            return try rows.lake.entry(named: base, in: environment)?.isCurrentState ?? !all.contains(base)
+        }
+    }
+
+    /// Those that only one of these topics would get, and that no table has.
+    private func names(where condition: RowCondition, in environment: String, _ rows: StoredRows) throws -> [String] {
         let prefix = OwnedTopic.id(environment, "")
         let wanted = RowCondition.all([
-            .idBegins(with: prefix), try rows.isTopic(readableBy: account), .not(.namesake(LakeTable.kind, .always)),
+            .idBegins(with: prefix), condition, .not(.namesake(LakeTable.kind, .always)),
             .not(.namesake(WorkerTopic.kind, .not(.member("state", is: "removing")))),
             .not(.member("state", is: "removing")),
         ])

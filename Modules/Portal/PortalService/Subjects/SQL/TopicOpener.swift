@@ -66,29 +66,15 @@ struct TopicOpener: Sendable {
         return try await find(found.name, known: found.state == nil ? found.topic : nil)
     }
 
-    /// - Parameter isCompacted: Of the topic whose state has a rival for the name; nil until the cluster has told.
-    private func look(for name: TableName, known: OwnedTopic?, isCompacted: Bool? = nil) async throws -> QueriedTopic? {
-        let (found, contested) = try await access.store.read { rows -> (QueriedTopic?, OwnedTopic?) in
-            var claim = try QueriedState.claim(to: name.description, in: cluster.name, rows)
-            if let topic = claim?.topic, let rival = claim?.rival {
-                guard let isCompacted else { return (nil, topic) }
-                if !isCompacted {
-                    claim = nil
-                } else if !rival.hasOtherName {
-                    throw TenancyRefusal.conflict(
-                        .wrongState,
-                        "\(name) could mean the topic '\(rival.topic)' and the current state of '\(topic.name)': run "
-                            + "'myelin table create \(rival.topic) --name NAME', with another name to leave this one "
-                            + "to the state, or with \(name.name) to give it to the topic")
-                }
-            }
+    private func look(for name: TableName, known: OwnedTopic?) async throws -> QueriedTopic? {
+        try await access.store.read { rows in
+            let claim = try QueriedState.claim(to: name.description, in: cluster.name, rows)
+            try claim?.requireNoRival(for: name)
             var found =
                 try claim.map { try state(of: $0, named: name, rows) } ?? history(named: name, known: known, rows)
             found?.mark = rows.rows.mark
-            return (found, nil)
+            return found
         }
-        guard let contested else { return found }
-        return try await look(for: name, known: known, isCompacted: cluster.description(of: contested).isCompacted)
     }
 
     private func history(named name: TableName, known: OwnedTopic?, _ rows: StoredRows) throws -> QueriedTopic? {
