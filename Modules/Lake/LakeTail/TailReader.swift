@@ -85,11 +85,10 @@ final class TailReader {
         positions = firstPositions
     }
 
-    /// Reads up to the ends of `look`.
+    /// Reads up to the ends of `look`. It reads the schemas even without a record, since they may mask the table's rows.
     func rows(at look: TopicLook, of source: TailSource, recordCountMax: Int) async throws -> TailRows {
         let isCompactable = source.table?.committed == nil && look.topic.isCompacted
         try await verifyEpochs(look, source)
-        guard basis.committed == nil || look.distance(from: starts) > 0 else { return snapshot(of: source, at: look) }
         for index in starts.indices where starts[index] < look.ends[index] {
             guard basis.positions.returnable(to: index, logStart: look.partitions[index].logStartOffset).isEmpty else {
                 throw TailRefusal.tableIsApart("the topic may have got back records that it had lost")

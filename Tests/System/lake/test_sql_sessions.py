@@ -17,6 +17,7 @@ from harness.lake.workers import produce, sql
 from harness.marks import long
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
+from harness.registry import Registry, record
 from harness.waiting import PATIENCE, until
 
 SESSION_COUNT_MAX = 3
@@ -181,6 +182,20 @@ def test_an_erasure_that_is_ordered_at_the_cluster_ends_an_idle_session(portal):
     (process,) = sessions(portal).keys() - before.keys()
     portal.node.myelin("erase", "start", "--topic", topic, "--subject", "ann", "--yes")
     until(lambda: process not in sessions(portal))
+
+
+def test_a_tag_of_which_the_portal_makes_no_mask_ends_an_idle_session(portal):
+    team, registry = Team(portal, "shop"), Registry(portal.node.registry)
+    topic, subject, schema = team.topic("people"), "org.example.Person", json.loads(record("Person", "email"))
+    produce(portal.node.bootstrap, topic, [f"\0\0\0\0{chr(registry.register(subject, json.dumps(schema)))}\10ann@"])
+    before = sessions(portal)
+    assert sql(team.account, f"SELECT email FROM {topic}")["rows"] == [["ann@"]]
+    # The first schema may end the process too, as soon as the portal hears of it.
+    started = sessions(portal).keys() - before.keys()
+    schema["fields"][0]["confluent:tags"] = ["PII"]
+    registry.register(subject, json.dumps(schema))
+    until(lambda: not started & sessions(portal).keys())
+    assert team.get(f"topics/{topic}")["maskedFields"] == []
 
 
 def test_a_node_stops_cleanly_during_a_query():

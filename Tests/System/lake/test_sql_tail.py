@@ -4,6 +4,7 @@
 import json
 import random
 import time
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
 from datetime import datetime
 from decimal import Decimal
@@ -179,22 +180,48 @@ def test_a_tag_under_another_subject_ends_a_cursor_and_a_kept_tail_but_another_s
     assert team.get(f"topics/{topic}")["maskedFields"] == []
 
 
-@pytest.mark.parametrize("has_table", [False, True])
-def test_an_erasure_that_is_ordered_at_the_cluster_ends_a_cursor_at_once(portal, has_table):
+def test_a_tag_holds_at_once_for_a_table_that_has_no_tail(portal):
+    team, registry = Team(portal, "shop"), Registry(portal.node.registry)
+    topic = team.topic("people")
+    subject, schema = f"{topic}-value", json.loads(record(f"Person{team.name}", "name", "email"))
+    number = registry.register(subject, json.dumps(schema))
+    produce(portal.node.bootstrap, topic, [f"\0\0\0\0{chr(number)}\6ann\10ann@"])
+    Table(team.account, topic).until(state="current", records=1)
+    assert rows(team, f"SELECT email FROM {topic}") == [["ann@"]]
+    schema["fields"][1]["confluent:tags"] = ["PII"]
+    registry.register(subject, json.dumps(schema))
+
+    def is_served():
+        answer = team.account.post("sql", {"query": f"FROM {topic}"})
+        assert answer.status_code in (200, 409) and "ann@" not in answer.text, answer.text
+        return answer.ok
+
+    until(is_served)
+
+
+@pytest.mark.parametrize("kind", ["topic", "table", "copy"])
+def test_an_erasure_that_is_ordered_at_the_cluster_ends_a_cursor_before_its_next_part(portal, kind):
     team = Team(portal, "shop")
-    topic = team.topic("people", settings={"myelin.erasure.subject": "key"})
+    topic = origin = team.topic("people", settings={"myelin.erasure.subject": "key"})
+    if kind == "copy":
+        topic = f"{team.name}.copy"
+        portal.node.myelin("topic", "create", topic, f"--set=myelin.copy.of=derived:{origin}")
     produce(portal.node.bootstrap, topic, ['{"name": "ann"}'], key="ann")
-    if has_table:
+    if kind == "table":
         Table(team.account, topic, infer=True).until(records=1)
-    with connect(portal, team) as connection:
-        cursor = connection.cursor("people").execute(f"SELECT repeat(name, 30000) FROM {topic}, range(50)")
+    with connect(portal, team) as connection, ThreadPoolExecutor() as pool:
+        cursor = connection.cursor("people").execute(f"SELECT repeat(name, 10) FROM {topic}, range(60000)")
         assert cursor.fetchone()
-        links.tool(portal.node, "erase", "start", "--topic", topic, "--subject", "ann", "--yes")
+        order = pool.submit(links.tool, portal.node, "erase", "start", "--topic", origin, "--subject", "ann", "--yes")
         with pytest.raises(psycopg.Error, match="erasure|rewritten"):
+            # A reader that paused would have the portal ask the cluster for that reason alone.
+            while not wait([order], briefly(0.002)).done:
+                cursor.fetchone()
             cursor.fetchall()
+        order.result()
         cursor.close()
     answer = team.account.post("sql", {"query": f"SELECT count(*) FROM {topic}"})
-    assert answer.json()["rows"] == [[0]] if answer.ok else has_table and answer.status_code == 409, answer.text
+    assert answer.json()["rows"] == [[0]] if answer.ok else kind == "table" and answer.status_code == 409, answer.text
 
 
 def test_a_paused_mirror_is_complete_only_until_its_link_was():
@@ -240,19 +267,22 @@ def test_a_name_means_one_topic_or_none(portal):
     assert rows(team, f"SELECT a.n, b.n AS m FROM {name} a, {team.name}.later b") == [[1, 2]]
 
 
-def test_a_topic_does_not_take_the_name_of_a_compacted_topics_state(portal):
+def test_only_a_table_settles_a_name_that_a_topic_shares_with_a_state(portal):
     team = Team(portal, "shop")
-    # The portal's row of a topic that an operator has created does not know its settings.
-    stock, rates = f"{team.name}.stock", team.topic("rates")
-    portal.node.myelin("topic", "create", stock, "--set=cleanup.policy=compact")
+    stock, rates = team.topic("stock"), team.topic("rates")
     produce(portal.node.bootstrap, stock, ['{"n": 1}'], key="a")
     assert rows(team, f"SELECT n FROM {stock}_current") == [[1]]
-    for name in ("stock_current", "rates_current"):
+    for name in ("stock_current", "rates_current", "alone_current"):
         produce(portal.node.bootstrap, team.topic(name), ['{"n": 2}'])
+    assert rows(team, "SHOW TABLES") == [[f"{team.name}.alone_current"], [rates], [stock]]
+    assert rows(team, f"SELECT n FROM {team.name}.alone_current") == [[2]]
+    assert f"myelin table create {rates}_current --name rates_current" in sql(team.account, f"FROM {rates}_current", 409)["detail"]
+    assert "current state" in answered(team.account.call("PUT", f"topics/{rates}_current/table", {}), 422)["detail"]
+    answered(team.account.call("PUT", f"topics/{rates}_current/table", {"name": "rates_current", "infer": True}))
     assert rows(team, f"SELECT n FROM {rates}_current") == [[2]]
-    assert f"myelin table create {stock}_current --name" in sql(team.account, f"FROM {stock}_current", 409)["detail"]
-    assert "current state" in answered(team.account.call("PUT", f"topics/{stock}_current/table", {}), 422)["detail"]
     answered(team.account.call("PUT", f"topics/{stock}_current/table", {"name": "later", "infer": True}))
+    assert f"myelin table create {stock} --current" in sql(team.account, f"FROM {stock}_current", 409)["detail"]
+    Table(team.account, stock, current=True, infer=True)
     assert rows(team, f"SELECT a.n, b.n AS m FROM {stock}_current a, {team.name}.later b") == [[1, 2]]
 
 

@@ -28,6 +28,8 @@ extension TableAccess {
     ///   stands for all topics.
     func confirmOrders(reaching topics: [String]?, in cluster: ClusterEnvironment) async throws {
         let askedAt = clock.uptime
+        // The call can select only by an order's own topic, which would miss the orders that reach a copy. A certified
+        // order counts too, because it may have come and gone since the last listing.
         let orders = try await cluster.ask { try await $0.erasures() }
         cache.listed.note(orders, in: cluster.name, askedAt: askedAt)
         for order in orders where !order.isCertified && topics?.contains(where: order.reaches) ?? true {

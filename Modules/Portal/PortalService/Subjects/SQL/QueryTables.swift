@@ -296,7 +296,7 @@ extension SQLService {
         let start = clock.now
         // The session is in no pool, and ends with this call.
         let session = QuerySession(slot.duckDB, scratchFolder: state.cache.folder)
-        let member = SessionPool.Member(session, of: .tables, for: account, in: cluster.name)
+        let member = SessionPool.Member(session, of: .tables, for: account, in: cluster)
         let opener = TopicOpener(
             access: tableAccess, cluster: cluster, account: account, duckDB: slot.duckDB, end: slot.end,
             mayRead: { _ in true }, held: (slot, session))

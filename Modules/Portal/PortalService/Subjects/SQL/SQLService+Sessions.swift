@@ -38,7 +38,7 @@ extension SQLService {
         var account = account
         while true {
             let session = QuerySession(slot.duckDB, scratchFolder: folder)
-            let member = pool.lend(like: .init(session, of: kind, for: account, in: cluster.name))
+            let member = pool.lend(like: .init(session, of: kind, for: account, in: cluster))
             defer { pool.giveBack(member, at: clock.uptime) }
             if case let editions = member.editions, !editions.isEmpty, await !mayKeep(editions, for: account) {
                 member.session.revoke()

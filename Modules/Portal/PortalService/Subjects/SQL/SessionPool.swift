@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import DuckDBProcess
+internal import Primitives
 internal import Synchronization
 internal import Tenancy
 
@@ -17,13 +19,22 @@ final class SessionPool: Sendable {
 
     final class Member: Sendable {
         let account: Account
-        let environment: String
+        let cluster: ClusterEnvironment
         let kind: Kind
         let session: QuerySession
         private let seen = Mutex<Set<TableCache.Edition>>([])
+        /// How far the portal knew the cluster's registry before the session's first query.
+        private let registryOffset: Offset?
 
-        init(_ session: QuerySession, of kind: Kind, for account: Account, in environment: String) {
-            (self.session, self.kind, self.account, self.environment) = (session, kind, account, environment)
+        init(_ session: QuerySession, of kind: Kind, for account: Account, in cluster: ClusterEnvironment) {
+            (self.session, self.kind, self.account, self.cluster) = (session, kind, account, cluster)
+            registryOffset = cluster.health.info.registryOffset
+        }
+
+        /// Whether a later schema may mask what the session has seen. No row tells of that, and starting another
+        /// process costs less than finding out.
+        fileprivate var mayLackSchemas: Bool {
+            !editions.isEmpty && cluster.health.info.registryOffset != registryOffset
         }
 
         var editions: Set<TableCache.Edition> { seen.withLock { $0 } }
@@ -62,7 +73,7 @@ final class SessionPool: Sendable {
         state.withLock { state in
             let index = state.idle.lastIndex { member, _ in
                 member.account.has(new.account.email) && member.account.createdAt == new.account.createdAt
-                    && member.environment == new.environment && member.kind == new.kind
+                    && member.cluster === new.cluster && member.kind == new.kind && !member.mayLackSchemas
             }
             let member = index.map { state.idle.remove(at: $0).member } ?? new
             state.lent.append(member)
@@ -88,12 +99,13 @@ final class SessionPool: Sendable {
         }
     }
 
-    /// Ends the sessions that have been idle for long, and all sessions and spools that `mayKeep` denies.
+    /// Ends the idle sessions that are old or may lack schemas, and all sessions and spools that `mayKeep` denies.
     func review(at now: Duration, mayKeep: (Set<TableCache.Edition>, Account) async -> Bool) async {
         let (members, spools) = state.withLock { state in
             state.spools.removeAll { $0.spool == nil }
             for (member, since) in state.idle {
-                if now >= since + Self.idleLife { member.session.revoke() } else { member.session.endProcessIfUnfit() }
+                let isOver = now >= since + Self.idleLife || member.mayLackSchemas
+                if isOver { member.session.revoke() } else { member.session.endProcessIfUnfit() }
             }
             return (state.idle.map(\.member) + state.lent, state.spools)
         }
