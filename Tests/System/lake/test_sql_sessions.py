@@ -18,7 +18,7 @@ from harness.marks import long
 from harness.portal.api import Portal
 from harness.portal.tenant_clients import Team, answered
 from harness.registry import Registry, record
-from harness.waiting import PATIENCE, until
+from harness.waiting import PROMISED, until
 
 SESSION_COUNT_MAX = 3
 PORTAL_SETTINGS = {"myelin.sql.sessions": SESSION_COUNT_MAX, "myelin.sql.timeout.ms": 120_000}
@@ -181,7 +181,7 @@ def test_an_erasure_that_is_ordered_at_the_cluster_ends_an_idle_session(portal):
     sql(team.account, f"FROM {topic}")
     (process,) = sessions(portal).keys() - before.keys()
     portal.node.myelin("erase", "start", "--topic", topic, "--subject", "ann", "--yes")
-    until(lambda: process not in sessions(portal))
+    until(lambda: process not in sessions(portal), seconds=PROMISED)
 
 
 def test_a_tag_of_which_the_portal_makes_no_mask_ends_an_idle_session(portal):
@@ -194,7 +194,7 @@ def test_a_tag_of_which_the_portal_makes_no_mask_ends_an_idle_session(portal):
     started = sessions(portal).keys() - before.keys()
     schema["fields"][0]["confluent:tags"] = ["PII"]
     registry.register(subject, json.dumps(schema))
-    until(lambda: not started & sessions(portal).keys())
+    until(lambda: not started & sessions(portal).keys(), seconds=PROMISED)
     assert team.get(f"topics/{topic}")["maskedFields"] == []
 
 
@@ -203,7 +203,7 @@ def test_a_node_stops_cleanly_during_a_query():
         pool.submit(portal.administrator.post, "sql", {"query": "SELECT sum(hash(range)) FROM range(1000000000000000)"})
         until(lambda: sessions(portal))
         portal.node.process.send_signal(signal.SIGINT)
-        assert portal.node.process.wait(PATIENCE) == 0
+        assert portal.node.process.wait(PROMISED) == 0
         assert "EventLoop" not in "".join(portal.node.errors)
 
 

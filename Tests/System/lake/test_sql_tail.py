@@ -205,7 +205,7 @@ def test_an_erasure_that_is_ordered_at_the_cluster_ends_a_cursor_before_its_next
     topic = origin = team.topic("people", settings={"myelin.erasure.subject": "key"})
     if kind == "copy":
         topic = f"{team.name}.copy"
-        portal.node.myelin("topic", "create", topic, f"--set=myelin.copy.of=derived:{origin}")
+        portal.node.myelin("topic", "create", topic, f"--set=myelin.copy.of=archive:{origin}")
     produce(portal.node.bootstrap, topic, ['{"name": "ann"}'], key="ann")
     if kind == "table":
         Table(team.account, topic, infer=True).until(records=1)

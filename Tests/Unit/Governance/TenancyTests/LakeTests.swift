@@ -147,7 +147,7 @@ struct LakeTests {
         try keepState(true)
     }
 
-    @Test("a table gets the name of another topic's state only if a person chooses it", arguments: ["pay", "other"])
+    @Test("a table gets the name of another topic's state only if a person chooses it", arguments: ["pay", "web"])
     mutating func namesOfStates(owner: String) throws {
         try portal.act(as: .admin) { draft, _ in
             var base = try #require(try draft.find(OwnedTopic.self, Self.row))
