@@ -2,6 +2,7 @@
 """Reads topics on a broker's HTTP port: by key, and as server-sent events."""
 
 import json
+import time
 from collections.abc import Iterator
 from typing import Any, NamedTuple, Self
 
@@ -52,7 +53,10 @@ class Stream:
         self.answer.close()
 
     def __iter__(self) -> Iterator[Event]:
+        # Heartbeats keep the socket from timing out.
+        deadline = time.monotonic() + PATIENCE
         for fields in self._blocks:
+            assert time.monotonic() < deadline, f"no event has come after {self.id}"
             self.id = fields.get("id", self.id)
             if "data" in fields:
                 yield Event(fields.get("event", "message"), json.loads(fields["data"]), self.id)

@@ -208,7 +208,7 @@ def test_a_new_mask_and_a_revocation_reach_open_streams(shop: Shop, topic: str) 
 # MARK: Streams
 
 def test_a_stream_begins_where_it_is_told_and_resumes_after_any_event(shop: Shop, topic: str) -> None:
-    links.create(shop, topic, 2)
+    links.create(shop, topic, 2, {"retention.ms": "-1"})
     for number in range(6):
         write(shop, topic, (None, f"line\n{number}"), partition=number % 2, timestamp=(number + 1) * 60_000)
     everything = [f"line\n{number}" for number in range(6)]
