@@ -13,7 +13,7 @@ public enum DerivedRefusal: Error, Equatable, CustomStringConvertible {
         switch self {
         case .needsState(let feature):
             "a derived topic cannot keep the result current, because the query has \(feature.rawValue). "
-                + "\(feature.remedy.map { "\($0), or run" } ?? "Run") it in Flink: `myelin flink script` writes the script"
+                + "\(feature.remedy.map { "\($0), or run" } ?? "Run") it in Flink: `myelin flink script TEAM.NAME 'QUERY'`"
         case .invalid(let cause): cause
         case .unavailable(let fault): fault.description
         }
