@@ -187,8 +187,9 @@ struct AggregateLifeTests {
     @Test("after a failover it is prepared again, and continues its run")
     mutating func failover() throws {
         let before = try stock()
+        let query = QueryLineage(sources: [.init(topic: "pay.refunds", schema: "")], columns: [], keepsKey: false)
         try world.rows.decide {
-            try $0.derivedLineage.record(QueryLineage(sources: [], columns: [], keepsKey: false), of: before)
+            try $0.derivedLineage.record(query, of: before)
             try $0.derivedLineage.pause(before.id, unlessIn: "next")
         }
         let after = try stock()
