@@ -140,7 +140,8 @@ def test_a_new_mask_stops_an_idle_aggregate_and_hides_its_keys(portal: Portal, s
     assert "4711" not in str(table(stock))
     assert "masked" in refusal(shop, f"SELECT _key AS shop, count(*) AS total FROM {sales.topic} GROUP BY ALL")
     sales.write([{"store": "Canary", "price": 4711.0}])
-    portal.node.myelin("topic", "alter", sales.topic, "--set", "myelin.masked.fields=other?")
+    removal = answered(shop.account.call("PATCH", f"topics/{sales.topic}", {"maskedFields": [], "reason": "Prices are public"}), 202)
+    answered(portal.administrator.post(f"requests/{removal['request']}/approve"))
     reach(stock, {"Canary/4711": 2})
 
 

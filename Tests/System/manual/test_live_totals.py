@@ -25,6 +25,7 @@ LOOKUP, QUERY = "Look up a total by its key", "Query the totals with SQL"
 SECTIONS = ["Load the files", "Keep the stock", "Add up sales for each five minutes", "Post a low-stock alert to a URL", LOOKUP, QUERY]
 DEFAULT_REGISTRY, EXAMPLE_SERVER = "http://127.0.0.1:8081", "https://example.com"
 STOCK_PAGE = "/teams/shop/derived-topics/stock"
+MOMENT = re.compile(r"[\d-]{10}T[\d:]{8}Z")
 
 
 class Retailer:
@@ -72,7 +73,7 @@ def shop(portal: Portal, tmp_path_factory: pytest.TempPathFactory) -> Iterator[R
 def test_ten_commands_give_the_five_results(shop: Retailer) -> None:
     assert sum(map(len, shop.printed.values())) == 10
     for section in (LOOKUP, QUERY):
-        assert shop.printed[section][0].strip() == manual.blocks(GUIDE, section, "text")[0].strip()
+        assert MOMENT.sub("", shop.printed[section][0]).strip() == MOMENT.sub("", manual.blocks(GUIDE, section, "text")[0]).strip()
     until(lambda: shop.alerts() == {"Oslo/B2": 6, "Rome/B1": 7}, "the alerts are posted", lambda: str(shop.alerts()))
     takings = "SELECT strftime(period, '%H:%M'), cents FROM shop.takings WHERE category = 'coffee' ORDER BY period"
     until(lambda: shop.sql(takings)["rows"] == [["10:00", 3_180], ["10:05", 690], ["10:10", 1_380]], "the late sale counts in its period")
@@ -125,6 +126,7 @@ def test_the_name_means_the_latest_rows_in_every_case(shop: Retailer) -> None:
     columns = "SELECT column_name FROM information_schema.columns WHERE table_name = 'stock' ORDER BY ordinal_position"
     assert shop.run(f'{psql} "{columns}"').split() == ["store", "sku", "units"]
 
+    answered(shop.account.call("PUT", "topics/shop.stock/table", {"lagSeconds": 1}))
     until(lambda: answered(shop.account.get("topics/shop.stock/table"))["currentTable"].get("records") == 8, "the worker has the state")
     assert "shop.stock_current" in Pages(shop.portal.address, shop.account).text("/topics/shop.stock/table?reader=duckdb").partition("ATTACH")[2]
     check()
