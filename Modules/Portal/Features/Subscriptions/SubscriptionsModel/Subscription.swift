@@ -60,14 +60,18 @@ public struct SubscriptionCheckpoint: Row, Hashable {
     public let id: String
     /// By partition. One that was added later begins at 0.
     public var offsets: [Int64]
+    /// The leader epochs before the offsets, by which brokers tell that a failover has replaced those records.
+    public var epochs: [Int32]
     /// Whether the group's offsets are this subscription's, and not those of an earlier one of its name.
     public var hasBegun: Bool
-    /// All records that the topic had at this time are delivered. Nil while it reads the topic for the first time.
+    /// All records that the topic had at this time are delivered, or its first reading began then. Nil from an accepted
+    /// loss of tombstones until it has caught up.
     public var caughtUpAt: Timestamp?
 
-    public init(id: String, offsets: [Int64], hasBegun: Bool, caughtUpAt: Timestamp?) {
+    public init(id: String, offsets: [Int64], epochs: [Int32] = [], hasBegun: Bool, caughtUpAt: Timestamp?) {
         self.id = id
         self.offsets = offsets
+        self.epochs = epochs
         self.hasBegun = hasBegun
         self.caughtUpAt = caughtUpAt
     }

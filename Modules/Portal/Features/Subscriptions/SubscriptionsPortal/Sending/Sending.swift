@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import HTTPCalls
 internal import MyelinClient
 internal import PortalService
 internal import SubscriptionsModel
@@ -18,6 +19,11 @@ struct Sending: SubjectService {
 
     var subscription: Subscription { permit.subscription }
     var callMilliseconds: Int64 { clock.milliseconds(of: .call) }
+}
+
+extension Messenger {
+    /// Records go without TLS only to a host that the platform team has listed.
+    func mayPostRecords(to location: HTTPLocation) -> Bool { location.usesTLS || allowsPrivateAddress(of: location) }
 }
 
 /// The rows or the lease no longer let a sender go on. The supervisor is about to end it, and nothing has failed.

@@ -31,7 +31,8 @@ struct SubscriptionCursor {
                 try rows.subscriptions.status(of: subscription).accepted
             )
         }
-        tombstones = TombstoneWatch(caughtUpAt: accepted.contains(where: \.isCompaction) ? nil : checkpoint?.caughtUpAt)
+        let caughtUpAt = checkpoint == nil ? sending.clock.now : checkpoint?.caughtUpAt
+        tombstones = TombstoneWatch(caughtUpAt: accepted.contains(where: \.isCompaction) ? nil : caughtUpAt)
         let partitions = try await client.partitions(
             of: subscription.topic, withinMilliseconds: sending.callMilliseconds)
         if let checkpoint {
@@ -39,8 +40,9 @@ struct SubscriptionCursor {
                 positions = try await client.positions(
                     of: partitions, in: subscription.group, withinMilliseconds: sending.callMilliseconds)
             }
+            let epochs = Dictionary(uniqueKeysWithValues: zip(partitions, checkpoint.epochs.map { LeaderEpoch($0) }))
             for (partition, offset) in zip(partitions, checkpoint.offsets) where positions[partition] == nil {
-                move(partition, to: Offset(offset))
+                move(partition, to: Offset(offset), after: epochs[partition] ?? .none)
             }
         } else {
             for (partition, offset) in try await firstOffsets(of: partitions) { move(partition, to: offset) }
@@ -81,8 +83,9 @@ struct SubscriptionCursor {
     mutating func saveCheckpoint() async throws {
         uncommitted = Set(positions.keys)
         try await commit()
+        let sorted = positions.sorted { $0.key < $1.key }.map(\.value)
         let checkpoint = SubscriptionCheckpoint(
-            id: subscription.id, offsets: positions.sorted { $0.key < $1.key }.map(\.value.offset.rawValue),
+            id: subscription.id, offsets: sorted.map(\.offset.rawValue), epochs: sorted.map(\.epoch.rawValue),
             hasBegun: true, caughtUpAt: tombstones.caughtUpAt)
         try await sending.store.changeIfNeeded { [permit = sending.permit] in
             try $0.subscriptions.save(checkpoint, under: permit)
@@ -106,8 +109,7 @@ struct SubscriptionCursor {
             case .batches: break
             case .diverged(let shared):
                 // The topic has lost records that were delivered, and new ones take their offsets.
-                positions[partition] = ReadPosition(offset: min(shared.offset, position.offset), epoch: shared.epoch)
-                uncommitted.insert(partition)
+                move(partition, to: min(shared.offset, position.offset), after: shared.epoch)
             case .refused(let error) where error.reason == .refused("OFFSET_OUT_OF_RANGE"):
                 outside.append(partition)
                 unavailable.insert(partition)
@@ -149,8 +151,8 @@ struct SubscriptionCursor {
         for partition in partitions where positions[partition] == nil { move(partition, to: .zero) }
     }
 
-    private mutating func move(_ partition: TopicPartition, to offset: Offset) {
-        positions[partition] = ReadPosition(offset: offset, epoch: .none)
+    private mutating func move(_ partition: TopicPartition, to offset: Offset, after epoch: LeaderEpoch = .none) {
+        positions[partition] = ReadPosition(offset: offset, epoch: epoch)
         uncommitted.insert(partition)
     }
 
@@ -161,8 +163,8 @@ struct SubscriptionCursor {
         return ends.merging(try await offsets(of: partitions, at: .at(time))) { $1 }
     }
 
-    private func offsets(of partitions: [TopicPartition], at place: OffsetPlace) async throws -> [TopicPartition:
-        Offset]
+    private func offsets(of partitions: [TopicPartition], at place: OffsetPlace) async throws
+        -> [TopicPartition: Offset]
     {
         try await client.offsets(
             of: partitions, at: place, isolationLevel: .readCommitted, withinMilliseconds: sending.callMilliseconds)

@@ -178,6 +178,12 @@ struct SubscriptionSender {
 
     private mutating func post(_ request: RecordRequest) async -> Webhook.Failure? {
         let (messenger, start) = (sending.messenger, clock.uptime)
+        // The host may have left the portal's settings since the team gave the URL.
+        if let location = try? Messenger.location(of: subscription.receiver.url),
+            !messenger.mayPostRecords(to: location)
+        {
+            return Webhook.Failure("the URL needs https://, because its host is not in myelin.portal.webhook.hosts")
+        }
         // An answer may repeat the records, and the failure's text is stored beyond their erasure.
         let failure = await messenger.post(
             request.body, id: request.id, to: subscription.receiver.url, secret: subscription.secret,
@@ -227,12 +233,10 @@ struct SubscriptionSender {
         mayShowFailure = false
     }
 
-    /// Waits for the next attempt. One failure is not worth a row, and the second is about a single record.
+    /// Waits for the next attempt. It stores a failure from the second attempt on, which has only one record.
     private mutating func pause(
         because cause: String, at record: SubscriptionStatus.Gap? = nil, until end: Timestamp? = nil
-    )
-        async
-    {
+    ) async {
         guard !Task.isCancelled else { return }
         failureCount += 1
         if failureCount > 1 || end != nil {

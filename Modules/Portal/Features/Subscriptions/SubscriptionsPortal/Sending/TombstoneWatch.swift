@@ -7,7 +7,7 @@ internal import Primitives
 /// Tells whether compaction may have removed a tombstone that a subscription has not delivered.
 ///
 /// Compaction keeps a tombstone for `delete.retention.ms`. So all is well if the subscription has delivered everything
-/// that the topic had at some moment within that time, or is reading it for the first time.
+/// that the topic had at some moment within that time, or has begun its first reading within it.
 struct TombstoneWatch {
     /// A topic at one moment.
     struct TopicState {

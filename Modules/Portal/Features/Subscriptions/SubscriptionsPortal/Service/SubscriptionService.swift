@@ -135,7 +135,7 @@ struct SubscriptionService: SubjectService {
         if let obstacle = messenger.obstacle(to: location) {
             throw TenancyRefusal.conflict(.notConfigured, obstacle)
         }
-        guard location.usesTLS || messenger.allowsPrivateAddress(of: location) else {
+        guard messenger.mayPostRecords(to: location) else {
             throw TenancyRefusal.invalid(
                 field: "url", "has to begin with https://, or the records would cross the internet unencrypted",
                 validValue: "")
