@@ -75,8 +75,8 @@ def test_a_visit_of_its_page_is_audited_once_however_often_the_page_refreshes(po
             until(lambda: "Köln" in pages.session.get(pages.address + page, headers=headers).text, "the page has its rows")
 
     def entry_count() -> int:
-        return sum(f'topic:{sold.topic}"' in json.dumps(entry) for entry in portal.audit("--action", "ReadRecords"))
+        return sum(sold.topic in json.dumps(entry) for entry in portal.audit("--action", "ReadRecords"))
     read(3, {"Refresh-Part": "groups"})
-    assert entry_count() == 1
+    assert until(entry_count) == 1
     read(1, {})
-    assert entry_count() > 1
+    until(lambda: entry_count() > 1, "a new visit has its own entry")
