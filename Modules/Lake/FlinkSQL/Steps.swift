@@ -109,7 +109,7 @@ struct Steps {
             + calls.map { try Expressions(columns: input.columns).aggregate($0, reading: read) }
         var key = groups.isEmpty ? "'all'" : try groups.map { try $0.keyPart() }.joined(separator: " || '/' || ")
         if groups.map(\.type) == [.text] {
-            key = "CASE WHEN \(groups[0]) = '' THEN \(Term.literal("''")) ELSE \(key) END"
+            key = "CASE WHEN \(groups[0]) = '' THEN '%C0' ELSE \(key) END"
         }
         let prepared = try add(arguments.map(Column.term), key: key, from: input.name)
         var result = try add(

@@ -77,11 +77,12 @@ public struct AggregateAnalysis: Sendable {
     func printingGroups(ofPartial text: String) -> String {
         let key = keyValues.isEmpty ? "'all'" : "concat_ws('/',\(keyValues.map(\.keyText).joined(separator: ",")))"
         let state = StateValue.json(values.map { ($0, $0.name) })
+        // An empty key would count as none, so it gets a spelling that UTF-8 never uses.
         // A record for which a topic would refuse the state becomes a dead letter now, and does not stop the query.
         let line =
             "CASE WHEN strlen(key)>\(Self.keyByteCountMax) OR strlen(state)>\(Self.stateByteCountMax) "
             + "THEN error('the key of a group has at most \(Self.keyByteCountMax) bytes, and its values "
-            + "\(Self.stateByteCountMax)') ELSE if(key='',\(SQL.literal("''")),key)||' '||\(Self.rowCountColumn)||' '||state END"
+            + "\(Self.stateByteCountMax)') ELSE if(key='','%C0',key)||' '||\(Self.rowCountColumn)||' '||state END"
         return "SELECT \(line) FROM (SELECT \(key) AS key,\(Self.rowCountColumn),\(state)::VARCHAR AS state "
             + "FROM \(source(ofPartial: text))) ORDER BY key"
     }

@@ -115,7 +115,8 @@ struct AggregateTests {
         let totals = try await totals("SELECT store, count(*) n FROM shop.sales GROUP BY ALL")
         let stores = [#""a/b c""#, #""""#, "null", #""\u0000""#, #""%00""#, #""Köln:1""#, ##""#checkpoint""##]
         try await totals.add(stores.map { #"{"store":\#($0)}"# })
-        #expect(Set(totals.rows.keys) == ["a%2Fb%20c", "''", "%00", "%C0%80", "%2500", "K%C3%B6ln:1", "%23checkpoint"])
+        #expect(
+            Set(totals.rows.keys) == ["a%2Fb%20c", "%C0", "%00", "%C0%80", "%2500", "K%C3%B6ln:1", "%23checkpoint"])
     }
 
     @Test("a dead letter does not count, even if some of its rows have a match")

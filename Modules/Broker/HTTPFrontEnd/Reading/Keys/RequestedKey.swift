@@ -9,7 +9,7 @@ package struct RequestedKey: Sendable {
     package static let formCountMax = 16
 
     /// The key of an aggregate's only group if its value is the empty text.
-    private static let emptyGroup = "''"
+    private static let emptyGroup = "%C0"
     private static let digits = Array("0123456789ABCDEF".utf8)
 
     /// The path as one key, in which a slash and `%2F` are the same.
@@ -25,8 +25,7 @@ package struct RequestedKey: Sendable {
         whole = SharedBytes(Array(segments.joined(separator: [UInt8(ascii: "/")])))
         plain = KeyName(plain: whole)
         let spelled = Array(segments.map(Self.encoded).joined(separator: [UInt8(ascii: "/")]))
-        let isEmpty = path.isEmpty || path == Self.emptyGroup
-        groups = KeyName(groups: isEmpty ? SharedBytes(Self.emptyGroup) : SharedBytes(spelled))
+        groups = KeyName(groups: path.isEmpty ? SharedBytes(Self.emptyGroup) : SharedBytes(spelled))
     }
 
     /// Spells a group's value as `StateValue.keyText` does. Its escapes for NULL and for a zero byte come out as they

@@ -23,8 +23,9 @@ final class EventStream {
     private static let fetchByteCountMax: Int32 = 128 << 10
     /// The reader has to take each part within the listener's 30 s.
     private static let partByteCount = 32 << 10
-    /// The reader is woken every 10 s or so, and then sends a heartbeat unless it has just sent something else.
-    private static let silenceMilliseconds: Int64 = 5_000
+    /// The reader is woken every 10 s or so, so a quiet stream has a heartbeat twice within the minute after which
+    /// proxies close an idle connection.
+    private static let silenceMilliseconds: Int64 = 25_000
     /// Shorter failures, as while a leader changes, are not told.
     private static let stallMilliseconds: Int64 = 5_000
     private static let retryMilliseconds: Int64 = 1_000
