@@ -25,12 +25,6 @@ package final class RowWriter {
         package init() {}
     }
 
-    /// A schema by which the writer has read keys or values.
-    package struct UsedSchema: Hashable, Sendable {
-        let tag: SchemaTag
-        let part: RecordPart
-    }
-
     /// Each day of a call becomes a file.
     private static let dayCountMax = 16
 
@@ -111,8 +105,8 @@ package final class RowWriter {
     /// The masks that the schemas have added to the topic's. The caller stores them with the table.
     package var learnedMasks: [String] { plans.masks.learnedMasks }
 
-    /// Unless it is nil, the writer adds to it, and `prepare` also learns the masks of these schemas' subjects. Those
-    /// need not be named after the topic, as on a mirror or under `RecordNameStrategy`.
+    /// Unless it is nil, the writer adds to it, and `prepare` also learns the masks of these schemas' subjects. The
+    /// caller stores them with the table.
     package var usedSchemas: Set<UsedSchema>? {
         get { plans.usedSchemas }
         set { plans.usedSchemas = newValue }

@@ -35,7 +35,7 @@ final class TailWriter {
     private var learnedMasks: Set<String> = []
 
     init(
-        _ source: TailSource, masks: [String], learned: [String], using schemas: Set<RowWriter.UsedSchema> = [],
+        _ source: TailSource, masks: [String], learned: [String], using schemas: Set<UsedSchema> = [],
         rules: RowRules, edition: TailEdition
     ) {
         topic = source.topic.name
@@ -43,7 +43,7 @@ final class TailWriter {
         masking = TopicMasking(of: topic, source.brokers.registry)
         rows = RowWriter(
             of: topic, continuing: source.table?.committed, source.table?.entry.head, masks: masks, learned: learned)
-        rows.usedSchemas = schemas
+        rows.usedSchemas?.formUnion(schemas)
     }
 
     /// Reads the registry if it has changed.

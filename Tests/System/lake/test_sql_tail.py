@@ -180,10 +180,11 @@ def test_a_tag_under_another_subject_ends_a_cursor_and_a_kept_tail_but_another_s
     assert team.get(f"topics/{topic}")["maskedFields"] == []
 
 
-def test_a_tag_holds_at_once_for_a_table_that_has_no_tail(portal):
+@pytest.mark.parametrize("suffix", ["-value", ".Person"])
+def test_a_tag_holds_at_once_for_a_table_that_has_no_tail(portal, suffix):
     team, registry = Team(portal, "shop"), Registry(portal.node.registry)
     topic = team.topic("people")
-    subject, schema = f"{topic}-value", json.loads(record(f"Person{team.name}", "name", "email"))
+    subject, schema = topic + suffix, json.loads(record(f"Person{team.name}", "name", "email"))
     number = registry.register(subject, json.dumps(schema))
     produce(portal.node.bootstrap, topic, [f"\0\0\0\0{chr(number)}\6ann\10ann@"])
     Table(team.account, topic).until(state="current", records=1)

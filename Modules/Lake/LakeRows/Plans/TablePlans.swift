@@ -57,7 +57,7 @@ final class TablePlans {
     }
     var keepsMaskedColumns = false
     /// See `RowWriter.usedSchemas`.
-    var usedSchemas: Set<RowWriter.UsedSchema>?
+    var usedSchemas: Set<UsedSchema>?
     var connectSchemas = ConnectSchemaCache()
 
     init(_ columns: TableColumns, topic: String, maskedFields: [String], learnedMasks: [String]) {
@@ -183,7 +183,11 @@ final class TablePlans {
             return known
         }
         let schema = try (unmaskedReader ?? masks).schema(tagged: tag, of: part, in: scope, registry)
-        usedSchemas?.insert(RowWriter.UsedSchema(tag: tag, part: part))
+        if usedSchemas?.count ?? .max < UsedSchema.countMax,
+            !versions(in: scope.context).contains(where: { $0.guid == schema.version.guid })
+        {
+            usedSchemas?.insert(UsedSchema(tag: tag, part: part))
+        }
         // A key keeps its stored values, by which erasures and queries of the state compare it.
         let isOlder = part == .value && tag != latestTag && .guid(schema.version.guid) != latestTag
         return keep(SourceSchema(schema, readBy: isOlder ? latest?.schema : nil, isRaw: part == .key), as: key)
@@ -245,7 +249,10 @@ final class TablePlans {
 
     /// Looks for columns that the versions of the subject, and those beside `usedSchemas`, show to be masked.
     func review(addsLatest: Bool) throws(MaskedColumns) {
-        for used in usedSchemas ?? [] { _ = try? source(tagged: used.tag, of: used.part) }
+        let used = (usedSchemas ?? []).sorted { $0.description < $1.description }.compactMap { schema in
+            let source = try? source(tagged: schema.tag, of: schema.part)
+            return schema.part == .value ? source : nil
+        }
         let versions = versions(in: scope.context)
         let latest = versions.last { !$0.isDeleted }
         // The first schema brings the tags of all versions, and only then is it known whether there are masks.
@@ -254,21 +261,29 @@ final class TablePlans {
             if version === latest, let schema = source.schema {
                 columns.describe(by: schema.parsed, encrypting: encryptedFields(in: versions))
             }
-            var (variants, isOnly) = (Array(0..<(source.branches?.count ?? 1)), true)
-            if case .protobuf(let protobuf)? = source.schema?.parsed {
-                // Only a record tells which of several messages it is.
-                (variants, isOnly) = (
-                    Array(protobuf.types.ownMessages.prefix(1)), protobuf.types.ownMessages.count == 1
-                )
-            }
+            let (variants, isOnly) = source.likelyVariants
             let isInferred = columns.isInferring && source.format == .json
             let isTrial = !(addsLatest && isOnly && version === latest) || isInferred
             for variant in variants where !isTrial || masks.hasMasks {
                 _ = columns.bind(source, variant: variant, masks, isTrial: isTrial)
             }
         }
+        for source in used where masks.hasMasks {
+            for variant in source.likelyVariants.all {
+                _ = columns.bind(source, variant: variant, masks, isTrial: true)
+            }
+        }
         compiledColumns = nil
         needsCheck = true
         _ = try settle()
+    }
+}
+
+extension SourceSchema {
+    /// The variants that are known without a record, and whether it has no others.
+    fileprivate var likelyVariants: (all: [Int], isOnly: Bool) {
+        guard case .protobuf(let protobuf)? = schema?.parsed else { return (Array(0..<(branches?.count ?? 1)), true) }
+        // Only a record tells which of several messages it is.
+        return (Array(protobuf.types.ownMessages.prefix(1)), protobuf.types.ownMessages.count == 1)
     }
 }

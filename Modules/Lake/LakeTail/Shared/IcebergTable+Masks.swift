@@ -5,6 +5,7 @@ package import Tenancy
 
 extension IcebergTable {
     package static let masksKey = "myelin.masked-fields", learnedMasksKey = "myelin.learned-masks"
+    package static let usedSchemasKey = "myelin.used-schemas"
 
     /// The list under this key of the summary, which all rows obey.
     package func masks(under key: String) -> [String] { summary[key]?.split(separator: "\n").map(String.init) ?? [] }

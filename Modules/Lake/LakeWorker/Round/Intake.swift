@@ -104,6 +104,7 @@ struct Intake {
         return [
             IcebergTable.masksKey: round.head.maskedFields.joined(separator: "\n"),
             IcebergTable.learnedMasksKey: learned.joined(separator: "\n"),
+            IcebergTable.usedSchemasKey: (writer.usedSchemas ?? []).map(\.description).sorted().joined(separator: "\n"),
             Self.visibleKeysKey: "\(round.head.custody.masking.visibleKeys != nil)",
         ]
     }

@@ -89,16 +89,33 @@ struct MaskTests {
         #expect(table.writer.learnedMasks == ["mail"])
     }
 
+    private static let laterChanges: [([String], String?)] = [
+        (["mail"], nil), ([], tagged), (["email"], avroRecord(["id": "int", "email": "string"])),
+        (
+            ["email"],
+            #"{"type":"record","name":"Sale","fields":[{"name":"id","type":"int"},"#
+                + #"{"name":"email","type":"string","aliases":["mail"]}]}"#
+        ),
+    ]
+
+    @Test("a later version under another subject needs no record to stop the next writer", arguments: laterChanges)
+    func otherSubject(masks: [String], schema: String?) throws {
+        let table = Table()
+        table.writer.usedSchemas = []
+        let version = table.register(.avro, avroRecord(["id": "int", "mail": "string"]), under: "Sale")
+        _ = try table.row(#"{"id":1,"mail":"a"}"#, version)
+        let stored = try #require(table.writer.usedSchemas).map(\.description)
+        #expect(stored == ["value:1"])
+        if let schema { table.register(.avro, schema, under: "Sale") }
+        try table.resume(masking: masks)
+        table.writer.usedSchemas = Set(stored.compactMap(UsedSchema.init))
+        let masked = #expect(throws: MaskedColumns.self) { try table.writer.prepare(in: table.scope, table.image) }
+        #expect(masked?.names == ["mail"])
+    }
+
     @Test(
         "a mask, tag, alias or suspected renaming that comes after a column stops the writer until the column is gone",
-        arguments: [
-            (["mail"], nil), ([], tagged), (["email"], avroRecord(["id": "int", "email": "string"])),
-            (
-                ["email"],
-                #"{"type":"record","name":"Sale","fields":[{"name":"id","type":"int"},"#
-                    + #"{"name":"email","type":"string","aliases":["mail"]}]}"#
-            ),
-        ] as [([String], String?)], [false, true])
+        arguments: laterChanges, [false, true])
     func maskedLater(change: (masks: [String], schema: String?), isQuiet: Bool) throws {
         let table = Table()
         let (version, value) = (
