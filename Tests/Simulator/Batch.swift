@@ -21,7 +21,7 @@ struct RunPlan: Sendable {
         case .recovery, .erasure: RecoveryScene.init
         case .tables: TablesScene.init
         case .derived: DerivedScene.init
-        case .scheduler: SchedulerScene.init
+        case .scheduler, .aggregates: SchedulerScene.init
         case .sweep: SweepScene.init
         default: nil
         }

@@ -7,7 +7,7 @@ import SimulatedCluster
 final class Stage {
     static let environment = "production", topic = "shop.orders", lakeURL = "s3://lake"
     /// Noon, so that no run meets midnight by itself.
-    private static let startMilliseconds: Int64 = 1_749_988_800_000
+    static let startMilliseconds: Int64 = 1_749_988_800_000
 
     let world: World
     let tasks: TaskScheduler

@@ -40,10 +40,12 @@ package struct SwarmOptions: Sendable {
         case scheduler
         /// Brokers and controllers whose operator removes a folder or a file, or puts an older copy back.
         case mistakes
+        /// `scheduler` with one query, which keeps the totals of two inputs.
+        case aggregates
 
         /// Whether an operator's story drives it, in place of a nemesis.
         package var hasOperator: Bool {
-            [.recovery, .erasure, .tables, .derived, .sweep, .scheduler, .mistakes].contains(self)
+            [.recovery, .erasure, .tables, .derived, .sweep, .scheduler, .mistakes, .aggregates].contains(self)
         }
 
         /// Whether a `LivenessStory` follows the ordinary faults.
@@ -127,7 +129,8 @@ package struct SwarmOptions: Sendable {
             let own: [Fault] = [.kill, .pause, .loss, .clog, .powerCut]
             faults = Set(own.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded)
         }
-        if self.scene == .scheduler {
+        if self.scene == .aggregates { brokerCount = entropy.pick([1, 1, 3]) }
+        if self.scene == .scheduler || self.scene == .aggregates {
             let own: [Fault] = [.kill, .pause, .loss, .clog, .powerCut, .partition, .wallClockJump]
             faults = Set(own.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded)
         }

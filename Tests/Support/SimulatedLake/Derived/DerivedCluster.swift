@@ -52,13 +52,17 @@ final class DerivedCluster {
 
     // MARK: Writing
 
-    func create(_ topics: [String], partitionCount: Int = ModelQuery.indices.count, as client: ClientProcess) async {
+    func create(
+        _ topics: [String], partitionCount: Int = ModelQuery.indices.count,
+        settings: KeyValuePairs<String, String> = [:], as client: ClientProcess
+    ) async {
         var request = Admin.TopicCreateRequest()
         request.topics = topics.map { name in
             .with {
                 $0.name = name
                 $0.partitionCount = Int32(partitionCount)
                 $0.replicationFactor = Int16(site.ids.count)
+                $0.configs = settings.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
             }
         }
         while topics.contains(where: { id(of: $0) == .zero }) {
@@ -108,27 +112,41 @@ final class DerivedCluster {
     /// - Returns: Whether the present run has all its results.
     func checkOutput(of derived: DerivedTopic, as client: ClientProcess) async throws -> Bool {
         var results: [(TopicPartition, [ModelQuery.Result])] = []
-        for destination in derived.writtenTopics.flatMap(partitions) {
-            results.append((destination, try await records(of: destination, for: client).map(ModelQuery.Result.init)))
+        for destination in derived.writtenTopics.filter({ !derived.restoredTopics.contains($0) }).flatMap(partitions) {
+            let records = try await batches(of: destination, for: client).records
+            results.append((destination, try records.map(ModelQuery.Result.init)))
+        }
+        var groupBatches: [[Batch]] = []
+        for partition in derived.restoredTopics.reversed().flatMap(partitions) {
+            groupBatches.append(await batches(of: partition, for: client))
         }
         var isComplete = true
-        for input in partitions(of: derived.definition.input.topic) {
-            let end = Int64(try await records(of: input, for: client).count)
-            for (destination, all) in results {
-                let own = all.filter { $0.partition == input.partition.rawValue }
-                if !ModelQuery(derived: derived).check(own, in: destination, upTo: end, world) { isComplete = false }
+        var inputs: [Int32: [Record]] = [:]
+        for (place, source) in derived.definition.inputs.enumerated() {
+            for input in partitions(of: source.topic) {
+                let index = InputPartition(input.partition.rawValue, ofInput: place).index
+                let records = try await batches(of: input, for: client).records
+                inputs[index] = records
+                for (destination, all) in results {
+                    let (own, end) = (all.filter { $0.partition == index }, Int64(records.count))
+                    if !ModelQuery(derived: derived).check(own, in: destination, upTo: end, world) {
+                        isComplete = false
+                    }
+                }
             }
         }
-        return isComplete
+        guard derived.definition.aggregate != nil else { return isComplete }
+        let audit = TotalsAudit(derived: derived, inputs: inputs, world: world)
+        return try audit.check(states: groupBatches[1], rows: groupBatches[0]) && isComplete
     }
 
     private func partitions(of topic: String) -> [TopicPartition] {
         (site.image.topic(named: topic)?.partitionIDs ?? []).map { TopicPartition(topic: topic, partition: $0.index) }
     }
 
-    private func records(of partition: TopicPartition, for client: ClientProcess) async throws -> [Record] {
+    private func batches(of partition: TopicPartition, for client: ClientProcess) async -> [Batch] {
         var position = ReadPosition(offset: .zero, epoch: .none)
-        var records: [Record] = []
+        var all: [Batch] = []
         while true {
             let answers = await client.continuations(
                 of: [(partition, position)], in: id(of: partition.topic), byteCountMax: 1 << 20)
@@ -136,8 +154,8 @@ final class DerivedCluster {
                 await client.sleep(milliseconds: 500)
                 continue
             }
-            guard next != position else { return records }
-            records += try batches.records
+            guard next != position else { return all }
+            all += batches.filter { !$0.header.isEmpty }
             position = next
         }
     }

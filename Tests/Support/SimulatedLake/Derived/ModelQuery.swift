@@ -28,8 +28,11 @@ struct ModelQuery {
         indices.map { TopicPartition(topic: topic, partition: PartitionIndex($0)) }
     }
 
+    static func fails(offset: Int64) -> Bool { offset % 7 == 3 }
+
     func destinations(ofOffset offset: Int64) -> [TopicPartition] {
-        if offset % 7 == 3 { return [Self.partitions(of: derived.deadLetterTopic)[0]] }
+        if Self.fails(offset: offset) { return [Self.partitions(of: derived.deadLetterTopic)[0]] }
+        guard derived.definition.aggregate == nil else { return [] }
         return Array(Self.partitions(of: derived.topic).prefix(Int(offset % 3)))
     }
 

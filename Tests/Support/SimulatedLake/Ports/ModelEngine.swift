@@ -27,7 +27,7 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
         ) async throws -> DerivedSlice { try await engine.run(derived, on: slices) }
 
         func arithmetic(_ ends: DerivedEnds, _ rights: DerivedRights) -> any GroupArithmetic {
-            preconditionFailure("\(derived.id) is no aggregate")
+            ModelTotals(derived: derived, compute: engine.compute)
         }
 
         func review(_ versions: [LookupVersion]) {}
@@ -59,7 +59,7 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
     func makeGroupTable() throws -> GroupTable {
         var limits = GroupTable.Limits()
         limits.pageCountMax = process.stage.pick([2, 5, 1_000])
-        limits.sliceByteCountMax = process.stage.pick([200, 1 << 20])
+        limits.sliceByteCountMax = process.stage.pick([30, 1 << 20])
         return try GroupTable(limits: limits)
     }
 
@@ -68,18 +68,29 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
         loaded.insert(derived.id)
         defer { running.removeAll { $0.id == derived.id } }
         checkLimits(whileStarting: derived)
-        try await process.sleep(milliseconds: process.stage.pick([1, 20, 20, 700]))
-        if world.has(.kill), process.stage.chance(1, in: 30) { throw Crash() }
+        try await compute()
         var result = DerivedSlice()
         for slice in slices where !slice.batches.isEmpty {
             // The engine may stop anywhere, also within a batch.
-            let end = min(slice.end.offset, slice.start.offset + process.stage.pick([4, 200, 200]))
+            let count = min(process.stage.pick([4, 200, 200]), Int64(slice.recordCountMax))
+            let end = min(slice.end.offset, slice.start.offset + count)
             result.nextOffsets[slice.index] = end
-            for record in try slice.batches.records where (slice.start.offset..<end).contains(record.offset) {
+            let records = try slice.batches.records.filter { (slice.start.offset..<end).contains($0.offset) }
+            result.inputCount += records.count
+            for record in records {
                 add(resultsOf: InputRecord(partition: slice.index, record: record), by: derived, to: &result)
             }
+            guard derived.definition.aggregate != nil else { continue }
+            if slice.recordCountMax < 200 { world.reach("slices cut for their states") }
+            let groups = ModelTotals.groups(of: records.map(\.offset.rawValue), in: slice.index)
+            result.partialGroups.append(ModelTotals.lines(of: groups))
         }
         return result
+    }
+
+    @Sendable private func compute() async throws {
+        try await process.sleep(milliseconds: process.stage.pick([1, 20, 20, 700]))
+        if world.has(.kill), process.stage.chance(1, in: 30) { throw Crash() }
     }
 
     private func add(resultsOf input: InputRecord, by derived: DerivedTopic, to slice: inout DerivedSlice) {

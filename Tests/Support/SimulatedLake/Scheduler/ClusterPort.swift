@@ -18,8 +18,8 @@ final class ClusterPort: SourceBrokers, RegistrySource, @unchecked Sendable {
     private let cluster: DerivedCluster
     private let client: ClientProcess
     private let audit: WorkerAudit
-    /// By topic, the origin that a portal gives it when it prepares a derived topic.
-    private var origins: [String: CopyOrigin] = [:]
+    /// By topic, the settings that a portal gives it when it prepares a derived topic.
+    private var protections: [String: KeyValuePairs<String, String>] = [:]
 
     /// - Throws: As a process does that is short of descriptors.
     init(of process: WorkerProcess, to cluster: DerivedCluster, with topics: [DerivedTopic], _ audit: WorkerAudit)
@@ -34,8 +34,16 @@ final class ClusterPort: SourceBrokers, RegistrySource, @unchecked Sendable {
         self.audit = audit
         client = ClientProcess(in: cluster, hasFaults: false)
         for derived in topics {
-            origins[derived.topic] = CopyOrigin(.derived, of: derived.definition.input.topic)
-            origins[derived.deadLetterTopic] = CopyOrigin(.deadLetters, of: derived.definition.input.topic)
+            let inputs = derived.definition.inputs.map(\.topic)
+            func origins(_ kind: CopyOrigin.Kind, _ topics: [String]) -> String {
+                CopyOrigin.text(of: topics.map { CopyOrigin(kind, of: $0) })
+            }
+            protections[derived.topic] = [CopyOrigin.settingName: origins(.derived, inputs)]
+            protections[derived.deadLetterTopic] = [CopyOrigin.settingName: origins(.deadLetters, inputs)]
+            guard let state = derived.stateTopic else { continue }
+            protections[state] = [
+                CopyOrigin.settingName: origins(.derived, inputs + [derived.topic]), Protection.maskedFieldsName: "*",
+            ]
         }
     }
 
@@ -74,16 +82,22 @@ final class ClusterPort: SourceBrokers, RegistrySource, @unchecked Sendable {
             try await travel()
             return [.with { $0.mirror = .with { $0.state = .mirroring } }]
         }
-        return try await call(Admin.topicDescribe, .with { $0.topics = names }).topics.map(addingOrigin)
+        return try await call(Admin.topicDescribe, .with { $0.topics = names }).topics.map(addingProtection)
     }
 
-    private func addingOrigin(to described: Admin.TopicDescription) -> Admin.TopicDescription {
-        var entry = Admin.ConfigEntry()
-        entry.name = CopyOrigin.settingName
-        entry.value = origins[described.name]?.description
+    private func addingProtection(to described: Admin.TopicDescription) -> Admin.TopicDescription {
         var topic = described
-        topic.configs = topic.configs.filter { $0.name != entry.name } + [entry]
+        for (name, value) in protections[topic.name] ?? [:] {
+            topic.configs = topic.configs.filter { $0.name != name } + [.with { ($0.name, $0.value) = (name, value) }]
+        }
         return topic
+    }
+
+    func continuations(of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int) async
+        -> [TopicPartition: Continuation]
+    {
+        await process.travel()
+        return await client.continuations(of: positions, in: topic, byteCountMax: byteCountMax)
     }
 
     func erasureOrders(_ request: Admin.ErasureOrdersRequest) async throws(RPCError) -> Admin.ErasureOrdersResponse {
@@ -104,10 +118,6 @@ final class ClusterPort: SourceBrokers, RegistrySource, @unchecked Sendable {
     private func unexpected(_ call: String = #function) -> Never {
         preconditionFailure("the scene of the scheduler has no use for \(call)")
     }
-
-    func continuations(of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int)
-        -> [TopicPartition: Continuation]
-    { unexpected() }
 
     func describeTransactions(_ ids: [String]) -> [Admin.TransactionDescription] { unexpected() }
     func linkStatus(_ request: Admin.LinkStatusRequest) -> Admin.LinkStatusResponse { unexpected() }

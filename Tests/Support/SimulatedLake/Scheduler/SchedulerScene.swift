@@ -44,6 +44,6 @@ package final class SchedulerScene: Scene {
 }
 
 extension World {
-    /// Counts a situation that a batch of the scene `scheduler` has to reach in order to prove something about it.
-    func reach(_ situation: String) { tally.situations["scheduler: \(situation)", default: 0] += 1 }
+    /// Counts a situation that a batch of a `SchedulerScene` has to reach in order to prove something about it.
+    func reach(_ situation: String) { tally.situations["\(options.scene.rawValue): \(situation)", default: 0] += 1 }
 }

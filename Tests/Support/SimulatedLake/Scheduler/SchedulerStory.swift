@@ -7,7 +7,7 @@ import Settings
 import SimulatedCluster
 import Tenancy
 
-/// The random steps of one run of the scene `scheduler`, and what must hold after them.
+/// The random steps of one run of the scene `scheduler` or `aggregates`, and what must hold after them.
 final class SchedulerStory {
     private static let leaseMilliseconds: Int64 = 3_000
     /// Longer than a query stays loaded without records, and far shorter than the time between its idle rounds.
@@ -53,6 +53,7 @@ final class SchedulerStory {
         try await startWorkers()
         for _ in 0..<80 {
             try await takeStep()
+            try checkNoneHasStopped()
             await client.sleep(milliseconds: stage.pick([20, 200, 800]))
         }
         try endFaults()
@@ -120,6 +121,14 @@ final class SchedulerStory {
     }
 
     // MARK: Checks
+
+    /// No fault of this scene loses a record, an offset or a state.
+    private func checkNoneHasStopped() throws {
+        for derived in teams.present {
+            let progress = try site.rows.derived.progress(of: derived, at: stage.now)
+            world.check(progress.state != .stopped, "no fault stops a query", "\(derived.id) is \(progress)")
+        }
+    }
 
     private func checkRecovery() async throws {
         while !site.workers.allSatisfy(\.isAlive) { await client.sleep(milliseconds: 500) }
