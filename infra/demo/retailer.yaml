@@ -152,6 +152,8 @@ derivedTopics:
     anonymous: true
   inventory.stock:
     query: |-
+      -- store: The store that has the article
+      -- article: The number of the article
       -- onHand: Pieces on the shelf and in the back room
       SELECT store, article, sum(quantity) AS onHand
       FROM (SELECT store, article, quantity FROM inventory.deliveries

@@ -118,7 +118,7 @@ def test_the_name_means_the_latest_rows_in_every_case(shop: Retailer) -> None:
     shop.run("myelin derived create shop.changes 'SELECT * FROM shop.stock WHERE units < 25'")
     shop.deliver("Oslo", "A1", 5)
     changes = "SELECT units FROM shop.changes WHERE store = 'Oslo' AND sku = 'A1' ORDER BY units"
-    until(lambda: shop.account.post("sql", {"query": changes}).json().get("rows") == [[18], [23]], "a derived topic reads each change")
+    until(lambda: shop.account.post("sql", {"query": changes}).json().get("rows") == [[23]], "the name of a copy means its latest rows too")
     assert not check().get("warnings")
 
     psql = f"PGPASSWORD={shop.token} psql -h 127.0.0.1 -p {shop.portal.node.sql_port} -U {shop.account.email} production -Atc"
