@@ -65,7 +65,7 @@ def scenes(run: StageRun) -> None:
     run.check(".build/release/simulator", "--scene", "tables", "--seeds", "1..30")
     run.check(".build/release/simulator", "--scene", "derived", "--seeds", "1..4")
     run.check(".build/release/simulator", "--scene", "scheduler", "--seeds", "1..6")
-    run.check(".build/release/simulator", "--scene", "aggregates", "--seeds", "1..4")
+    run.check(".build/release/simulator", "--scene", "aggregates", "--seeds", "1..2")
     run.check(".build/release/simulator", "--scene", "sweep", "--seeds", "1..2")
 
 

@@ -81,7 +81,7 @@ final class ModelEngine: QueryEngine, @unchecked Sendable {
                 add(resultsOf: InputRecord(partition: slice.index, record: record), by: derived, to: &result)
             }
             guard derived.definition.aggregate != nil else { continue }
-            if slice.recordCountMax < 200 { world.reach("slices cut for their states") }
+            if slice.recordCountMax < 200 { world.reach("slices cut short") }
             let groups = ModelTotals.groups(of: records.map(\.offset.rawValue), in: slice.index)
             result.partialGroups.append(ModelTotals.lines(of: groups))
         }
