@@ -70,14 +70,14 @@ actor DerivedRounds {
             }
             let isActive = await runner.activeAt.map { tools.now < $0 + Self.residence } ?? false
             switch outcome {
-            case .behind: if isAggregate { summary.watch = InputWatch(earliest: earliest, partitions: []) }
+            case .behind: if isAggregate { summary.watch = InputWatch(earliest: earliest, inputs: []) }
             case .paused: summary.dueAt = tools.now + Self.quietInterval
             case .caughtUp(let ends, let dueAt):
                 summary.marks = ends.inputs.map { SourceCluster.mark(of: $0.partitions) }
                 let review = tools.now + (isActive ? Self.reviewInterval : Self.quietInterval)
                 summary.dueAt = min(review, dueAt ?? review)
                 if isAggregate, isActive {
-                    summary.watch = InputWatch(earliest: earliest, partitions: ends.inputs.flatMap(\.partitions))
+                    summary.watch = InputWatch(earliest: earliest, inputs: ends.inputs)
                 }
             }
             summary.isResident = isActive && mayStayResident

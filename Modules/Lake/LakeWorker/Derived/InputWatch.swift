@@ -6,45 +6,28 @@ internal import Primitives
 
 /// Waits at the brokers for the next committed record of a query's inputs.
 struct InputWatch: Sendable {
-    private struct Origin: Hashable {
-        let topic: TopicID
-        let leader: NodeID
-    }
-
     /// The query's next round begins no sooner.
     let earliest: Instant
-    /// As they were when the query had read them all. Without any, the round is due in any case.
-    let partitions: [Admin.PartitionInfo]
+    /// As they were when the query had read them to their ends. Without any, the round is due in any case.
+    let inputs: [Admin.TopicDescription]
 
-    /// Calls `wake` as soon as a partition has more, or the brokers cannot tell. It runs until it is cancelled.
+    /// Calls `wake` as soon as an input has more, or the brokers cannot tell.
     func run(in source: SourceCluster, wake: @escaping @Sendable () async -> Void) async {
         guard await source.runtime.pause(for: max(earliest - source.runtime.now, .zero)) else { return }
-        guard !partitions.isEmpty else { return await wake() }
-        let origins = Dictionary(grouping: partitions) { Origin(topic: $0.topicID, leader: $0.leaderID) }
+        guard !inputs.isEmpty else { return await wake() }
         await withDiscardingTaskGroup { group in
-            for own in origins.values.sorted(by: { ($0[0].topic, $0[0].partition) < ($1[0].topic, $1[0].partition) }) {
-                group.addTask { if await awaitRecord(in: own, of: source) { await wake() } }
+            for input in inputs {
+                let ends = input.partitions.map {
+                    (
+                        TopicPartition(topic: input.name, partition: $0.partition),
+                        ReadPosition(offset: $0.lastStableOffset, epoch: .none)
+                    )
+                }
+                group.addTask {
+                    await source.brokers.awaitBatch(after: Dictionary(ends) { $1 }, in: input.topicID)
+                    if !Task.isCancelled { await wake() }
+                }
             }
         }
-    }
-
-    /// - Returns: False if it is cancelled.
-    private func awaitRecord(in partitions: [Admin.PartitionInfo], of source: SourceCluster) async -> Bool {
-        let positions = partitions.map {
-            (
-                TopicPartition(topic: $0.topic, partition: $0.partition),
-                ReadPosition(offset: $0.lastStableOffset, epoch: .none)
-            )
-        }
-        while !Task.isCancelled {
-            // The client divides the bytes among the leaders that it knows, and a fetch of none would not wait.
-            let answers = await source.brokers.continuations(
-                of: positions, in: partitions[0].topicID, byteCountMax: positions.count)
-            let isQuiet = positions.allSatisfy { partition, position in
-                if case .batches(_, position)? = answers[partition] { true } else { false }
-            }
-            if !isQuiet { break }
-        }
-        return !Task.isCancelled
     }
 }

@@ -79,6 +79,13 @@ package struct ConnectedCluster: SourceBrokers {
             withinMilliseconds: SourceCluster.callMilliseconds)
     }
 
+    package func awaitBatch(after positions: [TopicPartition: ReadPosition], in topic: TopicID) async {
+        let watch = TopicWatch(client, topic: topic)
+        _ = await watch.next(after: positions, withinMilliseconds: SourceCluster.callMilliseconds)
+        // This ends the fetches that still wait.
+        _ = await watch.next(after: [:], withinMilliseconds: 0)
+    }
+
     package func clusterInfo() async throws(RPCError) -> Admin.ClusterInfoResponse {
         try await admin.clusterInfo()
     }

@@ -22,6 +22,10 @@ package protocol SourceBrokers: Sendable {
     func continuations(of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int) async
         -> [TopicPartition: Continuation]
 
+    /// Waits until a partition has a committed batch after its position, the brokers cannot tell, or the task is
+    /// cancelled. It holds up no other call.
+    func awaitBatch(after positions: [TopicPartition: ReadPosition], in topic: TopicID) async
+
     func clusterInfo() async throws(RPCError) -> Admin.ClusterInfoResponse
     /// A topic that does not exist has the error `.notFound` in its description.
     func describeTopics(_ names: [String]) async throws(RPCError) -> [Admin.TopicDescription]

@@ -45,7 +45,10 @@ struct GraphFilter {
     /// An aggregate keeps its groups in a topic, and reads that and its output when a worker takes it over.
     private func isInternal(_ edge: CompanyGraph.Edge) -> Bool {
         let (user, topic) = (company.vertices[edge.user].name, company.vertices[edge.topic].name)
-        guard topic.hasPrefix(user), company.catalogue.applications[user] == .derived else { return false }
+        // Only its own team may learn that an application is a derived topic.
+        guard topic.hasPrefix(user), viewer.hasRole(in: company.vertices[edge.user].team),
+            company.catalogue.applications[user] == .derived
+        else { return false }
         return topic == user ? !edge.isWrite : topic == user + DerivedTopic.stateSuffix
     }
 
