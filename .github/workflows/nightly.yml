@@ -46,7 +46,7 @@ jobs:
           - simulator-tables partitions
           - simulator-derived simulator-mistakes
           - simulator-zones simulator-sweep
-          - derived-kills flink
+          - derived-kills aggregate-kills flink
           - mutants
           - fuzz
           - sanitizers

@@ -9,7 +9,8 @@ internal import WireProtocol
 /// Repeats an order for what lake workers have written to derived topics while it ran.
 ///
 /// A worker may have fetched a record before the order, and written its rows behind the order's end offsets. Those keep
-/// the record's timestamp. A follow-up has fewer topics than its order, unless that is the first one and names an aggregate. So a chain of derived topics comes to an end.
+/// the record's timestamp. A follow-up has fewer topics than its order, unless that is the first one and names an
+/// aggregate. So a chain of derived topics comes to an end.
 /// - SeeAlso: docs/contributing/decisions/0040-erasure.md
 struct FollowUp {
     let service: ErasureService

@@ -74,7 +74,7 @@ package final class ProxiedConnection {
         guard let header = try? RequestHeader(decoding: &reader, headerVersion: 1),
             header.apiKey == APIKey.listOffsets.rawValue
                 || header.apiKey == APIKey.fetch.rawValue && header.apiVersion == Self.fetchVersion
-        else { return finish(.failure(RPCError(.invalidRequest, "the attachment is no request of a reader"))) }
+        else { return finish(.failure(RPCError(.invalidRequest, "the attachment is not the request of a reader"))) }
         guard header.apiKey == APIKey.fetch.rawValue, let throttle else { return connection.received(request) }
         var (response, writer) = (FetchResponse(), ByteWriter())
         response.throttleTimeMs = throttle.milliseconds

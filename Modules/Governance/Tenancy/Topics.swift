@@ -63,8 +63,8 @@ public struct OwnedTopic: ProvisionedRow {
 
     public var id: String { Self.id(environment, name) }
 
-    /// Whether it has the rows of an aggregate, so that its name in SQL means each group's latest row. The columns count
-    /// too, because a link can leave settings out.
+    /// Whether it has the rows of an aggregate, so that its name in SQL means each group's latest row. The columns
+    /// count too, because a link can leave settings out.
     public var isAggregate: Bool { hasAggregateMark == true || groupColumns != nil }
 
     /// Whether these settings of a topic mark it as an aggregate's output.

@@ -85,7 +85,8 @@ final class TailReader {
         positions = firstPositions
     }
 
-    /// Reads up to the ends of `look`. It reads the schemas even without a record, since they may mask the table's rows.
+    /// Reads up to the ends of `look`. It reads the schemas even without a record, since they may mask the table's
+    /// rows.
     func rows(at look: TopicLook, of source: TailSource, recordCountMax: Int) async throws -> TailRows {
         let isCompactable = source.table?.committed == nil && look.topic.isCompacted
         try await verifyEpochs(look, source)

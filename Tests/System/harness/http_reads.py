@@ -56,7 +56,8 @@ class Stream:
         # Heartbeats keep the socket from timing out.
         deadline = time.monotonic() + PATIENCE
         for fields in self._blocks:
-            assert time.monotonic() < deadline, f"no event has come after {self.id}"
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"no event has come after {self.id}")
             self.id = fields.get("id", self.id)
             if "data" in fields:
                 yield Event(fields.get("event", "message"), json.loads(fields["data"]), self.id)

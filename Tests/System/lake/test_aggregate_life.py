@@ -3,7 +3,7 @@
 
 import json
 import re
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -13,6 +13,7 @@ from harness.portal.api import Pages, Portal
 from harness.portal.api_world import problem
 from harness.portal.command_line import Tool
 from harness.portal.tenant_clients import Team, answered
+from harness.today import this_date
 from harness.waiting import until
 from lake.derived import Derived, Row, Source
 
@@ -154,7 +155,7 @@ def test_a_replay_from_a_time_or_after_an_erasure_needs_its_loss_accepted(shop: 
 
 @pytest.mark.long
 def test_groups_expire_until_an_edit_keeps_them_for_ever(shop: Shop, tmp_path: Path) -> None:
-    today, old = (str(datetime.now(UTC).date() - timedelta(days=days)) for days in (0, 40))
+    today, old = (str(this_date() - timedelta(days=days)) for days in (0, 40))
     visits = shop.topic("visits")
     shop.write(visits, {"sku": "A", "day": old}, {"sku": "A", "day": today})
     query = f"SELECT day, count(*) AS n FROM {visits} GROUP BY day"

@@ -114,8 +114,8 @@ extension DerivedTopics<Draft> {
         return revise(derived, by: account)
     }
 
-    /// Deletes a derived topic, and starts deleting its application and its state. Its other topics stay, because others
-    /// may read them.
+    /// Deletes a derived topic, and starts deleting its application and its state. Its other topics stay, because
+    /// others may read them.
     public mutating func delete(_ name: String, of tenant: String, in environment: String, by account: Account) throws
         -> ClientApplication?
     {

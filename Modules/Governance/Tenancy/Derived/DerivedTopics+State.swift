@@ -19,7 +19,8 @@ extension DerivedTopics {
                 + "\(derived.tenant): grant access to the output, or create the aggregate in the other team")
     }
 
-    /// Refuses a cleanup policy under which groups would vanish with their age, or pile up, and keeps the output's mark.
+    /// Refuses a cleanup policy under which groups would vanish with their age, or pile up, and keeps the output's
+    /// mark.
     func check(_ edit: TopicEdit, ofGroupsIn topic: OwnedTopic) throws {
         if edit.removesAggregateMark, try aggregate(reading: topic)?.topic == topic.name {
             throw TenancyRefusal.invalid(

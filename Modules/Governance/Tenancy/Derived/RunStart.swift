@@ -98,7 +98,7 @@ extension DerivedTopics {
             let from = time.map { "--from \(TimeText.format($0)) " } ?? ""
             throw TenancyRefusal.conflict(
                 .needsConfirmation,
-                "\(loss.problem). To keep these totals, create another derived topic. To go on, accept the loss by its "
+                "\(loss.problem). To keep these totals, create another derived topic. To continue, accept the loss by its "
                     + "name: \(from)--accept-loss \(loss.name)")
         }
         guard try rows.role(of: account, in: derived.tenant) == .admin else {

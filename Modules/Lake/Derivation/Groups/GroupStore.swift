@@ -37,8 +37,8 @@ package struct GroupStoreFault: Error, CustomStringConvertible {
         }
     }
 
-    /// Nothing is ever rolled back: after a failure, the groups are loaded again from their topic. Keys are text because
-    /// SQLite compares that faster, byte by byte like a blob.
+    /// Nothing is ever rolled back: after a failure, the groups are loaded again from their topic. Keys are text
+    /// because SQLite compares that faster, byte by byte like a blob.
     private static let setUp = """
         PRAGMA journal_mode = OFF;
         PRAGMA synchronous = OFF;

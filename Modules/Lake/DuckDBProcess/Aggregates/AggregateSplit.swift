@@ -4,8 +4,8 @@ import Text
 
 /// Cuts the syntax tree of an aggregate into a *partial query* and a *final query*.
 ///
-/// The partial query keeps the author's FROM, WHERE and GROUP BY, and gives the state of each aggregate. The final query
-/// has the remaining expressions and HAVING. What a name in those means is only guessed here, and `AggregatePlan`
+/// The partial query keeps the author's FROM, WHERE and GROUP BY, and gives the state of each aggregate. The final
+/// query has the remaining expressions and HAVING. What a name in those means is only guessed here, and `AggregatePlan`
 /// proves the guess on DuckDB's plan.
 struct AggregateSplit {
     static let mainFunctions = [

@@ -11,8 +11,8 @@ public struct DerivedAnalysis: Sendable {
     /// Only an aggregate has several.
     public let streams: [TableName]
     public let lookups: [TableName]
-    /// The query for streams that have `recordColumn` as their last column. It gives `columns` and then that column, and
-    /// its rows are in no particular order. For an aggregate, it is the partial query.
+    /// The query for streams that have `recordColumn` as their last column. It gives `columns` and then that column,
+    /// and its rows are in no particular order. For an aggregate, it is the partial query.
     public let tracedText: String
     /// Nil if the query treats each record by itself.
     public let aggregate: AggregateAnalysis?

@@ -77,7 +77,8 @@ final class EventStream {
         if var cursor = query.cursor {
             guard !cursor.isStopped || query.passesGaps else {
                 throw ReaderRefusal(
-                    410, "The stream has met a gap. Go on with the id in that event's 'resume', or add gaps=continue.")
+                    410,
+                    "The stream has met a gap. Continue with the id in that event's 'resume', or add gaps=continue.")
             }
             cursor.isStopped = false
             return cursor

@@ -55,7 +55,7 @@ actor AggregateClaim {
         of derived: DerivedTopic, _ partitions: DerivedPartitions, _ ends: DerivedEnds, edition: String,
         through calls: ApplicationCalls, in context: DerivedContext
     ) async throws {
-        guard let state = ends.state else { preconditionFailure("\(derived.id) is no aggregate") }
+        guard let state = ends.state else { preconditionFailure("\(derived.id) has no groups") }
         let table = try context.tools.queries.makeGroupTable()
         checkpoint = try await partitions.claimAll(ends.partitions.keys.sorted(), through: calls) { status in
             var stored: SharedBytes?

@@ -117,7 +117,7 @@ struct SubscriptionSkip: ParsableCommand, PortalCommand {
 
 struct SubscriptionAcceptLoss: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "accept-loss", abstract: "Lets a subscription go on without the records that are gone.",
+        commandName: "accept-loss", abstract: "Lets a subscription continue without the records that are gone.",
         discussion: """
             'myelin subscription show' names the loss.
 

@@ -70,7 +70,7 @@ extension Subscriptions {
         }
         if let loss = try status(of: subscription).loss {
             return stopped(
-                loss.problem, remedy: "To go on without them: \(subscription.command("accept-loss", loss.name))")
+                loss.problem, remedy: "To continue without them: \(subscription.command("accept-loss", loss.name))")
         }
         return .permitted(
             SubscriptionPermit(

@@ -8,8 +8,8 @@ extension QueriedTopic {
     /// No file has a column with this id, or with one of the next.
     private static let firstAbsentID = 1 << 28
 
-    /// The columns of the aggregate whose output the name means, in the order of its query if the portal knows that. Nil
-    /// for any other name, and if none of them is stored, as in a table that has its values only in `_value`.
+    /// The columns of the aggregate whose output the name means, in the order of its query if the portal knows that.
+    /// Nil for any other name, and if none of them is stored, as in a table that has its values only in `_value`.
     var groupSchema: IcebergSchema? {
         guard state?.showsGroups == true else { return nil }
         let stored = storedSchema

@@ -26,7 +26,7 @@ package enum SubscriptionEndpoints {
         .post(retry: .resumed), "\(path)/skip", "Give up the record that the receiver does not take", .developer,
         query: [.environment])
     package static let acceptLoss = Endpoint<LossAcceptance, SubscriptionView>(
-        .post(retry: .resumed), "\(path)/accept-loss", "Let a subscription go on without the records that are gone",
+        .post(retry: .resumed), "\(path)/accept-loss", "Let a subscription continue without the records that are gone",
         .admin, query: [.environment])
     package static let delete = Endpoint<NoContent, NoContent>(
         .delete, path, "Delete a subscription with its application and access", .admin, query: [.environment])

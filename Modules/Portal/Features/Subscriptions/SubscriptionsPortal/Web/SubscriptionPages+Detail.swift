@@ -134,7 +134,7 @@ extension SubscriptionPages {
         }
         let acceptance = view.loss.map { loss in
             ActionView(
-                csrf: csrf, does: "Accept the loss", consequence: "The subscription goes on without those records.",
+                csrf: csrf, does: "Accept the loss", consequence: "The subscription continues without those records.",
                 button: "Accept the loss", href: href("accept-loss", of: view), isDanger: true,
                 fields: [FormField(name: "loss", label: "Type \(loss.name) to confirm", isName: true)])
         }
