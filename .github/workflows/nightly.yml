@@ -45,7 +45,7 @@ jobs:
           - simulator-liveness simulator-storm simulator-scheduler
           - simulator-tables partitions
           - simulator-derived simulator-mistakes
-          - simulator-zones simulator-sweep
+          - simulator-zones simulator-sweep simulator-aggregates
           - derived-kills aggregate-kills flink
           - mutants
           - fuzz
