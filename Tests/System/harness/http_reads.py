@@ -2,13 +2,12 @@
 """Reads topics on a broker's HTTP port: by key, and as server-sent events."""
 
 import json
-import time
 from collections.abc import Iterator
 from typing import Any, NamedTuple, Self
 
 import requests
 
-from harness.waiting import PATIENCE, until
+from harness.waiting import PATIENCE, turns_until, until
 
 
 def look_up(url: str, topic: str, path: str, **options: Any) -> requests.Response:
@@ -54,10 +53,7 @@ class Stream:
 
     def __iter__(self) -> Iterator[Event]:
         # Heartbeats keep the socket from timing out.
-        deadline = time.monotonic() + PATIENCE
-        for fields in self._blocks:
-            if time.monotonic() > deadline:
-                raise TimeoutError(f"no event has come after {self.id}")
+        for _, fields in zip(turns_until(lambda: False, "the stream has its events"), self._blocks, strict=False):
             self.id = fields.get("id", self.id)
             if "data" in fields:
                 yield Event(fields.get("event", "message"), json.loads(fields["data"]), self.id)
