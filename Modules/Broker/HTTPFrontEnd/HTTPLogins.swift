@@ -10,7 +10,7 @@ internal import Settings
 internal import Shard
 internal import Transport
 
-/// Finds out who sends a request, by a password, a token or a certificate.
+/// Authenticates the client of an HTTP request by its password, token or certificate.
 final class HTTPLogins: Sendable {
     let port: HTTPTerms
     /// False on a cluster that is open to all, which ignores passwords and tokens.

@@ -5,7 +5,7 @@ internal import Primitives
 internal import SubscriptionsModel
 internal import Tenancy
 
-// How subscriptions fare: for those who ask, and as a notice for their teams.
+// The health of subscriptions, which the portal shows to callers and sends to their teams as notices.
 extension SubscriptionService {
     /// Its period limits the rate of the notices.
     static let healthJob = Job("subscription health", seconds: 10, in: .eachEnvironment) { worker, cluster in
