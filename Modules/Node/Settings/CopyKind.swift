@@ -5,7 +5,7 @@
 /// Stored metadata has no field for it, and marks a table or a sink by a reserved word in place of a cluster's id.
 public enum CopyKind: Sendable {
     case mirror, table
-    /// The system to which a sink connector writes. No erasure reaches it.
+    /// The system to which a sink connector or a subscription writes. No erasure reaches it.
     case sink
 
     /// Begins the client id of a sink that the portal manages, and is followed by the sink's name.

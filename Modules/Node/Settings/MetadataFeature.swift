@@ -50,6 +50,8 @@ public struct MetadataFeature: Sendable {
     public static let derivedJSON = Self(level: 15)
     /// Derived topics have groups and several inputs, which an earlier lake worker would process record by record.
     public static let derivedAggregates = Self(level: 15)
+    /// Applications post records to a URL. An earlier portal would hand out their keys.
+    public static let subscriptions = Self(level: 15)
     /// Leaders and controllers take an unset `min.insync.replicas` from the number of a partition's replicas.
     public static let replicaDefaults = Self(level: 15)
     /// Masked readers get stand-ins for withheld records, which earlier lake workers would take for data.

@@ -30,7 +30,7 @@ extension TopicSetting {
             + "bytes. schema: by their schema id. auto: the same, but a key of 8 or 16 bytes only by a subject of "
             + "this topic.")
     public static let isAggregate = TopicKey<Bool>(
-        "myelin.aggregate", .boolean, default: "false", link: .behaviour, needs: [SettingGate(.derivedAggregates)],
+        "myelin.aggregate", .boolean, default: "false", link: .binding, needs: [SettingGate(.derivedAggregates)],
         meaning: "Whether the topic has the rows of a GROUP BY. Its keys are then percent-encoded groups, and in SQL "
             + "its name means each group's latest row. The portal sets it on the output of such a derived topic.")
     public static let schemaContext = TopicKey<String>(

@@ -130,7 +130,7 @@ extension Erasure {
         let all = copies + earlier.flatMap(image.formerCopies(ofTopicNamed:))
         return Set(all.filter(\.isSink).map(\.name)).sorted().map {
             ErasureGap(
-                .notLookedAt, "sink:\($0)", "the system to which the sink connector \($0) has written",
+                .notLookedAt, "sink:\($0)", "the system that \($0) has sent records to",
                 remedy: "Its team erases the people there, and runs: myelin sink confirm \($0) \(order.id)")
         }
     }

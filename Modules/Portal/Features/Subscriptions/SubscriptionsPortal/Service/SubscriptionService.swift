@@ -119,8 +119,7 @@ struct SubscriptionService: SubjectService {
             var draft = Draft(rows, at: rows.now)
             return try draft.subscriptions.create(wish, token: token, secret: "", by: account)
         }
-        // During an upgrade from 0.6.0, its portals would hand out the key, and its brokers omit unmaskable records.
-        guard try await cluster.ask({ try await $0.clusterInfo() }).supports(.standIns) else {
+        guard try await cluster.ask({ try await $0.clusterInfo() }).supports(.subscriptions) else {
             throw TenancyRefusal.conflict(
                 .notConfigured, "subscriptions need the upgrade of '\(cluster.name)' to be finalized")
         }
