@@ -4,15 +4,18 @@
 ///
 /// - SeeAlso: docs/contributing/decisions/0097-aggregates.md
 public struct DerivedAggregate: Codable, Hashable, Sendable {
-    /// Deletes the groups whose time is longer ago than this, and skips their records from then on.
+    /// Deletes the groups whose time bucket has been over for this long, and skips their records from then on.
     public struct Expiry: Codable, Hashable, Sendable {
         /// One of the `keyColumns`.
         public var column: String
         public var milliseconds: Int64
+        /// The longest time that one value of the column stands for. The value is the start of that time.
+        public var bucketMilliseconds: Int64
 
-        public init(column: String, milliseconds: Int64) {
+        public init(column: String, milliseconds: Int64, bucketMilliseconds: Int64 = 0) {
             self.column = column
             self.milliseconds = milliseconds
+            self.bucketMilliseconds = bucketMilliseconds
         }
     }
 
@@ -36,8 +39,8 @@ public struct DerivedAggregate: Codable, Hashable, Sendable {
 
     /// Why an aggregate that reads these fields must not run.
     public static func obstacle(ofMasked fields: [String]) -> String {
-        "The query reads what is masked now: \(fields.joined(separator: ", ")). An aggregate reads no masked field, so "
-            + "edit it."
+        "The query reads what is masked or encrypted now: \(fields.joined(separator: ", ")). An aggregate reads no such "
+            + "field, so edit it."
     }
 }
 
