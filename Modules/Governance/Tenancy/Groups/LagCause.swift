@@ -35,7 +35,8 @@ package enum LagCause: Hashable, Sendable {
             self = .rebalancing
         } else if group.lag == 0 {
             self = group.isLagKnown ? .upToDate : .unknown
-        } else if group.members.isEmpty, isCommittingAlone != true {
+        } else if group.members.isEmpty, isCommittingAlone != true || group.kind == .share {
+            // Only members advance a share group, so they have come and gone between two looks.
             self = .stopped
         } else {
             self = Self.ofRunning(group)
